@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@code KubeSchedulerConfiguration} file says. Plugins that upstream has and Berth does not have yet are left out with a warning;
- * fields that only matter to a process on a real cluster are read by nobody here.
+ * fields that only matter to a process on a real cluster are in {@link ProcessSettings}.
  *
  * <p>Source: kube-scheduler/config/v1/types.go, v0.37.2.
  *
@@ -40,11 +40,6 @@ public record SchedulerConfiguration(
 
   static final String KIND = "KubeSchedulerConfiguration";
 
-  /** What a real process needs and a profile does not. */
-  private static final Set<String> OF_THE_PROCESS =
-      Set.of(
-          "clientConnection", "delayCacheUntilActive", "enableContentionProfiling", "enableProfiling", "leaderElection", "parallelism");
-
   /** Copies the list. */
   public SchedulerConfiguration {
     profiles = List.copyOf(profiles);
@@ -59,6 +54,11 @@ public record SchedulerConfiguration(
 
   /** Reads a file; {@code null} when it cannot be used, which is told. */
   public static @Nullable SchedulerConfiguration read(Path file, Problems problems) {
+    return read(file, problems, unused -> {});
+  }
+
+  /** Reads a file as {@link #read(Path, Problems)} does, and passes its process settings to {@code process} if it is valid. */
+  public static @Nullable SchedulerConfiguration read(Path file, Problems problems, Consumer<ProcessSettings> process) {
     var source = new Source(file.toString(), 0, true, () -> Files.newInputStream(file));
     if (!Files.exists(file)) {
       problems.error(Problem.ofFile(file.toString(), "does not exist", "check the spelling"));
@@ -69,16 +69,15 @@ public record SchedulerConfiguration(
       return null;
     }
     try {
-      return of(file.toString(), tree, problems);
+      return of(file.toString(), tree, problems, process);
     } catch (InvalidArgsException e) {
       e.problems().forEach(p -> problems.error(Problem.ofFile(file.toString(), p, "")));
       return null;
     }
   }
 
-  private static SchedulerConfiguration of(String file, Map<String, Object> whole, Problems problems) {
+  private static SchedulerConfiguration of(String file, Map<String, Object> whole, Problems problems, Consumer<ProcessSettings> process) {
     var tree = new LinkedHashMap<>(whole);
-    tree.keySet().removeAll(OF_THE_PROCESS);
     List<Map<String, Map<String, ?>>> args = PluginArgs.takeOut(tree);
     ArgsReader reader = ArgsReader.of(KIND, tree);
     if (!tree.containsKey("kind") || !tree.containsKey("apiVersion")) {
@@ -103,7 +102,9 @@ public record SchedulerConfiguration(
       profiles.add(DefaultProfile.profile());
     }
     ProfileReader.checkNames(profiles, reader);
+    ProcessSettings settings = ProcessSettings.read(reader);
     reader.finish();
+    process.accept(settings);
     if (!leftOut.isEmpty()) {
       problems.warning(
           "plugins left out",

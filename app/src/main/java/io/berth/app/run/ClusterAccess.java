@@ -1,5 +1,6 @@
 package io.berth.app.run;
 
+import io.berth.app.config.ProcessSettings;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -52,6 +53,11 @@ public final class ClusterAccess {
       client.close();
       throw e;
     }
+  }
+
+  static KubernetesClient connect(@Nullable Path kubeconfig, ProcessSettings process, Map<String, String> environment)
+      throws UnusableException {
+    return connect(kubeconfig != null ? kubeconfig : process.kubeconfig(), environment);
   }
 
   private static Config read(Path kubeconfig) throws UnusableException {

@@ -4,6 +4,7 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.FeatureGatesOption;
+import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
@@ -51,7 +52,8 @@ public final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--kubeconfig",
       paramLabel = "FILE",
-      description = "How to reach the cluster; without it as kubectl finds it, or by the service account of this pod.")
+      description = "How to reach the cluster. Default: clientConnection.kubeconfig of --config, else the files that kubectl uses, "
+          + "else the service account of this pod.")
   private @Nullable Path kubeconfig;
 
   @Option(
@@ -83,6 +85,7 @@ public final class RunCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   private final Console console;
+  private ProcessSettings process = ProcessSettings.DEFAULT;
 
   /** A command that says there what it does. */
   public RunCommand(Console console) {
@@ -106,7 +109,7 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private int run(SchedulerConfiguration configuration, Termination termination) throws InterruptedException {
-    try (RunningScheduler running = RunningScheduler.start(configuration, kubeconfig, endpoint())) {
+    try (RunningScheduler running = RunningScheduler.start(configuration, kubeconfig, process, endpoint())) {
       say("serving pods that ask for " + names(configuration) + " on " + running.describe());
       while (!termination.awaitRequest(BETWEEN_LOOKS)) {
         String problem = running.end().orElse(null);
@@ -156,7 +159,8 @@ public final class RunCommand implements Callable<Integer> {
       return SchedulerConfiguration.ofDefaults(names).withGates(featureGates.gates());
     }
     Problems problems = new Problems();
-    SchedulerConfiguration read = SchedulerConfiguration.read(config, problems);
+    SchedulerConfiguration read = SchedulerConfiguration.read(config, problems, settings -> process = settings);
+    process.warnings().forEach(warning -> console.err().println("warning: " + config + ": " + warning));
     problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
     problems.errors().forEach(error -> console.err().println("error: " + error));
     return problems.hasErrors() || read == null ? null : read.withGates(featureGates.gates());

@@ -1,5 +1,6 @@
 package io.berth.app.run;
 
+import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.app.run.RunCommand.Endpoint;
@@ -55,8 +56,9 @@ final class RunningScheduler implements AutoCloseable {
 
   /** Connects, and starts a scheduler when the cluster answers. */
   static RunningScheduler start(
-      SchedulerConfiguration configuration, @Nullable Path kubeconfig, @Nullable Endpoint endpoint) throws UnusableException {
-    KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv());
+      SchedulerConfiguration configuration, @Nullable Path kubeconfig, ProcessSettings process, @Nullable Endpoint endpoint)
+      throws UnusableException {
+    KubernetesClient client = ClusterAccess.connect(kubeconfig, process, System.getenv());
     RunningScheduler running = new RunningScheduler(configuration, client, endpoint);
     running.scheduler.start();
     return running;

@@ -5,6 +5,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.run.RunCommand.Endpoint;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class RunningSchedulerTest {
           pod("ours").schedulerName("berth").req("cpu", "1").obj());
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
-      try (RunningScheduler running = RunningScheduler.start(BERTH, server.kubeconfig(folder), endpoint)) {
+      try (RunningScheduler running = RunningScheduler.start(BERTH, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
         assertThat(server.nextWrite("/binding").getUtf8Body()).contains("\"name\":\"ours\"", "\"name\":\"n1\"");
         String base = running.describe().replaceFirst(".*; ", "").replaceFirst("/metrics$", "");
         assertThat(get(base + "/readyz")).isEqualTo("200 ok");
@@ -52,7 +53,7 @@ final class RunningSchedulerTest {
       Path kubeconfig = server.kubeconfig(folder);
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), taken.getLocalPort());
 
-      assertThatThrownBy(() -> RunningScheduler.start(BERTH, kubeconfig, endpoint))
+      assertThatThrownBy(() -> RunningScheduler.start(BERTH, kubeconfig, ProcessSettings.DEFAULT, endpoint))
           .isInstanceOf(UnusableException.class)
           .hasMessageMatching("cannot serve on 127.0.0.1, port \\d+: .*; choose another with --port");
     }

@@ -101,6 +101,12 @@ public final class ArgsReader {
     return whole(field, otherwise, Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
+  /** Returns the number in a field, with or without a fraction, or {@code otherwise} if the field is absent. */
+  public double number(String field, double otherwise) {
+    Number value = as(field, value(field), Number.class, "a number");
+    return value == null ? otherwise : value.doubleValue();
+  }
+
   private long whole(String field, long otherwise, long min, long max) {
     Object value = value(field);
     if (value == null) {

@@ -1,0 +1,123 @@
+package io.berth.app.config;
+
+import io.berth.framework.config.ArgsReader;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields of a {@code KubeSchedulerConfiguration} that only apply to a process on a real cluster. Immutable.
+ *
+ * <p>Source: component-base/config/v1alpha1/types.go, v0.37.2; pkg/scheduler/apis/config/v1/defaults.go, v1.37.2.
+ */
+public final class ProcessSettings {
+  /** The settings of a process without a configuration file. */
+  public static final ProcessSettings DEFAULT = new ProcessSettings(null, 0, 0, List.of());
+
+  private static final double UPSTREAM_QPS = 50;
+  private static final int UPSTREAM_BURST = 100;
+  private static final Set<String> MEDIA_TYPES = Set.of("application/json", "application/vnd.kubernetes.protobuf", "*/*");
+
+  private final @Nullable Path kubeconfig;
+  private final double qps;
+  private final int burst;
+  private final List<String> warnings;
+
+  private ProcessSettings(@Nullable Path kubeconfig, double qps, int burst, List<String> warnings) {
+    this.kubeconfig = kubeconfig;
+    this.qps = qps;
+    this.burst = burst;
+    this.warnings = List.copyOf(warnings);
+  }
+
+  /** Returns {@code clientConnection.kubeconfig}, or {@code null} if it is not set. */
+  public @Nullable Path kubeconfig() {
+    return kubeconfig;
+  }
+
+  /** Returns the limit on requests per second; 0 means no limit. */
+  public double qps() {
+    return qps;
+  }
+
+  /** Returns how many requests may be sent at once before {@link #qps()} applies. */
+  public int burst() {
+    return burst;
+  }
+
+  /** Returns a message for each field that a running scheduler cannot obey. */
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  /** Reads the fields from the top level of a file; errors are added to the reader's problems. */
+  static ProcessSettings read(ArgsReader file) {
+    var warnings = new ArrayList<String>();
+    if (electsLeader(file.object("leaderElection"))) {
+      warnings.add("leaderElection.leaderElect is true (the default), but Berth has no leader election yet: "
+          + "run only one process for a scheduler name; set it to false to turn off this warning");
+    }
+    file.bool("delayCacheUntilActive", false); // Either value holds: the process is active from its start.
+    int parallelism = file.int32("parallelism", 1); // An upper bound, and a cycle uses one thread.
+    if (parallelism < 1) {
+      file.problems().add("parallelism", parallelism + " is below 1");
+    }
+    for (String field : List.of("enableProfiling", "enableContentionProfiling")) {
+      if (file.bool(field, false)) {
+        warnings.add(field + " is not supported: a JVM has no /debug/pprof; remove the field and use Java Flight Recorder");
+      }
+    }
+    ArgsReader connection = file.object("clientConnection");
+    return connection == null ? new ProcessSettings(null, 0, 0, warnings) : readConnection(connection, warnings);
+  }
+
+  private static boolean electsLeader(@Nullable ArgsReader election) {
+    if (election == null) {
+      return true;
+    }
+    List.of("leaseDuration", "renewDeadline", "retryPeriod", "resourceLock", "resourceName", "resourceNamespace")
+        .forEach(election::string);
+    return election.bool("leaderElect", true);
+  }
+
+  private static ProcessSettings readConnection(ArgsReader connection, List<String> warnings) {
+    checkMediaTypes(connection, "contentType", warnings);
+    checkMediaTypes(connection, "acceptContentTypes", warnings);
+    Path kubeconfig = readKubeconfig(connection);
+    double qps = connection.number("qps", 0);
+    int burst = connection.int32("burst", 0);
+    if (burst < 0) {
+      connection.problems().add(connection.path("burst"), burst + " is negative");
+    }
+    if (qps < 0 || (qps == 0 && burst == 0)) {
+      return new ProcessSettings(kubeconfig, 0, 0, warnings);
+    }
+    return new ProcessSettings(kubeconfig, qps == 0 ? UPSTREAM_QPS : qps, burst == 0 ? UPSTREAM_BURST : burst, warnings);
+  }
+
+  private static @Nullable Path readKubeconfig(ArgsReader connection) {
+    String name = connection.string("kubeconfig");
+    try {
+      return name == null || name.isEmpty() ? null : Path.of(name);
+    } catch (InvalidPathException e) {
+      connection.problems().add(connection.path("kubeconfig"), "invalid file name: " + e.getReason());
+      return null;
+    }
+  }
+
+  private static void checkMediaTypes(ArgsReader connection, String field, List<String> warnings) {
+    String value = connection.string(field);
+    if (value == null || value.isEmpty()) {
+      return;
+    }
+    String reason = "is not supported: Berth chooses JSON or protobuf for each request; remove the field";
+    if (MEDIA_TYPES.containsAll(List.of(value.replaceAll(";[^,]*|\\s", "").split(",", -1)))) {
+      warnings.add(connection.path(field) + " " + reason);
+    } else {
+      connection.problems().add(connection.path(field), "\"" + value + "\" " + reason);
+    }
+  }
+}
