@@ -58,7 +58,7 @@ final class MessagesSuite implements Suite {
 
   private static Profile profile() {
     return DefaultProfile.builder(Profile.DEFAULT_SCHEDULER_NAME)
-        .enable(DefaultPreemption.NAME, DefaultPreemption.factory(WatchedPreemption.ALL_NODES))
+        .replace(DefaultPreemption.NAME, DefaultPreemption.factory(WatchedPreemption.ALL_NODES))
         .build();
   }
 

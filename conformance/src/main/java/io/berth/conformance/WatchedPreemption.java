@@ -44,7 +44,7 @@ final class WatchedPreemption {
 
   /** The default profile with this plugin in the place of DefaultPreemption. */
   Profile profile() {
-    return DefaultProfile.builder(Profile.DEFAULT_SCHEDULER_NAME).enable(DefaultPreemption.NAME, this::create).build();
+    return DefaultProfile.builder(Profile.DEFAULT_SCHEDULER_NAME).replace(DefaultPreemption.NAME, this::create).build();
   }
 
   private Watched create(Handle handle) {

@@ -50,6 +50,11 @@ public final class CycleState {
     }
   }
 
+  /** Stores an immutable value, replacing what was there. */
+  public <V> void write(StateKey.Immutable<V> key, V value) {
+    write(key.key, new StateKey.Shared<>(value));
+  }
+
   /** The data under the key, or {@code null} when nobody wrote any. */
   @SuppressWarnings("unchecked") // write is the only way in, and it ties the type to the key
   public <T extends StateData<T>> @Nullable T find(StateKey<T> key) {
@@ -69,6 +74,12 @@ public final class CycleState {
     return own;
   }
 
+  /** Returns the value under the key, or {@code null} if none was written. */
+  public <V> @Nullable V find(StateKey.Immutable<V> key) {
+    StateKey.Shared<V> shared = find(key.key);
+    return shared == null ? null : shared.value();
+  }
+
   /**
    * The data under the key.
    *
@@ -80,6 +91,15 @@ public final class CycleState {
       throw new NoSuchElementException("reading \"" + key.name() + "\" from cycle state: not found");
     }
     return data;
+  }
+
+  /**
+   * Returns the value under the key.
+   *
+   * @throws NoSuchElementException if none was written
+   */
+  public <V> V read(StateKey.Immutable<V> key) {
+    return read(key.key).value();
   }
 
   /** Forgets the data under the key, in this state only. */
@@ -94,6 +114,11 @@ public final class CycleState {
       }
       deleted[i] = true;
     }
+  }
+
+  /** Removes the value under the key, in this state only. */
+  public void delete(StateKey.Immutable<?> key) {
+    delete(key.key);
   }
 
   /** A state that starts with the same content. O(1). */

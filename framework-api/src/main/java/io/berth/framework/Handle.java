@@ -5,11 +5,14 @@ import io.berth.framework.cluster.EventRecorder;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -48,6 +51,11 @@ public interface Handle {
   /** Wakes pods. */
   PodActivator activator();
 
+  /** Moves one waiting pod to the active queue; short for {@link #activator()}. */
+  default void activate(PodInfo pod) {
+    activator().activate(List.of(pod));
+  }
+
   /** Announces changed keys of the queue's order. */
   QueueOrder queueOrder();
 
@@ -66,8 +74,21 @@ public interface Handle {
    */
   <T extends HasMetadata> Lister<T> lister(ResourceKind<T> kind);
 
+  /**
+   * Returns a lister for some objects of a kind. Only these objects are watched for the plugin, even if it registers events of the kind.
+   * Its queueing hints are also called for objects that other plugins watch. Call this in the plugin's factory and keep the result.
+   */
+  default <T extends HasMetadata> Lister<T> lister(WatchScope<T> scope) {
+    return informer(scope);
+  }
+
   /** As {@link #lister}, with changes told on the scheduler's thread before the queue hears of them. */
   <T extends HasMetadata> Informer<T> informer(ResourceKind<T> kind);
+
+  /** Returns an informer for some objects of a kind; see {@link #lister(WatchScope)}. */
+  default <T extends HasMetadata> Informer<T> informer(WatchScope<T> scope) {
+    return scope.view(informer(scope.kind()));
+  }
 
   /**
    * The one object of this type that plugins of all profiles of this scheduler share, such as an index of what they all hand out. To be
@@ -86,6 +107,11 @@ public interface Handle {
   /** Tells the queue that something happened which no watched object shows. */
   EventPublisher events();
 
+  /** Returns the publisher of cluster events that no watched object shows. The queue retries the pods that wait for them. */
+  default EventPublisher publisher() {
+    return events();
+  }
+
   /** Time. Any thread. */
   Timers timers();
 
@@ -94,6 +120,20 @@ public interface Handle {
 
   /** For work that must not occupy the scheduler's own thread. Any thread. */
   Executor workExecutor();
+
+  /**
+   * Runs a blocking call, such as a request to a service, on the {@linkplain #workExecutor() work executor}. The stage completes on the
+   * scheduler's thread with what the call returns or throws. The call itself must not use methods that belong to the scheduler's thread.
+   * In simulations and scenarios virtual time stands still until the call returns, so give it a timeout of its own. Any thread.
+   */
+  default <T> CompletionStage<T> blocking(Callable<T> call) {
+    return blocking(Cancellation.NEVER, call);
+  }
+
+  /** As {@link #blocking(Callable)}; the cancellation interrupts the call, or prevents it if it has not started. Any thread. */
+  default <T> CompletionStage<T> blocking(Cancellation cancellation, Callable<T> call) {
+    return BlockingCall.start(workExecutor(), cancellation, call).whenCompleteAsync((result, failure) -> {}, schedulingExecutor());
+  }
 
   /** Chance, seeded from outside. */
   RandomGenerator random();

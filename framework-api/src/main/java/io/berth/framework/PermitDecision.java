@@ -36,4 +36,19 @@ public sealed interface PermitDecision {
 
   /** The shared {@link Allow}. */
   Allow ALLOW = new Allow();
+
+  /** Lets the pod go on. */
+  static PermitDecision allow() {
+    return ALLOW;
+  }
+
+  /** Holds the pod until it is allowed or rejected, at most for this time. */
+  static PermitDecision waitAtMost(Duration timeout) {
+    return new WaitAtMost(timeout);
+  }
+
+  /** Rejects the pod, or reports an error. */
+  static PermitDecision reject(Status status) {
+    return new Reject(status);
+  }
 }

@@ -51,4 +51,14 @@ public sealed interface PreFilterDecision {
   static PreFilterDecision reject(Status status) {
     return new Reject(status);
   }
+
+  /** Lets Filter look at every node. */
+  static PreFilterDecision allNodes() {
+    return ALL_NODES;
+  }
+
+  /** Skips this plugin's Filter for the pod. */
+  static PreFilterDecision skip() {
+    return SKIP;
+  }
 }

@@ -29,4 +29,24 @@ public sealed interface PreFlightDecision {
       Objects.requireNonNull(status, "status");
     }
   }
+
+  /** Runs PreBind by itself, after the plugins before it. */
+  static PreFlightDecision run() {
+    return new Run(false);
+  }
+
+  /** Runs PreBind at the same time as neighbouring plugins that allow it. */
+  static PreFlightDecision runInParallel() {
+    return new Run(true);
+  }
+
+  /** Skips PreBind for this pod; neighbouring plugins may run in parallel. */
+  static PreFlightDecision skip() {
+    return new Skip(true);
+  }
+
+  /** Fails the pod. */
+  static PreFlightDecision fail(Status status) {
+    return new Fail(status);
+  }
 }

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which plugins serve the pods that ask for one scheduler name, in which order, with which weights. Immutable.
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class Profile {
   /** The name that pods have when they ask for none. */
   public static final String DEFAULT_SCHEDULER_NAME = PodInfo.DEFAULT_SCHEDULER_NAME;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Profile.class);
 
   private final String schedulerName;
   private final List<EnabledPlugin> plugins;
@@ -45,10 +49,13 @@ public final class Profile {
    * @param weight multiplies its scores; at least 1
    */
   public record EnabledPlugin(String name, PluginFactory factory, int weight) {
-    /** Checks the weight. */
+    /** Checks the name and the weight. */
     public EnabledPlugin {
       Objects.requireNonNull(name, "name");
       Objects.requireNonNull(factory, () -> "factory of plugin " + name);
+      if (name.isBlank()) {
+        throw new IllegalArgumentException("a plugin's name is empty; enable it under the name that its name() returns");
+      }
       if (weight < 1) {
         throw new IllegalArgumentException("plugin " + name + ": weight " + weight + " is below 1");
       }
@@ -101,25 +108,51 @@ public final class Profile {
     private final Map<String, EnabledPlugin> plugins = new LinkedHashMap<>();
     private final Map<ExtensionPoint, Set<String>> disabled = new EnumMap<>(ExtensionPoint.class);
     private final Map<ExtensionPoint, List<String>> first = new EnumMap<>(ExtensionPoint.class);
+    /** Names that were not enabled when they were passed to {@link #disableAt}. */
+    private final Set<String> unmatched = new LinkedHashSet<>();
     private @Nullable Integer percentageOfNodesToScore;
 
     private Builder(String schedulerName) {
       this.schedulerName = Objects.requireNonNull(schedulerName, "schedulerName");
     }
 
-    /** Enables a plugin with weight 1, after those enabled before; a plugin of the same name is replaced where it stands. */
+    /**
+     * Enables a plugin with weight 1, after those enabled before. A plugin of the same name is replaced in its position, with a warning in
+     * the log; {@link #replace} does that without one.
+     */
     public Builder enable(String name, PluginFactory factory) {
       return enable(name, factory, 1);
     }
 
     /** As above, with a weight. */
     public Builder enable(String name, PluginFactory factory, int weight) {
-      plugins.put(name, new EnabledPlugin(name, factory, weight));
+      return enable(new EnabledPlugin(name, factory, weight));
+    }
+
+    /** As above, with name, factory and weight in one value. */
+    public Builder enable(EnabledPlugin plugin) {
+      warnIfTaken(plugin);
+      plugins.put(plugin.name(), plugin);
       return this;
     }
 
     /**
-     * Enables a plugin directly before another one; a plugin of the same name moves there.
+     * Replaces the factory of an enabled plugin, which keeps its position and weight.
+     *
+     * @throws IllegalArgumentException if no plugin of this name is enabled
+     */
+    public Builder replace(String name, PluginFactory factory) {
+      plugins.put(name, new EnabledPlugin(name, factory, enabled(name).weight()));
+      return this;
+    }
+
+    /** Returns whether a plugin of this name is enabled. */
+    public boolean isEnabled(String name) {
+      return plugins.containsKey(name);
+    }
+
+    /**
+     * Enables a plugin directly before another one; a plugin of the same name moves there, with a warning if its factory differs.
      *
      * @throws IllegalArgumentException when the other one is not enabled
      */
@@ -127,6 +160,7 @@ public final class Profile {
       if (!plugins.containsKey(other) || other.equals(plugin.name())) {
         throw new IllegalArgumentException("plugin " + other + " is not enabled; enabled: " + plugins.keySet());
       }
+      warnIfTaken(plugin);
       Map<String, EnabledPlugin> before = new LinkedHashMap<>(plugins);
       before.remove(plugin.name());
       plugins.clear();
@@ -140,15 +174,20 @@ public final class Profile {
       return this;
     }
 
-    /** Takes a plugin out altogether. */
+    /** Takes a plugin out altogether. Logs a warning if it is not enabled. */
     public Builder disable(String name) {
-      plugins.remove(name);
+      if (plugins.remove(name) == null) {
+        warnNotEnabled("disable", name);
+      }
       return this;
     }
 
-    /** Takes a plugin out at one point. */
+    /** Takes a plugin out at one point. It may be enabled later; {@link #build} logs a warning if it never is. */
     public Builder disableAt(ExtensionPoint point, String name) {
       disabled.computeIfAbsent(point, p -> new LinkedHashSet<>()).add(name);
+      if (!isEnabled(name)) {
+        unmatched.add(name);
+      }
       return this;
     }
 
@@ -160,11 +199,7 @@ public final class Profile {
 
     /** Changes a plugin's weight. */
     public Builder weight(String name, int weight) {
-      EnabledPlugin plugin = plugins.get(name);
-      if (plugin == null) {
-        throw new IllegalArgumentException("plugin " + name + " is not enabled; enabled: " + plugins.keySet());
-      }
-      plugins.put(name, new EnabledPlugin(name, plugin.factory(), weight));
+      plugins.put(name, new EnabledPlugin(name, enabled(name).factory(), weight));
       return this;
     }
 
@@ -183,7 +218,36 @@ public final class Profile {
 
     /** The profile. */
     public Profile build() {
+      unmatched.stream().filter(name -> !isEnabled(name)).forEach(name -> warnNotEnabled("disableAt", name));
+      unmatched.clear();
       return new Profile(this);
+    }
+
+    private EnabledPlugin enabled(String name) {
+      EnabledPlugin plugin = plugins.get(name);
+      if (plugin == null) {
+        throw new IllegalArgumentException("plugin " + name + " is not enabled; enabled: " + plugins.keySet());
+      }
+      return plugin;
+    }
+
+    private void warnIfTaken(EnabledPlugin plugin) {
+      EnabledPlugin taken = plugins.get(plugin.name());
+      if (taken != null && !taken.factory().equals(plugin.factory())) {
+        LOG.warn(
+            "Profile {}: a plugin named {} is already enabled and is replaced. Choose another name, or call replace if this is intended.",
+            schedulerName,
+            plugin.name());
+      }
+    }
+
+    private void warnNotEnabled(String method, String name) {
+      LOG.warn(
+          "Profile {}: {} has no effect, because no plugin named {} is enabled. Check the spelling; enabled: {}",
+          schedulerName,
+          method,
+          name,
+          plugins.keySet());
     }
   }
 }

@@ -26,6 +26,36 @@ public final class StateKey<T extends StateData<T>> {
     return new StateKey<>(name);
   }
 
+  /** Returns a new key for a value of any type that is never modified, so that copies of the cycle state share it. */
+  public static <V> Immutable<V> ofImmutable(String name) {
+    return new Immutable<>(of(name));
+  }
+
+  /**
+   * A key for an immutable value, which need not implement {@link StateData}.
+   *
+   * @param <V> the type of the value
+   */
+  public static final class Immutable<V> {
+    final StateKey<Shared<V>> key;
+
+    private Immutable(StateKey<Shared<V>> key) {
+      this.key = key;
+    }
+
+    @Override
+    public String toString() {
+      return key.name;
+    }
+  }
+
+  record Shared<V>(V value) implements StateData<Shared<V>> {
+    @Override
+    public Shared<V> copy() {
+      return this;
+    }
+  }
+
   /** The name given at creation. */
   public String name() {
     return name;

@@ -1,6 +1,7 @@
 package io.berth.scheduler;
 
 import io.berth.framework.BindPlugin;
+import io.berth.framework.BlockingCall;
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
 import io.berth.framework.NodeToStatus;

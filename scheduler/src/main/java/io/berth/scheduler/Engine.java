@@ -5,6 +5,7 @@ import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Profile;
 import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cycle.CycleContext;
@@ -44,6 +45,7 @@ final class Engine {
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
   private final Watches watches;
+  private final Set<WatchScope<?>> watchedScopes;
   private final KindHandlers kindHandlers;
   private final NodeHandler nodeHandler;
   private final PodHandler podHandler;
@@ -61,6 +63,7 @@ final class Engine {
       profiles.put(profile.schedulerName(), new ProfileRunner(profile, plugins, parts.runnerServices(parts.metrics())));
     }
     watchKinds(handles);
+    watchedScopes = parts.stores().scopes();
     queue = newQueue();
     handles.forEach((name, handle) -> handle.complete(profiles.get(name), queue));
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
@@ -86,7 +89,7 @@ final class Engine {
         (name, runner) -> {
           WatchedKinds kinds = new WatchedKinds(runner.plugins().all());
           kinds.check(handles.get(name).asked());
-          kinds.kinds().forEach(this::openStore);
+          kinds.kinds().stream().filter(kind -> !handles.get(name).narrowed().contains(kind)).forEach(this::openStore);
         });
   }
 
@@ -225,6 +228,10 @@ final class Engine {
 
   boolean isSynced() {
     return watches.allSynced();
+  }
+
+  Set<WatchScope<?>> watchedScopes() {
+    return watchedScopes;
   }
 
   EngineParts parts() {

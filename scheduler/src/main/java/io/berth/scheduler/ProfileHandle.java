@@ -17,6 +17,7 @@ import io.berth.framework.cluster.EventRecorder;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
@@ -38,6 +39,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private final String profileName;
   private final EngineParts parts;
   private final Set<ResourceKind<?>> asked = new LinkedHashSet<>();
+  private final Set<ResourceKind<?>> narrowed = new LinkedHashSet<>();
   private @Nullable ProfileRunner runner;
   private @Nullable SchedulingQueue queue;
 
@@ -54,6 +56,11 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   /** The kinds whose objects plugins asked for. */
   Set<ResourceKind<?>> asked() {
     return asked;
+  }
+
+  /** Returns the kinds of which a scope was asked for; registered events do not widen their watches. */
+  Set<ResourceKind<?>> narrowed() {
+    return narrowed;
   }
 
   private static <T> T there(@Nullable T part, String what) {
@@ -161,6 +168,12 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   public <T extends HasMetadata> Informer<T> informer(ResourceKind<T> kind) {
     asked.add(kind);
     return parts.stores().informer(kind);
+  }
+
+  @Override
+  public <T extends HasMetadata> Informer<T> informer(WatchScope<T> scope) {
+    narrowed.add(scope.kind());
+    return parts.stores().informer(scope);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.berth.scheduler;
 
 import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.WatchScope;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -62,6 +64,11 @@ public final class Scheduler implements AutoCloseable {
   /** Whether {@link #scheduleOne()} would begin a cycle now. */
   public boolean canScheduleOne() {
     return engine.canScheduleOne();
+  }
+
+  /** Returns the scopes that the scheduler lists and watches: nodes, pods, and what its plugins read. Any thread, also before the start. */
+  public Set<WatchScope<?>> watches() {
+    return engine.watchedScopes();
   }
 
   /** Where pods wait. */

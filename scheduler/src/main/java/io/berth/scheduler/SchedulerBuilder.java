@@ -72,6 +72,11 @@ public final class SchedulerBuilder {
     return this;
   }
 
+  /** Runs everything on one clock and one serial executor, as simulations do: sets the timers and both executors. */
+  public SchedulerBuilder singleThreaded(Timers clock, Executor executor) {
+    return timers(clock).schedulingExecutor(executor).workExecutor(executor);
+  }
+
   /** Chance; the same seed and the same input give the same decisions. */
   public SchedulerBuilder random(RandomGenerator value) {
     random = Objects.requireNonNull(value, "random");

@@ -3,7 +3,6 @@ package io.berth.simulator;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Namespaced;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,20 +27,10 @@ final class Kinds {
       throw new IllegalArgumentException(
           "the kind " + object.getKind() + " of " + object.getApiVersion() + " is not registered with this cluster");
     }
-    return (ResourceKind<T>) byClass.computeIfAbsent(object.getClass(), type -> read(object.getClass()));
+    return (ResourceKind<T>) byClass.computeIfAbsent(object.getClass(), type -> ResourceKind.of(object.getClass()));
   }
 
   private static boolean isOf(HasMetadata object, ResourceKind<?> kind) {
     return kind.kind().equals(object.getKind()) && kind.apiVersion().equals(object.getApiVersion());
-  }
-
-  private static <T extends HasMetadata> ResourceKind<T> read(Class<T> type) {
-    return new ResourceKind<>(
-        HasMetadata.getGroup(type),
-        HasMetadata.getVersion(type),
-        HasMetadata.getPlural(type),
-        HasMetadata.getKind(type),
-        Namespaced.class.isAssignableFrom(type),
-        type);
   }
 }

@@ -20,14 +20,13 @@ final class HeldDevices {
     for (Profile.EnabledPlugin plugin : profile.plugins()) {
       if (plugin.name().equals(DynamicResources.NAME)) {
         PluginFactory factory = plugin.factory();
-        builder.enable(
+        builder.replace(
             plugin.name(),
             handle -> {
               var made = factory.create(handle);
               look(handle);
               return made;
-            },
-            plugin.weight());
+            });
       }
     }
     return builder.build();

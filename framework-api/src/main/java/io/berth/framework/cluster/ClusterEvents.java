@@ -9,6 +9,11 @@ public interface ClusterEvents {
    */
   <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink);
 
+  /** Watches the objects of a scope. The default watches the whole kind and filters; a real cluster lets the API server filter. */
+  default <T extends HasMetadata> Watch watch(WatchScope<T> scope, EventSink<T> sink) {
+    return watch(scope.kind(), scope.filter(sink));
+  }
+
   /** A watch that is under way. */
   interface Watch extends AutoCloseable {
     /** Ends it; {@link EventSink#stopped} follows, and nothing after that. */

@@ -11,6 +11,11 @@ public interface Lister<T> {
   /** The object, or {@code null}; the namespace is empty for kinds without namespaces. */
   @Nullable T get(String namespace, String name);
 
+  /** Returns the object of a cluster-scoped kind, such as a node or a namespace, or {@code null}. */
+  default @Nullable T get(String name) {
+    return get("", name);
+  }
+
   /** All of them. */
   List<T> list();
 

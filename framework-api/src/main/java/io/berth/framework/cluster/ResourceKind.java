@@ -1,8 +1,12 @@
 package io.berth.framework.cluster;
 
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.selector.Selector;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ReplicationController;
@@ -17,7 +21,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 
 /**
- * A kind of object, built in or custom. Two of the same group, version and plural are equal.
+ * A kind of object, built in or custom. {@link #of} reads it from a class.
  *
  * @param <T> the class of its objects
  * @param group the API group, empty for the core group
@@ -62,6 +66,43 @@ public record ResourceKind<T extends HasMetadata>(
     return new ResourceKind<>("resource.k8s.io", "v1", plural, kind, namespaced, type);
   }
 
+  /**
+   * Returns the kind that a fabric8 model class or custom resource class describes: by its annotations {@code @Group}, {@code @Version},
+   * {@code @Kind} and {@code @Plural}, and by whether it implements {@link Namespaced}.
+   *
+   * @throws IllegalArgumentException if the class has no group or no version
+   */
+  public static <T extends HasMetadata> ResourceKind<T> of(Class<T> type) {
+    String group = HasMetadata.getGroup(type);
+    String version = HasMetadata.getVersion(type);
+    if (group == null || version == null) {
+      throw new IllegalArgumentException(
+          type.getName() + " does not name its API; annotate it with @Group and @Version, or use the constructor of ResourceKind");
+    }
+    boolean namespaced = Namespaced.class.isAssignableFrom(type);
+    return new ResourceKind<>(group, version, HasMetadata.getPlural(type), HasMetadata.getKind(type), namespaced, type);
+  }
+
+  /** Returns the scope of all objects of this kind. */
+  public WatchScope<T> all() {
+    return new WatchScope<>(this, null, null, Selector.everything());
+  }
+
+  /** Returns the scope of the objects in one namespace; see {@link WatchScope#inNamespace}. */
+  public WatchScope<T> inNamespace(String namespace) {
+    return all().inNamespace(namespace);
+  }
+
+  /** Returns the scope of the objects with one name; see {@link WatchScope#named}. */
+  public WatchScope<T> named(String name) {
+    return all().named(name);
+  }
+
+  /** Returns the scope of the objects whose labels match; see {@link WatchScope#matching}. */
+  public WatchScope<T> matching(Selector labels) {
+    return all().matching(labels);
+  }
+
   /** {@code v1} or {@code group/version}. */
   public String apiVersion() {
     return group.isEmpty() ? version : group + "/" + version;
@@ -70,6 +111,11 @@ public record ResourceKind<T extends HasMetadata>(
   /** The resource under which plugins register events of this kind; for pods and nodes use {@link EventResource}'s constants. */
   public EventResource<T> events() {
     return new EventResource<>(group.isEmpty() ? kind : group + "/" + kind, type);
+  }
+
+  /** Registers these actions on objects of this kind; for pods and nodes use {@link ClusterEventWithHint#on}. */
+  public ClusterEventWithHint<T> on(ActionType first, ActionType... more) {
+    return ClusterEventWithHint.on(events(), first, more);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.berth.framework.event;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -63,6 +64,11 @@ public record ActionType(long bits) {
           "UpdatePodToleration",
           "UpdatePodSchedulingGatesEliminated",
           "UpdatePodGeneratedResourceClaim");
+
+  /** Returns the union of the actions. */
+  public static ActionType of(ActionType first, ActionType... more) {
+    return Arrays.stream(more).reduce(first, ActionType::or);
+  }
 
   /** Both sets together. */
   public ActionType or(ActionType other) {

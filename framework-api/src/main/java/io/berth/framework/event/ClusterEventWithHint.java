@@ -24,4 +24,14 @@ public record ClusterEventWithHint<T>(
       EventResource<T> resource, ActionType actions, QueueingHintFn<T> hint) {
     return new ClusterEventWithHint<>(ClusterEvent.of(resource, actions), hint, null);
   }
+
+  /** Registers these actions on a resource. Every such event retries the pod, unless a {@link #hint(QueueingHintFn) hint} is added. */
+  public static <T> ClusterEventWithHint<T> on(EventResource<T> resource, ActionType first, ActionType... more) {
+    return of(resource, ActionType.of(first, more));
+  }
+
+  /** Returns a copy in which the function decides for each pod whether it is retried. */
+  public ClusterEventWithHint<T> hint(QueueingHintFn<T> function) {
+    return new ClusterEventWithHint<>(event, function, preHint);
+  }
 }

@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.events;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,18 +18,22 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the objects' class
  */
 final class ObjectStore<T extends HasMetadata> implements Informer<T> {
-  private final ResourceKind<T> kind;
+  private final WatchScope<T> scope;
   private final TreeMap<String, TreeMap<String, T>> objects = new TreeMap<>();
   private final Map<String, List<T>> listed = new HashMap<>();
   private final List<ResourceEventHandler<T>> handlers = new ArrayList<>();
   private @Nullable List<T> all;
 
-  ObjectStore(ResourceKind<T> kind) {
-    this.kind = kind;
+  ObjectStore(WatchScope<T> scope) {
+    this.scope = scope;
+  }
+
+  WatchScope<T> scope() {
+    return scope;
   }
 
   ResourceKind<T> kind() {
-    return kind;
+    return scope.kind();
   }
 
   @Override
@@ -96,7 +101,7 @@ final class ObjectStore<T extends HasMetadata> implements Informer<T> {
 
   private String namespace(T object) {
     String namespace = object.getMetadata().getNamespace();
-    return namespace == null || !kind.namespaced() ? "" : namespace;
+    return namespace == null || !kind().namespaced() ? "" : namespace;
   }
 
   private String name(T object) {

@@ -2,31 +2,47 @@ package io.berth.scheduler.internal.events;
 
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The stores of all kinds that somebody asked for. Owned by the scheduler's own thread once it has started. */
+/** One store for each scope that a plugin reads. Owned by the scheduler's own thread once it has started. */
 public final class Stores {
-  private final Map<ResourceKind<?>, ObjectStore<?>> stores = new LinkedHashMap<>();
+  private final Map<WatchScope<?>, ObjectStore<?>> stores = new LinkedHashMap<>();
 
-  /** The store of a kind, made when it is first asked for. */
-  @SuppressWarnings("unchecked") // a kind determines the class of its objects
+  /** Returns the store of a whole kind, created on first use. */
   public <T extends HasMetadata> Informer<T> informer(ResourceKind<T> kind) {
-    return (ObjectStore<T>) stores.computeIfAbsent(kind, k -> new ObjectStore<>(kind));
+    return store(kind.all());
+  }
+
+  /** Returns the store of a scope, created on first use. Pods and nodes are watched whole anyway, so their scopes are views. */
+  public <T extends HasMetadata> Informer<T> informer(WatchScope<T> scope) {
+    boolean watchedWhole = scope.kind().equals(ResourceKind.PODS) || scope.kind().equals(ResourceKind.NODES);
+    return watchedWhole ? scope.view(informer(scope.kind())) : store(scope);
+  }
+
+  @SuppressWarnings("unchecked") // a kind determines the class of its objects
+  private <T extends HasMetadata> ObjectStore<T> store(WatchScope<T> scope) {
+    return (ObjectStore<T>) stores.computeIfAbsent(scope, k -> new ObjectStore<>(scope));
   }
 
   @SuppressWarnings("unchecked") // as above
   <T extends HasMetadata> @Nullable ObjectStore<T> find(ResourceKind<T> kind) {
-    return (ObjectStore<T>) stores.get(kind);
+    return (ObjectStore<T>) stores.get(kind.all());
   }
 
-  /** The kinds that have a store. */
-  public Collection<ResourceKind<?>> kinds() {
-    return Collections.unmodifiableCollection(stores.keySet());
+  /** Returns a copy of the scopes to watch: nodes, pods, and those that have a store. */
+  public Set<WatchScope<?>> scopes() {
+    Set<WatchScope<?>> scopes = new LinkedHashSet<>(List.of(ResourceKind.NODES.all(), ResourceKind.PODS.all()));
+    scopes.addAll(stores.keySet());
+    return Collections.unmodifiableSet(scopes);
   }
 
   Collection<ObjectStore<?>> all() {

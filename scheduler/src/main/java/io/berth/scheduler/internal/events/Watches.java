@@ -2,6 +2,7 @@ package io.berth.scheduler.internal.events;
 
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -40,21 +41,21 @@ public final class Watches {
         openKind(store, kinds);
       }
     }
-    open(ResourceKind.NODES, (Feed.ObjectHandler<Node>) nodes);
-    open(ResourceKind.PODS, (Feed.ObjectHandler<Pod>) pods);
+    open(ResourceKind.NODES.all(), (Feed.ObjectHandler<Node>) nodes);
+    open(ResourceKind.PODS.all(), (Feed.ObjectHandler<Pod>) pods);
     opened = true;
     check();
   }
 
   private <T extends HasMetadata> void openKind(ObjectStore<T> store, KindHandlers kinds) {
-    open(store.kind(), kinds.of(store));
+    open(store.scope(), kinds.of(store));
   }
 
-  private <T extends HasMetadata> void open(ResourceKind<T> kind, Feed.ObjectHandler<T> handler) {
+  private <T extends HasMetadata> void open(WatchScope<T> scope, Feed.ObjectHandler<T> handler) {
     toSync++;
     Feed<T> feed =
-        new Feed<>(thread, handler, this::oneSynced, cause -> health.watchStopped(kind.toString(), cause));
-    open.add(cluster.watch(kind, feed));
+        new Feed<>(thread, handler, this::oneSynced, cause -> health.watchStopped(scope.toString(), cause));
+    open.add(cluster.watch(scope, feed));
   }
 
   private void oneSynced() {

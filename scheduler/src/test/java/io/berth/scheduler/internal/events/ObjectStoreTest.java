@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ObjectStoreTest {
-  private final ObjectStore<Service> store = new ObjectStore<>(ResourceKind.SERVICES);
+  private final ObjectStore<Service> store = new ObjectStore<>(ResourceKind.SERVICES.all());
   private final List<String> heard = new ArrayList<>();
 
   private static Service in(String namespace, String name) {

@@ -1,6 +1,5 @@
-package io.berth.scheduler;
+package io.berth.framework;
 
-import io.berth.framework.Cancellation;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -8,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One call that blocks, on an executor's thread, which is interrupted when the call is cancelled. */
-final class BlockingCall<T> {
+/** A blocking call on an executor of the caller's choice; cancellation interrupts it. Most plugins use {@link Handle#blocking}. */
+public final class BlockingCall<T> {
   private final Cancellation cancellation;
   private final Callable<T> call;
   private final CompletableFuture<T> result = new CompletableFuture<>();
@@ -21,7 +20,7 @@ final class BlockingCall<T> {
   }
 
   /** Starts the call; the stage completes with what it returns or throws. */
-  static <T> CompletionStage<T> start(Executor executor, Cancellation cancellation, Callable<T> call) {
+  public static <T> CompletionStage<T> start(Executor executor, Cancellation cancellation, Callable<T> call) {
     BlockingCall<T> blocking = new BlockingCall<>(cancellation, call);
     cancellation.onCancel(blocking::cancel);
     executor.execute(blocking::run);
@@ -36,6 +35,9 @@ final class BlockingCall<T> {
       result.complete(call.call());
     } catch (Exception e) {
       result.completeExceptionally(e);
+    } catch (Error e) {
+      result.completeExceptionally(e); // otherwise the pod would wait for ever
+      throw e;
     } finally {
       end();
     }
