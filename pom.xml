@@ -26,6 +26,7 @@
     <module>simulator</module>
     <module>testkit-scenario</module>
     <module>cluster-fabric8</module>
+    <module>admission-webhook</module>
     <module>app</module>
     <module>examples</module>
     <module>conformance</module>
@@ -47,6 +48,8 @@
     <protobuf.version>4.35.1</protobuf.version>
     <semver4j.version>6.0.0</semver4j.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- The version that the fabric8 client brings. -->
+    <vertx.version>5.2.0</vertx.version>
 
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -113,6 +116,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

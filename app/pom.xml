@@ -42,6 +42,10 @@
       <artifactId>berth-cluster-fabric8</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-admission-webhook</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-model-core</artifactId>
     </dependency>

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,9 +58,18 @@ final class EndpointsTest {
     assertThat(get("/readyz")).isEqualTo("503 the watch of pods has stopped");
   }
 
+  @Test
+  void aHalfSentRequestDoesNotBlockTheProbes() throws Exception {
+    try (var slow = new Socket(InetAddress.getLoopbackAddress(), endpoints.port())) {
+      slow.getOutputStream().write("GET /metrics HTTP/1.1\r\nHo".getBytes(StandardCharsets.US_ASCII));
+
+      assertThat(get("/healthz")).isEqualTo("200 ok");
+    }
+  }
+
   private String get(String path) throws IOException, InterruptedException {
     URI uri = URI.create("http://127.0.0.1:" + endpoints.port() + path);
-    var answer = HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
+    var answer = HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofString());
     return answer.statusCode() + " " + answer.body();
   }
 }

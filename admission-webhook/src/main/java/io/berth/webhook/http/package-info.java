@@ -1,0 +1,5 @@
+/** A small HTTP and HTTPS server with bounded size, time and concurrency, for admission reviews, probes and metrics. */
+@NullMarked
+package io.berth.webhook.http;
+
+import org.jspecify.annotations.NullMarked;
