@@ -22,4 +22,13 @@ public interface Plugin {
   default Set<ResourceKind<?>> reads() {
     return Set.of();
   }
+
+  /**
+   * Returns those of the plugin's kinds that it can work without. If the cluster lacks or refuses such a kind, the scheduler warns once
+   * and the lister stays empty until the kind becomes available. While any other kind of the plugin is unavailable, the pods of the
+   * plugin's profile wait. Called once, at start.
+   */
+  default Set<ResourceKind<?>> optionalKinds() {
+    return Set.of();
+  }
 }

@@ -1,6 +1,7 @@
 package io.berth.framework.cluster;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Hears of the objects of one kind. Calls come one at a time, from any thread, each object's in order. The objects are borrowed and
@@ -26,6 +27,17 @@ public interface EventSink<T> {
 
   /** The first list has been delivered whole. Called once. */
   void synced();
+
+  /**
+   * Called when listing or watching fails, before or after {@link #synced}, and again when the reason changes. The watch keeps retrying.
+   * The default logs a warning; a sink that wraps another must forward the call.
+   */
+  default void interrupted(WatchFailure failure) {
+    LoggerFactory.getLogger(EventSink.class).warn("{}; retrying", failure.message());
+  }
+
+  /** Called when changes arrive again after {@link #interrupted}. A sink that wraps another must forward the call. */
+  default void resumed() {}
 
   /**
    * The watch has ended for good.
