@@ -1,5 +1,8 @@
 package io.berth.framework;
 
+import io.berth.framework.resource.RequestRule;
+import org.jspecify.annotations.Nullable;
+
 /** Makes a plugin for one profile. */
 @FunctionalInterface
 public interface PluginFactory {
@@ -9,4 +12,9 @@ public interface PluginFactory {
    * @param handle what the plugin may use; to be kept
    */
   Plugin create(Handle handle);
+
+  /** Returns the rule that a scheduler with this plugin uses unless a rule is set explicitly, or {@code null} for no preference. */
+  default @Nullable RequestRule preferredRequestRule() {
+    return null;
+  }
 }

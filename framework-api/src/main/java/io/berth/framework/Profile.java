@@ -1,7 +1,9 @@
 package io.berth.framework;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.RequestRule;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,8 +34,10 @@ public final class Profile {
   private final Map<ExtensionPoint, Set<String>> disabled;
   private final Map<ExtensionPoint, List<String>> first;
   private final @Nullable Integer percentageOfNodesToScore;
+  private final @Nullable RequestRule requestRule;
 
   private Profile(Builder builder) {
+    this.requestRule = builder.requestRule;
     this.schedulerName = builder.schedulerName;
     this.plugins = List.copyOf(builder.plugins.values());
     this.disabled = Map.copyOf(builder.disabled);
@@ -74,7 +78,27 @@ public final class Profile {
     disabled.forEach((point, names) -> builder.disabled.put(point, new LinkedHashSet<>(names)));
     first.forEach((point, names) -> builder.first.put(point, new ArrayList<>(names)));
     builder.percentageOfNodesToScore = percentageOfNodesToScore;
+    builder.requestRule = requestRule;
     return builder;
+  }
+
+  /**
+   * Returns the effective-request rule of a scheduler with these profiles: the rule that a profile {@linkplain Builder#requestRule sets},
+   * else the rule that a plugin {@linkplain PluginFactory#preferredRequestRule prefers}, else upstream's.
+   *
+   * @throws IllegalArgumentException if the profiles disagree
+   */
+  public static RequestRule requestRule(Collection<Profile> profiles) {
+    List<RequestRule> rules = profiles.stream().map(profile -> profile.requestRule).filter(Objects::nonNull).distinct().toList();
+    if (rules.isEmpty()) {
+      rules = profiles.stream().flatMap(profile -> profile.plugins.stream())
+          .map(plugin -> plugin.factory().preferredRequestRule()).filter(Objects::nonNull).distinct().toList();
+    }
+    if (rules.size() > 1) {
+      throw new IllegalArgumentException("a scheduler has one effective-request rule, but its profiles ask for " + rules
+          + "; set the same requestRule in each profile");
+    }
+    return rules.isEmpty() ? RequestRule.UPSTREAM : rules.get(0);
   }
 
   /** The scheduler name that pods ask for. */
@@ -111,6 +135,7 @@ public final class Profile {
     /** Names that were not enabled when they were passed to {@link #disableAt}. */
     private final Set<String> unmatched = new LinkedHashSet<>();
     private @Nullable Integer percentageOfNodesToScore;
+    private @Nullable RequestRule requestRule;
 
     private Builder(String schedulerName) {
       this.schedulerName = Objects.requireNonNull(schedulerName, "schedulerName");
@@ -213,6 +238,12 @@ public final class Profile {
         throw new IllegalArgumentException("percentageOfNodesToScore " + percent + " is not between 0 and 100");
       }
       percentageOfNodesToScore = percent;
+      return this;
+    }
+
+    /** Sets the effective-request rule. It applies to the whole scheduler, because all profiles share the nodes. */
+    public Builder requestRule(RequestRule rule) {
+      requestRule = Objects.requireNonNull(rule, "rule");
       return this;
     }
 

@@ -6,7 +6,6 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
-import io.berth.framework.resource.UpstreamRequestOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,7 +88,7 @@ public final class SchedulerBuilder {
     return this;
   }
 
-  /** How requests are counted; as upstream does by the feature gates unless given. */
+  /** Sets how requests are counted. The default is the {@linkplain Profile#requestRule profiles' rule} under the feature gates. */
   public SchedulerBuilder effectiveRequests(EffectiveRequests value) {
     effectiveRequests = Objects.requireNonNull(value, "effectiveRequests");
     return this;
@@ -136,12 +135,6 @@ public final class SchedulerBuilder {
     if (effectiveRequests != null) {
       return effectiveRequests;
     }
-    UpstreamRequestOptions options =
-        new UpstreamRequestOptions(
-            featureGates.enabled(FeatureGates.IN_PLACE_POD_VERTICAL_SCALING),
-            featureGates.enabled(FeatureGates.IN_PLACE_POD_LEVEL_RESOURCES_VERTICAL_SCALING),
-            featureGates.enabled(FeatureGates.POD_LEVEL_RESOURCES),
-            false);
-    return EffectiveRequests.upstream(options);
+    return Profile.requestRule(profiles.values()).requests(featureGates);
   }
 }

@@ -23,6 +23,16 @@ public interface EffectiveRequests {
 
   /** Upstream's formula with other feature gates. */
   static EffectiveRequests upstream(UpstreamRequestOptions options) {
-    return new UpstreamRequests(options);
+    return new UpstreamRequests(options, RequestRule.UPSTREAM);
+  }
+
+  /** Returns KAI-Scheduler's formula with the feature gates of v1.37: the sum of maxima. See {@link RequestRule}. */
+  static EffectiveRequests perContainer() {
+    return UpstreamRequests.PER_CONTAINER;
+  }
+
+  /** Returns the formula's name for metrics and logs: that of its {@link RequestRule}, or {@code custom}. */
+  default String name() {
+    return "custom";
   }
 }

@@ -25,6 +25,7 @@ final class PodFigures {
   /** One container's lists, as far as they are given. */
   private static final class Figures {
     final boolean restartableInit;
+    final boolean reported;
     final Map<String, ExactQuantity> requests;
     final Map<String, ExactQuantity> limits;
     Map<String, ExactQuantity> allocated = Map.of();
@@ -43,6 +44,7 @@ final class PodFigures {
           actuatedLimits = Amounts.of(status.getResources().getLimits());
         }
       }
+      reported = !allocated.isEmpty() || (status != null && status.getResources() != null);
     }
   }
 
@@ -118,6 +120,45 @@ final class PodFigures {
       Amounts.add(requests, Amounts.of(pod.getSpec().getOverhead()));
     }
     return requests;
+  }
+
+  /** Returns the requests by {@link RequestRule#PER_CONTAINER}. */
+  TreeMap<String, ExactQuantity> requestsPerContainer(PodResourcesOptions options) {
+    TreeMap<String, ExactQuantity> requests = aggregate(options.nonMissingContainerRequests(), this::effectiveRequests);
+    Map<String, ExactQuantity> overhead = pod.getSpec() == null ? Map.of() : Amounts.of(pod.getSpec().getOverhead());
+    Amounts.add(requests, overhead);
+    if (!options.skipPodLevelResources() && PodRequests.isPodLevelRequestsSet(pod)) {
+      applyPodLevel(requests, effectivePodLevel(options, overhead));
+    }
+    return requests;
+  }
+
+  private Map<String, ExactQuantity> effectiveRequests(Figures figures) {
+    return figures.reported ? effective(figures.requests, figures.allocated, figures.actuatedRequests) : figures.requests;
+  }
+
+  /** The pod-level status already includes the overhead, so the overhead is added to the spec only. */
+  private Map<String, ExactQuantity> effectivePodLevel(PodResourcesOptions options, Map<String, ExactQuantity> overhead) {
+    Map<String, ExactQuantity> podLevel = new TreeMap<>(Amounts.of(pod.getSpec().getResources().getRequests()));
+    podLevel.replaceAll((name, amount) -> amount.plus(overhead.getOrDefault(name, ExactQuantity.ZERO)));
+    PodStatus status = pod.getStatus();
+    if (status != null && options.inPlacePodLevelResourcesVerticalScalingEnabled()) {
+      Map<String, ExactQuantity> actuated = status.getResources() == null ? Map.of() : Amounts.of(status.getResources().getRequests());
+      Map<String, ExactQuantity> effective = effective(podLevel, Amounts.of(status.getAllocatedResources()), actuated);
+      podLevel.replaceAll(effective::getOrDefault);
+    }
+    return podLevel;
+  }
+
+  /** Returns the maximum for each resource, without the spec of an infeasible resize. */
+  private Map<String, ExactQuantity> effective(
+      Map<String, ExactQuantity> spec, Map<String, ExactQuantity> allocated, Map<String, ExactQuantity> actuated) {
+    TreeMap<String, ExactQuantity> largest = new TreeMap<>(allocated);
+    Amounts.max(largest, actuated);
+    if (!infeasible) {
+      Amounts.max(largest, spec);
+    }
+    return largest;
   }
 
   TreeMap<String, ExactQuantity> limits(PodResourcesOptions options) {

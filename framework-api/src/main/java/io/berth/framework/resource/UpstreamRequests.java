@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Upstream's formula: for the whole pod, the maximum of what the spec, the allocation and the actuation sum up to.
+ * Upstream's computation of {@link PodResources}. The {@link RequestRule} selects how spec and status are combined for a pod on a node.
  *
  * <p>Source: pkg/scheduler/framework/types.go CalculateResource, plugins/noderesources/fit.go and resource_allocation.go,
  * v1.37.2.
@@ -18,14 +18,17 @@ final class UpstreamRequests implements EffectiveRequests {
       CPU, ExactQuantity.ofMilli(PodResources.DEFAULT_MILLI_CPU_REQUEST),
       MEMORY, ExactQuantity.ofValue(PodResources.DEFAULT_MEMORY_REQUEST));
 
-  static final UpstreamRequests DEFAULT = new UpstreamRequests(UpstreamRequestOptions.DEFAULT);
+  static final UpstreamRequests DEFAULT = new UpstreamRequests(UpstreamRequestOptions.DEFAULT, RequestRule.UPSTREAM);
+  static final UpstreamRequests PER_CONTAINER = new UpstreamRequests(UpstreamRequestOptions.DEFAULT, RequestRule.PER_CONTAINER);
 
+  private final RequestRule rule;
   private final boolean podLevelResources;
   private final PodResourcesOptions incomingOptions;
   private final PodResourcesOptions nodeOptions;
   private final PodResourcesOptions scoreOptions;
 
-  UpstreamRequests(UpstreamRequestOptions options) {
+  UpstreamRequests(UpstreamRequestOptions options, RequestRule rule) {
+    this.rule = rule;
     podLevelResources = options.podLevelResources();
     incomingOptions = PodResourcesOptions.SPEC.withSkipPodLevelResources(!podLevelResources);
     nodeOptions = incomingOptions
@@ -42,7 +45,7 @@ final class UpstreamRequests implements EffectiveRequests {
     Map<String, ExactQuantity> incomingList = figures.requests(incomingOptions);
     Map<String, ExactQuantity> nodeList =
         figures.specAlone() && !nodeOptions.useDraNodeAllocatableResourceClaimStatus()
-            ? incomingList : figures.requests(nodeOptions);
+            ? incomingList : onNode(figures, nodeOptions);
     Resources incoming = vector(incomingList);
     Resources onNode = nodeList == incomingList ? incoming : shared(vector(nodeList), incoming);
 
@@ -65,7 +68,17 @@ final class UpstreamRequests implements EffectiveRequests {
     if (fill == FILL && figures.specAlone() && !nodeOptions.useDraNodeAllocatableResourceClaimStatus()) {
       return scoreList;
     }
-    return figures.requests(nodeOptions.withNonMissingContainerRequests(fill));
+    return onNode(figures, nodeOptions.withNonMissingContainerRequests(fill));
+  }
+
+  private Map<String, ExactQuantity> onNode(PodFigures figures, PodResourcesOptions options) {
+    boolean perContainer = rule == RequestRule.PER_CONTAINER && options.useStatusResources();
+    return perContainer ? figures.requestsPerContainer(options) : figures.requests(options);
+  }
+
+  @Override
+  public String name() {
+    return rule.toString();
   }
 
   private static Resources vector(Map<String, ExactQuantity> list) {

@@ -8,6 +8,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.PodRequests;
 import io.berth.framework.resource.PodResourcesOptions;
+import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.ArrayList;
@@ -61,10 +62,10 @@ public final class PodChanges {
     }
     Map<String, ExactQuantity> before = PodRequests.podRequests(oldPod.pod(), requests);
     Map<String, ExactQuantity> after = PodRequests.podRequests(newPod.pod(), requests);
-    if (exceeds(before, after)) {
+    if (exceeds(before, after) || takesMore(oldPod, newPod)) {
       actions.add(ActionType.UPDATE_POD_SCALE_DOWN);
     }
-    if (exceeds(after, before)) {
+    if (exceeds(after, before) || takesMore(newPod, oldPod)) {
       actions.add(ActionType.UPDATE_POD_SCALE_UP);
     }
     if (newPod.schedulingGates().isEmpty() && !oldPod.schedulingGates().isEmpty()) {
@@ -77,6 +78,11 @@ public final class PodChanges {
       actions.add(ActionType.UPDATE_POD_GENERATED_RESOURCE_CLAIM);
     }
     return actions;
+  }
+
+  /** Compares by the scheduler's own rule, under which a pod can shrink while upstream's figures stay the same. */
+  private static boolean takesMore(PodInfo more, PodInfo less) {
+    return !more.resources().onNode().fits(less.resources().onNode(), Resources.EMPTY);
   }
 
   /** Whether some resource is in the first list only, or more of it is. */
