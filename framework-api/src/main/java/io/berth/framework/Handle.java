@@ -8,12 +8,16 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Planning;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.Resources;
+import io.berth.framework.usage.Usage;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,26 @@ public interface Handle {
 
   /** The pod of this {@code namespace/name} as the cluster last told of it, or {@code null}; one that has ended may be missing. */
   @Nullable PodInfo pod(String key);
+
+  /**
+   * Returns live sums of pods' effective requests by key. They are exact at every extension point, in PreEnqueue and in hints too; a pod
+   * is allocated already when Reserve is called for it. Each call opens new books: call it at creation, and keep the result.
+   *
+   * @param key returns a pod's key, or {@code null} to leave the pod out; called once for each version of a pod
+   */
+  default <K> Usage<K> usage(Function<PodInfo, @Nullable K> key) {
+    return usage(key, pod -> pod.resources().onNode());
+  }
+
+  /** As {@link #usage(Function)}, counting another amount than the effective request. */
+  default <K> Usage<K> usage(Function<PodInfo, @Nullable K> key, Function<PodInfo, Resources> amount) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement usage()");
+  }
+
+  /** Returns the services for plugins that plan: the current cluster, trials and nominations. Not available while plugins are created. */
+  default Planning planning() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement planning()");
+  }
 
   /** Runs this profile's plugins. */
   PluginsRunner runner();

@@ -68,4 +68,9 @@ public interface PluginsRunner {
 
   /** Tells all {@link NominationExtensions} which victims of the pod's preemption stay after all. */
   default void runNominationExtensionsVictimsSpared(PodInfo pod, String nodeName, List<PodInfo> spared) {}
+
+  /** Returns the profile's plugins that restrict preemption, in order. */
+  default List<PreemptionExtensions> preemptionExtensions() {
+    return List.of();
+  }
 }

@@ -15,10 +15,9 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.event.ActionType;
+import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.event.ClusterEventWithHint;
-import io.berth.framework.event.EventResource;
-import io.berth.framework.event.QueueingHint;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
 import java.util.Objects;
@@ -30,8 +29,9 @@ import java.util.concurrent.CompletionStage;
  * Makes room for a pod that fits nowhere: finds the node where evicting pods of lower priority costs least, nominates the pod to it, and
  * evicts them. The evictions go on when the cycle is over; meanwhile the pod is kept out of the active queue.
  *
- * <p>Who may preempt, who may be evicted and who is spared can be changed by {@link PreemptionRules}. Plugins that hold resources for
- * nominated pods take part through {@link io.berth.framework.NominationExtensions}.
+ * <p>Who may preempt, who may be evicted and who is spared can be changed by {@link PreemptionRules} and by plugins with {@link
+ * io.berth.framework.PreemptionExtensions}. Plugins that hold resources for nominated pods take part through
+ * {@link io.berth.framework.NominationExtensions}.
  *
  * <p>Source: pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go and pkg/scheduler/framework/preemption/preemption.go
  * (Preempt), v1.37.2.
@@ -40,24 +40,21 @@ public final class DefaultPreemption implements PostFilterPlugin, PreEnqueuePlug
   /** The name under which it is configured. */
   public static final String NAME = "DefaultPreemption";
 
-  private static final String WAITING = "waiting for the preemption for this pod to be finished";
-  private static final Status GATED = Status.unresolvable(WAITING).withPlugin(NAME);
-
   private final Handle handle;
   private final PreemptorCheck preemptors;
   private final DryRun dryRun;
-  private final Preemptions preemptions;
+  private final PreemptionRules rules;
+  private final PreemptionExecutor executor;
   private final PreemptionObserver observer;
 
   private DefaultPreemption(
       Handle handle, DefaultPreemptionArgs args, PreemptionRules rules, PreemptionObserver observer) {
     this.handle = handle;
     this.observer = observer;
-    this.preemptors = new PreemptorCheck(handle, rules);
-    Budgets budgets = new Budgets();
-    handle.informer(ResourceKind.POD_DISRUPTION_BUDGETS).addHandler(budgets);
-    this.dryRun = new DryRun(handle, args, rules, budgets);
-    this.preemptions = new Preemptions(handle, new Evictor(handle, NAME));
+    this.rules = rules;
+    this.preemptors = new PreemptorCheck(handle);
+    this.dryRun = new DryRun(handle, args, DisruptionBudgets.of(handle));
+    this.executor = new PreemptionExecutor(handle, NAME);
   }
 
   /** As upstream configures it, to be put into a profile. */
@@ -95,18 +92,12 @@ public final class DefaultPreemption implements PostFilterPlugin, PreEnqueuePlug
 
   @Override
   public Status preEnqueue(PodInfo pod) {
-    PreemptionTask task = preemptions.find(pod);
-    return task != null && task.holdsBack() ? GATED : Status.SUCCESS;
+    return executor.preEnqueue(pod);
   }
 
-  /**
-   * The end of a pod lets a gated pod be looked at again; whether it is worth an attempt is for the plugins to say that rejected it.
-   */
   @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
-    return List.of(
-        ClusterEventWithHint.of(
-            EventResource.ASSIGNED_POD, ActionType.DELETE, (pod, oldObject, newObject) -> QueueingHint.QUEUE_SKIP));
+    return executor.eventsToRegister();
   }
 
   @Override
@@ -122,20 +113,19 @@ public final class DefaultPreemption implements PostFilterPlugin, PreEnqueuePlug
   }
 
   private PostFilterResult preempt(CycleState state, PodInfo pod, NodeToStatus statuses) {
-    PreemptionTask task = preemptions.find(pod);
-    if (task != null) {
-      task.turnedAway();
-      return PostFilterResult.unschedulable(WAITING);
+    if (executor.turnAway(pod)) {
+      return PostFilterResult.unschedulable(PreemptionExecutor.WAITING);
     }
     PodInfo latest = handle.pod(pod.key());
     if (latest == null || !latest.uid().equals(pod.uid())) {
       return new PostFilterResult(Status.error("pod \"" + pod.name() + "\" not found"), NominatingInfo.NOOP);
     }
-    if (preemptors.eligible(latest, statuses) instanceof PreemptionEligibility.NotEligible not) {
-      Set<String> waitsFor = not.plugin() == null ? Set.of() : Set.of(not.plugin());
+    AttemptRules attempt = new AttemptRules(rules, handle.runner().preemptionExtensions(), latest);
+    if (preemptors.eligible(latest, statuses, attempt.rules()) instanceof PreemptionEligibility.NotEligible not) {
+      Set<String> waitsFor = not.plugin() == null ? attempt.refusedBy() : Set.of(not.plugin());
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);
     }
-    DryRun.Found found = dryRun.candidates(state, latest, statuses);
+    DryRun.Found found = dryRun.candidates(state, latest, statuses, attempt.rules());
     Candidate best =
         found.candidates().isEmpty() ? null : NodeChoice.best(found.candidates(), handle.timers().now());
     if (observer != PreemptionObserver.NONE) {
@@ -148,17 +138,14 @@ public final class DefaultPreemption implements PostFilterPlugin, PreEnqueuePlug
       return new PostFilterResult(found.error(), NominatingInfo.NOOP);
     }
     String message = NoCandidates.message(handle.snapshot().nodes().size(), found.reasons());
-    return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR);
+    return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR, attempt.refusedBy());
   }
 
   private PostFilterResult actuate(CycleState state, PodInfo pod, Candidate best) {
-    Status told = handle.runner().runNominationExtensionsAddNominatedPod(state, pod, best.node(), best.victims());
-    if (!told.isSuccess()) {
-      // Some plugins may have taken note of it.
-      handle.runner().runNominationExtensionsVictimsSpared(pod, best.node(), best.victims());
-      return new PostFilterResult(told, NominatingInfo.NOOP);
+    Status started = executor.preempt(state, pod, best.node(), best.victims());
+    if (!started.isSuccess()) {
+      return new PostFilterResult(started, NominatingInfo.NOOP);
     }
-    preemptions.begin(pod, best);
     String message =
         "found a potential placement for pod on node " + best.node() + ", preempting " + best.victims().size() + " victims";
     return new PostFilterResult(Status.of(Code.SUCCESS, message), NominatingInfo.override(best.node()));

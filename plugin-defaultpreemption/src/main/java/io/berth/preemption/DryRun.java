@@ -5,6 +5,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NodeToStatus;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -23,16 +24,14 @@ import java.util.Map;
 final class DryRun {
   private final Handle handle;
   private final DefaultPreemptionArgs args;
-  private final PreemptionRules rules;
-  private final Budgets budgets;
+  private final DisruptionBudgets budgets;
   private final KnownTrials known;
 
-  DryRun(Handle handle, DefaultPreemptionArgs args, PreemptionRules rules, Budgets budgets) {
+  DryRun(Handle handle, DefaultPreemptionArgs args, DisruptionBudgets budgets) {
     this.handle = handle;
     this.args = args;
-    this.rules = rules;
     this.budgets = budgets;
-    this.known = new KnownTrials(handle, rules, budgets);
+    this.known = new KnownTrials(handle, budgets);
   }
 
   /**
@@ -54,9 +53,9 @@ final class DryRun {
     }
   }
 
-  Found candidates(CycleState state, PodInfo preemptor, NodeToStatus statuses) {
+  Found candidates(CycleState state, PodInfo preemptor, NodeToStatus statuses, PreemptionRules rules) {
     List<NodeInfo> potential = statuses.nodesForStatusCode(Code.UNSCHEDULABLE);
-    KnownTrials.OfPod earlier = known.of(state, preemptor);
+    KnownTrials.OfPod earlier = known.of(state, preemptor, rules);
     List<Candidate> violating = new ArrayList<>();
     List<Candidate> found = new ArrayList<>();
     List<NodeInfo> others = new ArrayList<>();

@@ -5,6 +5,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.VictimOrder;
+import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.HashMap;
@@ -26,8 +27,7 @@ final class KnownTrials implements NodeChanges.Listener {
   private static final int FEW = 64;
 
   private final Handle handle;
-  private final Budgets budgets;
-  private final boolean usable;
+  private final DisruptionBudgets budgets;
   private final Map<Kind, ByNode> kinds =
       new LinkedHashMap<>(KINDS, 1, true) {
         @Override
@@ -61,10 +61,9 @@ final class KnownTrials implements NodeChanges.Listener {
     }
   }
 
-  KnownTrials(Handle handle, PreemptionRules rules, Budgets budgets) {
+  KnownTrials(Handle handle, DisruptionBudgets budgets) {
     this.handle = handle;
     this.budgets = budgets;
-    this.usable = rules.victim() == VictimEligibility.ALL && rules.order() == VictimOrder.UPSTREAM;
     handle.nodeChanges().addListener(this);
   }
 
@@ -79,7 +78,8 @@ final class KnownTrials implements NodeChanges.Listener {
   }
 
   /** What is known of pods like this one; {@code null} if nothing can be. For one cycle. */
-  @Nullable OfPod of(CycleState state, PodInfo preemptor) {
+  @Nullable OfPod of(CycleState state, PodInfo preemptor, PreemptionRules rules) {
+    boolean usable = rules.victim() == VictimEligibility.ALL && rules.order() == VictimOrder.UPSTREAM;
     Object signature = usable ? handle.runner().filterSignature(state, preemptor) : null;
     if (signature == null) {
       return null;

@@ -4,6 +4,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.PluginsRunner;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ final class NodeTrial {
 
   private final PluginsRunner runner;
   private final PreemptionRules rules;
-  private final Budgets budgets;
+  private final DisruptionBudgets budgets;
   private final CycleState state;
   private final PodInfo preemptor;
   private final NodeInfo node;
@@ -37,7 +38,8 @@ final class NodeTrial {
    *
    * @param state a copy, for this dry run alone
    */
-  NodeTrial(PluginsRunner runner, PreemptionRules rules, Budgets budgets, CycleState state, PodInfo preemptor, NodeInfo node) {
+  NodeTrial(
+      PluginsRunner runner, PreemptionRules rules, DisruptionBudgets budgets, CycleState state, PodInfo preemptor, NodeInfo node) {
     this.runner = runner;
     this.rules = rules;
     this.budgets = budgets;
@@ -105,11 +107,11 @@ final class NodeTrial {
   }
 
   private Result reprieve(List<PodInfo> potential) {
-    Budgets.Account account = budgets.open();
+    DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
     List<PodInfo> violating = new ArrayList<>(0);
     List<PodInfo> others = new ArrayList<>(potential.size());
     for (PodInfo victim : potential) {
-      (account.violates(victim) ? violating : others).add(victim);
+      (account.take(victim) != null ? violating : others).add(victim);
     }
     if (!spare(violating)) {
       return new Result.Not(failure);

@@ -10,6 +10,7 @@ import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.Health;
 import io.berth.scheduler.internal.events.PodStore;
 import io.berth.scheduler.internal.events.Stores;
+import io.berth.scheduler.internal.planning.UsageFeed;
 import io.berth.scheduler.internal.queue.Nominator;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.RunnerServices;
@@ -39,6 +40,7 @@ record EngineParts(
     RandomGenerator random,
     SchedulerCache cache,
     PodStore pods,
+    UsageFeed usage,
     Stores stores,
     Map<Class<?>, Object> shared,
     NodeChanges nodeChanges,
@@ -59,6 +61,7 @@ record EngineParts(
                 : builder.schedulingExecutor);
     Executor work =
         builder.workExecutor == null ? Objects.requireNonNull(own).workExecutor() : builder.workExecutor;
+    SchedulerCache cache = new SchedulerCache();
     PodStore pods = new PodStore();
     NodeChanges nodeChanges = new NodeChanges();
     return new EngineParts(
@@ -71,8 +74,9 @@ record EngineParts(
         thread,
         work,
         builder.random == null ? OwnThreads.random() : builder.random,
-        new SchedulerCache(),
+        cache,
         pods,
+        new UsageFeed(cache, pods),
         new Stores(),
         new HashMap<>(),
         nodeChanges,

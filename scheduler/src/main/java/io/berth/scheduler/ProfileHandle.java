@@ -22,6 +22,9 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.Resources;
+import io.berth.framework.usage.Usage;
+import io.berth.framework.usage.UsageBooks;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -30,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +101,11 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   @Override
   public @Nullable PodInfo pod(String key) {
     return parts.pods().get(key);
+  }
+
+  @Override
+  public <K> Usage<K> usage(Function<PodInfo, @Nullable K> key, Function<PodInfo, Resources> amount) {
+    return parts.usage().add(new UsageBooks<K>(key, amount));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.berth.simulator;
 
-import io.berth.framework.selector.Selector;
-import io.berth.framework.selector.SelectorException;
+import io.berth.framework.disruption.Budget;
+import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.simulator.internal.Beans;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,20 +30,8 @@ final class Budgets {
 
   /** The pods that the budget's selector picks; for many pods. */
   static Predicate<Pod> covering(PodDisruptionBudget budget) {
-    if (budget.getSpec() == null) {
-      return pod -> false;
-    }
-    Selector selector;
-    try {
-      selector = Selector.of(budget.getSpec().getSelector());
-    } catch (SelectorException invalid) {
-      return pod -> false; // as upstream: an invalid selector picks nothing
-    }
-    String namespace = budget.getMetadata().getNamespace();
-    return pod -> {
-      Map<String, String> labels = pod.getMetadata().getLabels();
-      return Objects.equals(namespace, pod.getMetadata().getNamespace()) && selector.matches(labels == null ? Map.of() : labels);
-    };
+    Budget parsed = Budget.of(budget);
+    return pod -> parsed.covers(pod, DisruptionBudgets.Purpose.EVICTION);
   }
 
   /** A loaded budget, ours alone, whose status says how many may go counts as one that the controller has seen. */

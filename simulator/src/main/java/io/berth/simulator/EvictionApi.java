@@ -3,6 +3,7 @@ package io.berth.simulator;
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.disruption.Budget;
 import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
@@ -39,7 +40,7 @@ final class EvictionApi {
     if (pod == null) {
       return new EvictionOutcome.AlreadyGone();
     }
-    if (!isProtected(pod)) {
+    if (!Budget.appliesToEvictionOf(pod)) {
       return delete(pod, uid, gracePeriodSeconds);
     }
     List<PodDisruptionBudget> budgets = budgetsOf(pod);
@@ -51,7 +52,7 @@ final class EvictionApi {
       return delete(pod, uid, gracePeriodSeconds);
     }
     PodDisruptionBudget budget = budgets.get(0);
-    if (mayGoWithoutBudget(pod, budget)) {
+    if (!Budget.of(budget).chargesEvictionOf(pod)) {
       // as upstream, which takes any conflict here for a pod that became healthy meanwhile
       return objects.checkUid(ResourceKind.PODS, pod, uid) == null
           ? delete(pod, uid, gracePeriodSeconds)
@@ -61,26 +62,10 @@ final class EvictionApi {
     return refusal != null ? refusal : delete(pod, uid, gracePeriodSeconds);
   }
 
-  private static boolean isProtected(Pod pod) {
-    return !PodRules.isFinished(pod) && !PodRules.phase(pod).equals("Pending") && !PodRules.isTerminating(pod);
-  }
-
   private List<PodDisruptionBudget> budgetsOf(Pod pod) {
     return core.table(ResourceKind.POD_DISRUPTION_BUDGETS).list(pod.getMetadata().getNamespace()).stream()
         .filter(budget -> Budgets.covers(budget, pod))
         .toList();
-  }
-
-  /** An unhealthy pod does not count towards its budget, and may go when the application is whole. */
-  private static boolean mayGoWithoutBudget(Pod pod, PodDisruptionBudget budget) {
-    if (PodRules.isReady(pod)) {
-      return false;
-    }
-    if ("AlwaysAllow".equals(budget.getSpec().getUnhealthyPodEvictionPolicy())) {
-      return true;
-    }
-    PodDisruptionBudgetStatus status = Budgets.status(budget);
-    return status.getDesiredHealthy() > 0 && status.getCurrentHealthy() >= status.getDesiredHealthy();
   }
 
   private @Nullable EvictionOutcome checkAndDecrement(Pod pod, PodDisruptionBudget budget) {

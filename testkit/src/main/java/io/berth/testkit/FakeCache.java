@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ public final class FakeCache {
   private final Map<String, NodeInfo> nodes = new LinkedHashMap<>();
   private final Map<String, NodeInfo> told = new LinkedHashMap<>();
   private final List<SnapshotListener> listeners = new ArrayList<>();
+  private final List<Consumer<PodInfo>> podListeners = new ArrayList<>();
   private View view = new View(List.of(), 0);
 
   private record View(List<NodeInfo> nodes, long version) implements Snapshot {
@@ -69,18 +72,23 @@ public final class FakeCache {
       throw new IllegalArgumentException(pod.key() + " is on node \"" + pod.nodeName() + "\", which is not one of " + nodes.keySet());
     }
     nodes.put(node.name(), (node.pod(pod.uid()) == null ? node : node.withoutPod(pod.uid())).withPod(pod));
+    podChanged(pod);
     return this;
   }
 
   /** Takes a pod off its node. */
   public FakeCache remove(PodInfo pod) {
     nodes.computeIfPresent(pod.nodeName(), (name, node) -> node.withoutPod(pod.uid()));
+    podChanged(pod);
     return this;
   }
 
   /** Removes a node with its pods. */
   public FakeCache removeNode(String name) {
-    nodes.remove(name);
+    NodeInfo removed = nodes.remove(name);
+    if (removed != null) {
+      removed.pods().forEach(this::podChanged);
+    }
     return this;
   }
 
@@ -122,6 +130,21 @@ public final class FakeCache {
   /** The snapshot that was made last. */
   public Snapshot lastSnapshot() {
     return view;
+  }
+
+  /** Returns the pod with this UID, or {@code null} if it is on no node. */
+  @Nullable PodInfo pod(String uid) {
+    return nodes.values().stream().map(node -> node.pod(uid)).filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
+  /** Calls the listener with each pod now, and later with each pod that is put or removed. */
+  void onPodChange(Consumer<PodInfo> listener) {
+    podListeners.add(listener);
+    nodes.values().forEach(node -> node.pods().forEach(listener));
+  }
+
+  private void podChanged(PodInfo pod) {
+    podListeners.forEach(listener -> listener.accept(pod));
   }
 
   private List<NodeChange> changes() {

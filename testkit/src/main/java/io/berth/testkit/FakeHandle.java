@@ -23,6 +23,9 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.Resources;
+import io.berth.framework.usage.Usage;
+import io.berth.framework.usage.UsageBooks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +64,8 @@ public final class FakeHandle implements Handle {
   private final RandomGenerator random = new SplittableRandom(1);
   private FeatureGates gates = FeatureGates.defaults();
   private EffectiveRequests requests = EffectiveRequests.upstream();
-  private SchedulerMetrics metrics = SchedulerMetrics.NONE;
+  private final RecordingMetrics recordedMetrics = new RecordingMetrics();
+  private SchedulerMetrics metrics = recordedMetrics;
   private String profileName = Profile.DEFAULT_SCHEDULER_NAME;
 
   /** A handle to an empty cluster. */
@@ -136,6 +141,11 @@ public final class FakeHandle implements Handle {
     return events;
   }
 
+  /** Returns the plugin's own metrics, unless {@link #metrics(SchedulerMetrics)} has replaced the recorder. */
+  public RecordingMetrics recordedMetrics() {
+    return recordedMetrics;
+  }
+
   /** Time and both executors; tasks run when the test says so. */
   public FakeTimers time() {
     return time;
@@ -188,6 +198,12 @@ public final class FakeHandle implements Handle {
     int slash = key.indexOf('/');
     Pod pod = objects(ResourceKind.PODS).get(key.substring(0, slash), key.substring(slash + 1));
     return pod == null ? null : PodInfo.of(pod, requests);
+  }
+
+  /** Counts the pods of {@link #cache()}, which stand for bound and reserved pods, and those of {@code objects(ResourceKind.PODS)}. */
+  @Override
+  public <K> Usage<K> usage(Function<PodInfo, @Nullable K> key, Function<PodInfo, Resources> amount) {
+    return FakeUsageFeed.feed(this, new UsageBooks<K>(key, amount));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreScorePlugin;
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.ReservePlugin;
 import io.berth.framework.ScoreExtensions;
 import io.berth.framework.ScorePlugin;
@@ -162,6 +163,11 @@ final class FakeRunner implements PluginsRunner {
   @Override
   public void runNominationExtensionsVictimsSpared(PodInfo pod, String nodeName, List<PodInfo> spared) {
     of(NominationExtensions.class).forEach(plugin -> plugin.victimsSpared(pod, nodeName, spared));
+  }
+
+  @Override
+  public List<PreemptionExtensions> preemptionExtensions() {
+    return of(PreemptionExtensions.class);
   }
 
   private interface Call {

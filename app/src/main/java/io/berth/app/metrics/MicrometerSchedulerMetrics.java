@@ -1,8 +1,12 @@
 package io.berth.app.metrics;
 
 import io.berth.app.metrics.Histograms.Buckets;
+import io.berth.framework.metrics.Counter;
+import io.berth.framework.metrics.Gauge;
+import io.berth.framework.metrics.Histogram;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 
 /**
  * Upstream's scheduler metrics in a Micrometer registry. A Prometheus registry shows them under upstream's names, labels and buckets
@@ -18,11 +22,13 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
 
   private final Histograms histograms;
   private final Counters counters;
+  private final PluginMeters plugins;
 
   /** Registers each meter when it is first used. */
   public MicrometerSchedulerMetrics(MeterRegistry registry) {
     this.histograms = new Histograms(registry);
     this.counters = new Counters(registry);
+    this.plugins = new PluginMeters(registry);
   }
 
   @Override
@@ -177,5 +183,20 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
   @Override
   public void podIgnored(String reason) {
     counters.increment("scheduler.pods.ignored", "reason", reason);
+  }
+
+  @Override
+  public Counter counter(String name, String help, String... labelNames) {
+    return plugins.counter(name, help, List.of(labelNames));
+  }
+
+  @Override
+  public Gauge gauge(String name, String help, String... labelNames) {
+    return plugins.gauge(name, help, List.of(labelNames));
+  }
+
+  @Override
+  public Histogram histogram(String name, String help, double[] buckets, String... labelNames) {
+    return plugins.histogram(name, help, buckets.clone(), List.of(labelNames));
   }
 }

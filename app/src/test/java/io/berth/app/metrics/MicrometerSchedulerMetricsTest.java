@@ -1,7 +1,9 @@
 package io.berth.app.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.framework.metrics.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.concurrent.TimeUnit;
@@ -82,5 +84,34 @@ final class MicrometerSchedulerMetricsTest {
         .contains(
             "dynamic_resource_allocation_resourceclaim_creates_total"
                 + "{admin_access=\"false\",owner_api_group=\"\",owner_api_kind=\"Pod\",status=\"success\"} 1.0");
+  }
+
+  @Test
+  void pluginMetricsAreScrapedUnderTheirOwnNames() {
+    metrics.counter("quota_rejections_total", "Rejected pods.", "team").increment("a");
+    metrics.counter("quota_rejections_total", "Rejected pods.", "team").add(2, "a");
+    metrics.histogram("quota_wait_seconds", "Waits.", new double[] {1, 5}).observe(3);
+    assertThat(registry.scrape())
+        .contains("# HELP quota_rejections_total Rejected pods.", "quota_rejections_total{team=\"a\"} 3.0")
+        .contains("quota_wait_seconds_bucket{le=\"1.0\"} 0", "quota_wait_seconds_bucket{le=\"5.0\"} 1");
+  }
+
+  @Test
+  void aRemovedGaugeSeriesIsAbsentUntilItIsSetAgain() {
+    Gauge used = metrics.gauge("quota_used_cores", "Cores in use.", "team");
+    used.set(1, "a");
+    used.remove("a");
+    assertThat(registry.scrape()).doesNotContain("quota_used_cores{");
+    used.set(1, "a");
+    metrics.gauge("quota_used_cores", "Cores in use.", "team").set(2.5, "a");
+    assertThat(registry.scrape()).contains("quota_used_cores{team=\"a\"} 2.5");
+  }
+
+  @Test
+  void misusedPluginMetricsAreRefusedWithTheCause() {
+    Gauge used = metrics.gauge("used", "Use.", "team");
+    assertThatThrownBy(() -> used.set(1)).hasMessage("metric used needs one value for each of [team], not []");
+    assertThatThrownBy(() -> metrics.counter("used", "Use.")).hasMessageContaining("is already a gauge with labels [team]");
+    assertThatThrownBy(() -> metrics.counter("my metric", "Use.")).hasMessageContaining("names must match");
   }
 }

@@ -111,4 +111,27 @@ public interface SchedulerMetrics {
    * @param reason why
    */
   default void podIgnored(String reason) {}
+
+  /**
+   * Returns a plugin's own counter. Calls with the same name share their series, and must have the same label names.
+   *
+   * @param name the Prometheus name, such as {@code team_quota_rejections_total}
+   */
+  default Counter counter(String name, String help, String... labelNames) {
+    return (amount, labelValues) -> {};
+  }
+
+  /** Returns a plugin's own gauge; see {@link #counter}. */
+  default Gauge gauge(String name, String help, String... labelNames) {
+    return Gauge.NONE;
+  }
+
+  /**
+   * Returns a plugin's own histogram; see {@link #counter}.
+   *
+   * @param buckets the upper bounds, each above zero
+   */
+  default Histogram histogram(String name, String help, double[] buckets, String... labelNames) {
+    return (value, labelValues) -> {};
+  }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,12 @@ public final class SchedulerCache {
   private final Map<String, PodInfo> pods = new HashMap<>();
   private final Map<String, PodInfo> assumed = new LinkedHashMap<>();
   private final SnapshotBuilder snapshots = new SnapshotBuilder();
+  private Consumer<PodInfo> podChanged = pod -> {};
+
+  /** Sets the callback that runs after a pod is put on a node, changed there or taken off. */
+  public void onPodChange(Consumer<PodInfo> callback) {
+    podChanged = callback;
+  }
 
   /** Brings the snapshot up to date; the cost is that of what has changed. */
   public SnapshotDelta updateSnapshot() {
@@ -63,6 +70,7 @@ public final class SchedulerCache {
     }
     put(pod);
     assumed.put(pod.uid(), pod);
+    podChanged.accept(pod);
     return Status.SUCCESS;
   }
 
@@ -85,6 +93,7 @@ public final class SchedulerCache {
           "pod " + pod.uid() + "(" + pod.key() + ") is not assumed, so it cannot be removed or forgotten");
     }
     take(known);
+    podChanged.accept(known);
     return Status.SUCCESS;
   }
 
@@ -98,6 +107,7 @@ public final class SchedulerCache {
       take(known);
     }
     put(pod);
+    podChanged.accept(pod);
   }
 
   /** The pod is gone, assumed or not. */
@@ -105,6 +115,7 @@ public final class SchedulerCache {
     PodInfo known = pods.get(pod.uid());
     if (known != null) {
       take(known);
+      podChanged.accept(known);
     }
   }
 

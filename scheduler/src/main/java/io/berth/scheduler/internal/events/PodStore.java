@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PodStore {
   private final Map<String, PodInfo> pods = new HashMap<>();
+  private Consumer<PodInfo> changed = pod -> {};
+
+  /** Sets the callback that runs after a pod is added, replaced or removed. */
+  public void onChange(Consumer<PodInfo> callback) {
+    changed = callback;
+  }
 
   /** The pod with this {@code namespace/name}, or {@code null}. */
   public @Nullable PodInfo get(String key) {
@@ -32,9 +39,11 @@ public final class PodStore {
 
   void put(PodInfo pod) {
     pods.put(pod.key(), pod);
+    changed.accept(pod);
   }
 
   void remove(PodInfo pod) {
     pods.remove(pod.key());
+    changed.accept(pod);
   }
 }

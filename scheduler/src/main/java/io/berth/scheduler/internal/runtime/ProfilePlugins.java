@@ -13,11 +13,13 @@ import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreScorePlugin;
+import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Profile;
 import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.ReservePlugin;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.SnapshotListener;
+import io.berth.framework.planning.TrialExtensions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +44,7 @@ public final class ProfilePlugins {
   final List<PreBindPlugin> preBind;
   final List<BindPlugin> bind;
   final List<PostBindPlugin> postBind;
+  final List<PreemptionExtensions> preemptionExtensions;
 
   private final Map<String, Plugin> byName;
   private final Map<String, Integer> weights;
@@ -63,6 +66,7 @@ public final class ProfilePlugins {
     this.preBind = at(profile, ExtensionPoint.PRE_BIND, PreBindPlugin.class);
     this.bind = at(profile, ExtensionPoint.BIND, BindPlugin.class);
     this.postBind = at(profile, ExtensionPoint.POST_BIND, PostBindPlugin.class);
+    this.preemptionExtensions = of(PreemptionExtensions.class);
   }
 
   /**
@@ -116,6 +120,11 @@ public final class ProfilePlugins {
   /** Those that hold something for nominated pods. */
   public List<NominationExtensions> nominationExtensions() {
     return of(NominationExtensions.class);
+  }
+
+  /** Returns the plugins that follow trials in their own records. */
+  public List<TrialExtensions> trialExtensions() {
+    return of(TrialExtensions.class);
   }
 
   /** Those that may keep a pod out of the active queue. */

@@ -10,6 +10,7 @@ import io.berth.framework.PluginFailedException;
 import io.berth.framework.PluginsRunner;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Profile;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
@@ -203,6 +204,11 @@ public final class ProfileRunner implements PluginsRunner {
   @Override
   public void runNominationExtensionsVictimsSpared(PodInfo pod, String nodeName, List<PodInfo> spared) {
     nomination.victimsSpared(pod, nodeName, spared);
+  }
+
+  @Override
+  public List<PreemptionExtensions> preemptionExtensions() {
+    return plugins.preemptionExtensions;
   }
 
   /** A nomination is lost; all that hold something for it let go. */

@@ -1,4 +1,4 @@
-package io.berth.preemption;
+package io.berth.framework.disruption;
 
 import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
@@ -45,11 +45,11 @@ final class PreemptionTask {
    * @param ended called on the scheduler's own thread when nothing is open any more
    */
   PreemptionTask(
-      Handle handle, Evictor evictor, PodInfo preemptor, Candidate candidate, List<PodInfo> victims, Consumer<PreemptionTask> ended) {
+      Handle handle, Evictor evictor, PodInfo preemptor, String node, List<PodInfo> victims, Consumer<PreemptionTask> ended) {
     this.handle = handle;
     this.evictor = evictor;
     this.preemptor = preemptor;
-    this.node = candidate.node();
+    this.node = node;
     this.victims = List.copyOf(victims);
     this.ended = ended;
     this.start = handle.timers().nanoTime();

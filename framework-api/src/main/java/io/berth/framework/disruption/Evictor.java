@@ -1,4 +1,4 @@
-package io.berth.preemption;
+package io.berth.framework.disruption;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodInPreBind;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/preemption/executor.go (PreemptPod), v1.37.2.
  */
 final class Evictor {
-  static final String DISRUPTION_TARGET = "DisruptionTarget";
-  static final String PREEMPTION_BY_SCHEDULER = "PreemptionByScheduler";
+  private static final String DISRUPTION_TARGET = "DisruptionTarget";
+  private static final String PREEMPTION_BY_SCHEDULER = "PreemptionByScheduler";
 
   private final Handle handle;
   private final String plugin;
@@ -93,6 +93,11 @@ final class Evictor {
                 sameStatus ? old.getLastTransitionTime() : handle.timers().now().truncatedTo(ChronoUnit.SECONDS).toString())
             .build();
     return handle.writes().patchPodStatus(ref, new PodStatusPatch(List.of(condition), null)).thenApply(Evictor::marked);
+  }
+
+  static boolean isMarked(PodInfo pod) {
+    PodCondition condition = condition(pod.pod());
+    return condition != null && "True".equals(condition.getStatus()) && PREEMPTION_BY_SCHEDULER.equals(condition.getReason());
   }
 
   private static @Nullable PodCondition condition(Pod pod) {

@@ -1,4 +1,4 @@
-package io.berth.preemption;
+package io.berth.framework.disruption;
 
 import java.time.Duration;
 

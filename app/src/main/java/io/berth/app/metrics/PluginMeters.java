@@ -1,0 +1,113 @@
+package io.berth.app.metrics;
+
+import io.berth.framework.metrics.Counter;
+import io.berth.framework.metrics.Gauge;
+import io.berth.framework.metrics.Histogram;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Plugins' own metrics in a Micrometer registry. Thread-safe. */
+final class PluginMeters {
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z][a-zA-Z0-9_]*");
+
+  private final MeterRegistry registry;
+  private final Map<String, String> declarations = new ConcurrentHashMap<>();
+  private final Map<String, Gauge> gauges = new ConcurrentHashMap<>();
+
+  PluginMeters(MeterRegistry registry) {
+    this.registry = registry;
+  }
+
+  Counter counter(String name, String help, List<String> labels) {
+    declare("counter", name, labels);
+    var family =
+        new Family<>(
+            name, labels, tags -> io.micrometer.core.instrument.Counter.builder(name).description(help).tags(tags).register(registry));
+    return (amount, values) -> family.get(values).increment(amount);
+  }
+
+  Histogram histogram(String name, String help, double[] buckets, List<String> labels) {
+    declare("histogram", name, labels);
+    var family =
+        new Family<>(
+            name,
+            labels,
+            tags -> DistributionSummary.builder(name).description(help).tags(tags).serviceLevelObjectives(buckets).register(registry));
+    return (value, values) -> family.get(values).record(value);
+  }
+
+  Gauge gauge(String name, String help, List<String> labels) {
+    declare("gauge", name, labels);
+    return gauges.computeIfAbsent(name, same -> new SettableGauge(new Family<>(name, labels, tags -> register(name, help, tags))));
+  }
+
+  private GaugeSeries register(String name, String help, Tags tags) {
+    AtomicLong bits = new AtomicLong();
+    var builder = io.micrometer.core.instrument.Gauge.builder(name, () -> Double.longBitsToDouble(bits.get()));
+    return new GaugeSeries(builder.description(help).tags(tags).register(registry), bits);
+  }
+
+  private void declare(String type, String name, List<String> labels) {
+    if (!NAME.matcher(name).matches() || !labels.stream().allMatch(NAME.asMatchPredicate())) {
+      throw new IllegalArgumentException("metric " + name + " with labels " + labels + ": names must match " + NAME);
+    }
+    String declaration = type + " with labels " + labels;
+    String earlier = declarations.putIfAbsent(name, declaration);
+    if (earlier != null && !earlier.equals(declaration)) {
+      throw new IllegalArgumentException("metric " + name + " is already a " + earlier + "; use another name for a " + declaration);
+    }
+  }
+
+  private record GaugeSeries(Meter meter, AtomicLong bits) {}
+
+  private final class SettableGauge implements Gauge {
+    private final Family<GaugeSeries> family;
+
+    SettableGauge(Family<GaugeSeries> family) {
+      this.family = family;
+    }
+
+    @Override
+    public synchronized void set(double value, String... labelValues) {
+      family.get(labelValues).bits().set(Double.doubleToLongBits(value));
+    }
+
+    @Override
+    public synchronized void remove(String... labelValues) {
+      GaugeSeries removed = family.series().remove(List.of(labelValues));
+      if (removed != null) {
+        registry.remove(removed.meter());
+      }
+    }
+  }
+
+  /** The series of one metric by label values, each registered on first use. */
+  private record Family<M>(String name, List<String> labels, Function<Tags, M> register, Map<List<String>, M> series) {
+    Family(String name, List<String> labels, Function<Tags, M> register) {
+      this(name, labels, register, new ConcurrentHashMap<>());
+    }
+
+    M get(String... values) {
+      return series.computeIfAbsent(List.of(values), key -> register.apply(tags(key)));
+    }
+
+    private Tags tags(List<String> values) {
+      if (values.size() != labels.size()) {
+        throw new IllegalArgumentException("metric " + name + " needs one value for each of " + labels + ", not " + values);
+      }
+      Tags tags = Tags.empty();
+      for (int i = 0; i < values.size(); i++) {
+        tags = tags.and(labels.get(i), values.get(i));
+      }
+      return tags;
+    }
+  }
+}

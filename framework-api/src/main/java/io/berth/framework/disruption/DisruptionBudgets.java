@@ -1,0 +1,143 @@
+package io.berth.framework.disruption;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.ResourceEventHandler;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An index of PodDisruptionBudgets: which budget covers which pod, and how many disruptions are left. Not thread-safe.
+ *
+ * <p>Source: pkg/scheduler/framework/preemption/util.go and pkg/registry/core/pod/storage/eviction.go, v1.37.2.
+ */
+public final class DisruptionBudgets implements ResourceEventHandler<PodDisruptionBudget> {
+  /** The two readings of a budget in Kubernetes 1.37. */
+  public enum Purpose {
+    /** The eviction API's: {@code selector: {}} covers all pods of the namespace. */
+    EVICTION,
+    /** DefaultPreemption's: {@code selector: {}} covers no pod, and no budget covers a pod without labels. */
+    PREEMPTION
+  }
+
+  private final Map<String, Map<String, Budget>> byNamespace = new HashMap<>();
+  private long version;
+
+  private DisruptionBudgets() {}
+
+  /** Returns the scheduler's live index. Call it when the plugin is created, and list the kind in the plugin's {@code reads()}. */
+  public static DisruptionBudgets of(Handle handle) {
+    Informer<PodDisruptionBudget> informer = handle.informer(ResourceKind.POD_DISRUPTION_BUDGETS);
+    return handle.shared(
+        DisruptionBudgets.class,
+        () -> {
+          DisruptionBudgets budgets = new DisruptionBudgets();
+          informer.addHandler(budgets);
+          return budgets;
+        });
+  }
+
+  /** Returns an index of these objects. */
+  public static DisruptionBudgets of(Collection<PodDisruptionBudget> objects) {
+    DisruptionBudgets budgets = new DisruptionBudgets();
+    objects.forEach(budgets::onAdd);
+    return budgets;
+  }
+
+  @Override
+  public void onAdd(PodDisruptionBudget object) {
+    version++;
+    Budget budget = Budget.of(object);
+    byNamespace.computeIfAbsent(budget.namespace(), namespace -> new TreeMap<>()).put(budget.name(), budget);
+  }
+
+  @Override
+  public void onUpdate(PodDisruptionBudget oldObject, PodDisruptionBudget newObject) {
+    onAdd(newObject);
+  }
+
+  @Override
+  public void onDelete(PodDisruptionBudget object, boolean finalStateUnknown) {
+    version++;
+    String namespace = Budget.namespaceOf(object);
+    Map<String, Budget> budgets = byNamespace.get(namespace);
+    if (budgets != null && budgets.remove(object.getMetadata().getName()) != null && budgets.isEmpty()) {
+      byNamespace.remove(namespace);
+    }
+  }
+
+  /** Returns a number that increases with each change. */
+  public long version() {
+    return version;
+  }
+
+  /** Returns all budgets, sorted by key. */
+  public List<Budget> all() {
+    return byNamespace.values().stream().flatMap(budgets -> budgets.values().stream()).sorted(Comparator.comparing(Budget::key)).toList();
+  }
+
+  /** Returns the budgets that cover the pod, sorted by name. */
+  public List<Budget> covering(PodInfo pod, Purpose purpose) {
+    Map<String, Budget> budgets = byNamespace.get(pod.namespace());
+    if (budgets == null) {
+      return List.of();
+    }
+    List<Budget> covering = new ArrayList<>(0);
+    for (Budget budget : budgets.values()) {
+      if (budget.selects(pod.labels(), purpose)) {
+        covering.add(budget);
+      }
+    }
+    return covering;
+  }
+
+  /** Starts a count of planned disruptions. It changes no budget, and is valid until a budget changes. */
+  public Account open(Purpose purpose) {
+    return new Account(purpose);
+  }
+
+  /** The disruptions that are left while victims are chosen. */
+  public final class Account {
+    private final Purpose purpose;
+    private final Map<Budget, Integer> taken = new HashMap<>();
+
+    private Account(Purpose purpose) {
+      this.purpose = purpose;
+    }
+
+    /** Returns how many more disruptions the budget allows. */
+    public int left(Budget budget) {
+      return (purpose == Purpose.EVICTION ? budget.evictionsAllowed() : budget.disruptionsAllowed()) - taken.getOrDefault(budget, 0);
+    }
+
+    /**
+     * Charges the pod's disruption to its budgets, up to the first that is exhausted.
+     *
+     * @return the budget that forbids the disruption, or {@code null}; the eviction API also refuses a running pod with two budgets
+     */
+    public @Nullable Budget take(PodInfo pod) {
+      List<Budget> budgets = covering(pod, purpose);
+      if (purpose == Purpose.EVICTION && budgets.size() > 1 && Budget.appliesToEvictionOf(pod.pod())) {
+        return budgets.get(1);
+      }
+      for (Budget budget : budgets) {
+        if (purpose == Purpose.EVICTION ? budget.chargesEvictionOf(pod.pod()) : !budget.isDisrupted(pod)) {
+          if (left(budget) <= 0) {
+            return budget;
+          }
+          taken.merge(budget, 1, Integer::sum);
+        }
+      }
+      return null;
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.berth.framework.disruption;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
+import io.berth.framework.event.QueueingHint;
+import io.berth.framework.model.PodInfo;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out preemptions for a PostFilter plugin: removes the victims, holds their preemptor back meanwhile, and wakes it. A bound victim
+ * is marked as a disruption target and deleted; a victim in Permit or PreBind is sent back to the queue. For the scheduler's thread.
+ *
+ * <p>The plugin delegates its {@link #preEnqueue} and {@link #eventsToRegister} here, and starts its PostFilter with {@link #turnAway}.
+ *
+ * <p>Source: pkg/scheduler/framework/preemption/executor.go (Executor), v1.37.2.
+ */
+public final class PreemptionExecutor {
+  /** The reason shown for a pod whose preemption is in progress. */
+  public static final String WAITING = "waiting for the preemption for this pod to be finished";
+
+  private static final Logger LOG = LoggerFactory.getLogger(PreemptionExecutor.class);
+  private static final int REMEMBERED_FAILURES = 1000;
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+
+  private final Handle handle;
+  private final Evictor evictor;
+  private final Status gated;
+  private final Map<String, PreemptionTask> running = new HashMap<>();
+  private final Map<String, Integer> failures =
+      new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Integer> eldest) {
+          return size() > REMEMBERED_FAILURES;
+        }
+      };
+
+  /** Creates an executor that acts in the name of a plugin. */
+  public PreemptionExecutor(Handle handle, String pluginName) {
+    this.handle = handle;
+    this.evictor = new Evictor(handle, pluginName);
+    this.gated = Status.unresolvable(WAITING).withPlugin(pluginName);
+  }
+
+  /** Returns whether the pod's status shows that a scheduler has preempted it. */
+  public static boolean isVictim(PodInfo pod) {
+    return Evictor.isMarked(pod);
+  }
+
+  /** Returns a rejection while the pod's victims are being removed, and success otherwise. */
+  public Status preEnqueue(PodInfo pod) {
+    PreemptionTask task = running.get(pod.uid());
+    return task != null && task.holdsBack() ? gated : Status.SUCCESS;
+  }
+
+  /** Returns the event on which a held preemptor is checked again. The plugins that rejected it decide whether it is retried. */
+  public List<ClusterEventWithHint<?>> eventsToRegister() {
+    return List.of(
+        ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE, (pod, oldObject, newObject) -> QueueingHint.QUEUE_SKIP));
+  }
+
+  /** Returns whether a preemption for the pod is in progress. If so, the pod is woken when that preemption ends. */
+  public boolean turnAway(PodInfo pod) {
+    PreemptionTask task = running.get(pod.uid());
+    if (task != null) {
+      task.turnedAway();
+    }
+    return task != null;
+  }
+
+  /**
+   * Notifies the profile's nomination extensions, and starts to remove the victims in a separate task. Terminating victims are skipped.
+   *
+   * @return success, after which the caller's PostFilter result must nominate the node; otherwise no pod is removed
+   */
+  public Status preempt(CycleState state, PodInfo preemptor, String nodeName, List<PodInfo> victims) {
+    if (turnAway(preemptor)) {
+      return Status.unschedulable(WAITING);
+    }
+    Status status = handle.runner().runNominationExtensionsAddNominatedPod(state, preemptor, nodeName, victims);
+    if (status.isSuccess()) {
+      handle.metrics().preemptionVictims(victims.size());
+      begin(preemptor, nodeName, victims.stream().filter(victim -> !victim.terminating()).toList());
+    } else {
+      // The plugins that did not fail have recorded the victims.
+      handle.runner().runNominationExtensionsVictimsSpared(preemptor, nodeName, victims);
+    }
+    return status;
+  }
+
+  private void begin(PodInfo preemptor, String node, List<PodInfo> victims) {
+    if (victims.isEmpty()) {
+      return;
+    }
+    LOG.debug("pod {} preempts {} pods on node {}", preemptor.key(), victims.size(), node);
+    PreemptionTask task = new PreemptionTask(handle, evictor, preemptor, node, victims, this::ended);
+    running.put(preemptor.uid(), task);
+    handle.schedulingExecutor().execute(task::begin);
+  }
+
+  private void ended(PreemptionTask task) {
+    task.measure();
+    String uid = task.preemptor().uid();
+    if (!task.isVain()) {
+      failures.remove(uid);
+      leave(task);
+      return;
+    }
+    if (!task.spared().isEmpty()) {
+      handle.runner().runNominationExtensionsVictimsSpared(task.preemptor(), task.node(), task.spared());
+    }
+    Duration pause = pause(failures.merge(uid, 1, Integer::sum));
+    pause = task.retryAfter().compareTo(pause) > 0 ? task.retryAfter() : pause;
+    if (pause.isZero()) {
+      leave(task);
+    } else {
+      handle.timers().schedule(pause, () -> handle.schedulingExecutor().execute(() -> leave(task)));
+    }
+  }
+
+  /** No pause after the first failure; after others in a row longer and longer ones, so that a cluster that refuses is not pestered. */
+  private static Duration pause(int inARow) {
+    if (inARow == 1) {
+      return Duration.ZERO;
+    }
+    Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(inARow - 2, 4));
+    return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
+  }
+
+  private void leave(PreemptionTask task) {
+    running.remove(task.preemptor().uid(), task);
+    if (task.mustActivate()) {
+      handle.activator().activate(List.of(task.preemptor()));
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.berth.framework.planning;
+
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Access to the cluster outside of a scheduling cycle. Call it on the scheduler's thread: in a task of {@link
+ * io.berth.framework.Handle#schedulingExecutor()}, or in PostFilter. Calls from other extension points of a scheduling cycle, and from a
+ * trial, throw {@link IllegalStateException}.
+ *
+ * <p>Each method updates the snapshot and the plugins' indexes. A PostFilter plugin must not run Filter with its cycle state afterwards;
+ * for the PostFilter plugins after it, the scheduler filters the pod again.
+ */
+public interface Planning {
+  /** Returns whether the scheduler has read the cluster since its start. Until then a snapshot may lack nodes and pods. */
+  boolean isSynced();
+
+  /** Returns the cluster as it is now, with reserved pods. The snapshot is immutable and may be passed to other threads. */
+  Snapshot currentSnapshot();
+
+  /** Runs the function on a copy of the current cluster and returns its result. Every change is rolled back, also if it throws. */
+  <T> T trial(Function<Trial, T> steps);
+
+  /**
+   * Nominates a pending pod to a node, so that its room and its devices are held against pods of equal or lower priority. The nomination is
+   * not written to the pod. It ends like any other, or by {@link io.berth.framework.PodNominator#deleteNominatedPodIfExists}.
+   *
+   * @param victims the pods that leave the node for it; the caller evicts them
+   * @return success, or why nothing is held
+   */
+  Status nominate(PodInfo pod, String nodeName, List<PodInfo> victims);
+}

@@ -1,0 +1,5 @@
+/** Resource usage of pods, summed by a key such as a team or a queue. */
+@NullMarked
+package io.berth.framework.usage;
+
+import org.jspecify.annotations.NullMarked;

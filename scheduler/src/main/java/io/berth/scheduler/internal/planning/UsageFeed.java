@@ -1,0 +1,64 @@
+package io.berth.scheduler.internal.planning;
+
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.usage.Usage;
+import io.berth.framework.usage.UsageBooks;
+import io.berth.scheduler.internal.cache.SchedulerCache;
+import io.berth.scheduler.internal.events.PodStore;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps plugins' usage books up to date. A pod counts as the cache has it, or else as the cluster last reported it. */
+public final class UsageFeed {
+  private static final Logger LOG = LoggerFactory.getLogger(UsageFeed.class);
+
+  private final SchedulerCache cache;
+  private final PodStore pods;
+  private final List<UsageBooks<?>> books = new ArrayList<>();
+
+  /** Creates a feed that does nothing until books are added. */
+  public UsageFeed(SchedulerCache cache, PodStore pods) {
+    this.cache = cache;
+    this.pods = pods;
+  }
+
+  /** Fills the books with the known pods, and updates them from now on. */
+  public <K> Usage<K> add(UsageBooks<K> added) {
+    books.add(added);
+    cache.onPodChange(this::refresh);
+    pods.onChange(this::refresh);
+    pods.all().stream().sorted(Comparator.comparing(PodInfo::key)).forEach(this::refresh);
+    cache.assumedPods().forEach(this::refresh);
+    return added;
+  }
+
+  /** Counts the pod with this UID as it is now. */
+  void refresh(PodInfo pod) {
+    PodInfo placed = cache.pod(pod.uid());
+    PodInfo current = placed != null ? placed : pods.get(pod.key());
+    if (current != null && current.uid().equals(pod.uid())) {
+      put(current);
+    } else {
+      update(pod, each -> each.remove(pod.uid()));
+    }
+  }
+
+  /** Counts this version of the pod. */
+  void put(PodInfo pod) {
+    update(pod, each -> each.put(pod));
+  }
+
+  private void update(PodInfo pod, Consumer<UsageBooks<?>> change) {
+    for (UsageBooks<?> each : books) {
+      try {
+        change.accept(each);
+      } catch (RuntimeException e) {
+        LOG.error("a plugin's usage function or listener failed for pod {}, which may not be counted", pod.key(), e);
+      }
+    }
+  }
+}
