@@ -16,6 +16,14 @@ public interface PreFilterPlugin extends Plugin {
    */
   PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot);
 
+  /**
+   * Returns whether the plugin's {@link PreFilterDecision.Only} also rules out the pod's nominated node. By default it does not: as
+   * upstream, the nominated node is tried first whatever PreFilter returned.
+   */
+  default boolean restrictsNominatedNode() {
+    return false;
+  }
+
   /** How prepared state follows when pods are added to or taken from a node in a simulation, or {@code null}. */
   default @Nullable PreFilterExtensions preFilterExtensions() {
     return null;

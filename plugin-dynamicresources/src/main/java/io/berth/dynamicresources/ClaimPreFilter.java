@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ClaimPreFilter {
   private final DeviceManager manager;
   private final PodClaims podClaims;
-  private final ExtendedResources extendedResources;
+  private final TrialClaims trial;
   private final Timers timers;
   private final Options options;
 
@@ -44,10 +44,10 @@ final class ClaimPreFilter {
   }
 
   ClaimPreFilter(
-      DeviceManager manager, PodClaims podClaims, ExtendedResources extendedResources, Timers timers, Options options) {
+      DeviceManager manager, PodClaims podClaims, TrialClaims trial, Timers timers, Options options) {
     this.manager = manager;
     this.podClaims = podClaims;
-    this.extendedResources = extendedResources;
+    this.trial = trial;
     this.timers = timers;
     this.options = options;
   }
@@ -57,8 +57,8 @@ final class ClaimPreFilter {
     if (lookup instanceof PodClaims.Lookup.Missing missing) {
       return Outcome.rejected(Status.unresolvable(missing.reason()));
     }
-    List<ClaimInfo> claims = ((PodClaims.Lookup.Found) lookup).claims();
-    ClaimInfo special = extendedResources.specialClaim(pod);
+    List<ClaimInfo> claims = trial.current(((PodClaims.Lookup.Found) lookup).claims());
+    ClaimInfo special = trial.specialClaim(pod);
     if (claims.isEmpty() && special == null) {
       return new Outcome(ClaimsState.EMPTY, null);
     }
@@ -86,7 +86,7 @@ final class ClaimPreFilter {
 
   private Search search(List<ClaimToAllocate> wanting) {
     DeviceSearch devices = new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit());
-    return new Search(devices, wanting, manager.allocated(), manager.claims().booked());
+    return new Search(devices, wanting, trial.allocated(), trial.booked());
   }
 
   /** Whether an allocated claim helps on no node: its devices failed, or it takes too long until they are ready. */

@@ -37,6 +37,7 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.TrialExtensions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,7 +62,8 @@ public final class DynamicResources
         ScoreExtensions,
         ReservePlugin,
         PreBindPlugin,
-        NominationExtensions {
+        NominationExtensions,
+        TrialExtensions {
   /** The plugin's name. */
   public static final String NAME = "DynamicResources";
 
@@ -77,6 +79,7 @@ public final class DynamicResources
   private record Parts(
       DeviceManager manager,
       PodClaims podClaims,
+      TrialClaims trial,
       ClaimHints hints,
       ClaimPreFilter preFilter,
       ClaimFilter filter,
@@ -108,11 +111,13 @@ public final class DynamicResources
               ? new ClaimPreemption(handle, manager, new ClaimReturns(handle, manager, reservations))
               : null;
       ClaimBinder binder = new ClaimBinder(writes, claims, handle.timers(), conditions);
+      TrialClaims trial = new TrialClaims(manager, extendedResources);
       return new Parts(
           manager,
           podClaims,
+          trial,
           new ClaimHints(podClaims, users(handle), manager.nominations(), preemption != null),
-          new ClaimPreFilter(manager, podClaims, extendedResources, handle.timers(), options),
+          new ClaimPreFilter(manager, podClaims, trial, handle.timers(), options),
           new ClaimFilter(manager.allocator(), extendedResources, preemption),
           new FilterSignatures(manager, handle),
           new ClaimPostFilter(writes, extendedResources),
@@ -358,6 +363,28 @@ public final class DynamicResources
   public void victimsSpared(PodInfo pod, String nodeName, List<PodInfo> spared) {
     if (parts != null && parts.preemption != null) {
       parts.preemption.spare(pod, nodeName, spared);
+    }
+  }
+
+  @Override
+  public void removedInTrial(PodInfo pod) {
+    if (parts != null) {
+      parts.trial.removed(pod);
+    }
+  }
+
+  @Override
+  public void placedInTrial(CycleState state, PodInfo pod) {
+    ClaimsState claims = state.find(ClaimsState.KEY);
+    if (parts != null && claims != null) {
+      parts.trial.placed(claims, pod);
+    }
+  }
+
+  @Override
+  public void trialEnded() {
+    if (parts != null) {
+      parts.trial.reset();
     }
   }
 }

@@ -25,6 +25,11 @@ interface ExtendedResources {
   /** The pod's special claim, new or of an earlier attempt, or {@code null} if the pod needs none. Called in PreFilter. */
   @Nullable ClaimInfo specialClaim(PodInfo pod);
 
+  /** As {@link #specialClaim}, ignoring the claims that are written for the pod. */
+  default @Nullable ClaimInfo newSpecialClaim(PodInfo pod) {
+    return specialClaim(pod);
+  }
+
   /** Whether the special claim has been written to the cluster, by this attempt or an earlier one. */
   boolean isWritten(ClaimInfo special);
 

@@ -60,6 +60,13 @@ final class SpecialClaims implements ExtendedResources {
   }
 
   @Override
+  public @Nullable ClaimInfo newSpecialClaim(PodInfo pod) {
+    SpecialClaimTemplate template = SpecialClaimTemplate.of(pod, classes);
+    current = template;
+    return template == null ? null : template.claim();
+  }
+
+  @Override
   public boolean isWritten(ClaimInfo special) {
     return !SpecialClaimTemplate.NAME.equals(special.name());
   }

@@ -21,6 +21,7 @@ import io.berth.scheduler.internal.events.PodHandler;
 import io.berth.scheduler.internal.events.PodReactions;
 import io.berth.scheduler.internal.events.Watches;
 import io.berth.scheduler.internal.explain.Explainer;
+import io.berth.scheduler.internal.planning.PlanningService;
 import io.berth.scheduler.internal.queue.HintMap;
 import io.berth.scheduler.internal.queue.QueueSettings;
 import io.berth.scheduler.internal.queue.QueuedPod;
@@ -44,6 +45,7 @@ final class Engine {
   private final SchedulingQueue queue;
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
+  private final PlanningService planning;
   private final Watches watches;
   private final Set<WatchScope<?>> watchedScopes;
   private final KindHandlers kindHandlers;
@@ -65,7 +67,6 @@ final class Engine {
     watchKinds(handles);
     watchedScopes = parts.stores().scopes();
     queue = newQueue();
-    handles.forEach((name, handle) -> handle.complete(profiles.get(name), queue));
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
     PodReactions reactions =
         new PodReactions(
@@ -80,6 +81,12 @@ final class Engine {
     cycle =
         new SchedulingCycle(
             cycleContext(), profiles, snapshots, parts.random(), options.percentageOfNodesToScore());
+    planning =
+        new PlanningService(
+            new PlanningService.Parts(parts.cache(), snapshots, parts.usage(), profiles, parts.runnerServices(SchedulerMetrics.NONE)),
+            () -> isSynced() && !closed,
+            cycle::pinsSnapshot);
+    handles.forEach((name, handle) -> handle.complete(profiles.get(name), queue, planning));
     parts.thread().afterTask(this::beginCycleIfReady);
     parts.thread().onError(parts.health()::taskDied);
   }
@@ -212,7 +219,8 @@ final class Engine {
     refuseWhileOccupied();
     RunnerServices quiet = parts.runnerServices(SchedulerMetrics.NONE);
     PluginByPlugin plugins = new PluginByPlugin(runner.plugins(), quiet);
-    return Optional.of(new Explainer(parts.cache(), snapshots, runner.quiet(quiet), plugins).explain(pod));
+    Explainer explainer = new Explainer(parts.cache(), snapshots, runner.quiet(quiet), plugins);
+    return Optional.of(planning.whilePending(pod, () -> explainer.explain(pod)));
   }
 
   Snapshot updateSnapshot() {

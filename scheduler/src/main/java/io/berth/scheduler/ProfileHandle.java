@@ -25,6 +25,7 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
 import io.berth.framework.usage.UsageBooks;
+import io.berth.scheduler.internal.planning.PlanningService;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -33,6 +34,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -46,13 +48,15 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private final Set<ResourceKind<?>> narrowed = new LinkedHashSet<>();
   private @Nullable ProfileRunner runner;
   private @Nullable SchedulingQueue queue;
+  private @Nullable PlanningService planning;
 
   ProfileHandle(String profileName, EngineParts parts) {
     this.profileName = profileName;
     this.parts = parts;
   }
 
-  void complete(ProfileRunner profileRunner, SchedulingQueue schedulingQueue) {
+  void complete(ProfileRunner profileRunner, SchedulingQueue schedulingQueue, PlanningService planningService) {
+    planning = planningService;
     runner = profileRunner;
     queue = schedulingQueue;
   }
@@ -109,6 +113,16 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   }
 
   @Override
+  public PlanningService planning() {
+    return there(planning, "planning");
+  }
+
+  private void changeQueue(Consumer<SchedulingQueue> change) {
+    SchedulingQueue target = queue();
+    planning().outsideTrial(() -> change.accept(target));
+  }
+
+  @Override
   public PluginsRunner runner() {
     return there(runner, "the runner of plugins");
   }
@@ -140,17 +154,19 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public void activate(Collection<PodInfo> pods) {
-    queue().activate(pods);
+    List<PodInfo> copy = List.copyOf(pods);
+    changeQueue(target -> target.activate(copy));
   }
 
   @Override
   public void keysChanged(Collection<String> podUids) {
-    queue().keysChanged(podUids);
+    List<String> copy = List.copyOf(podUids);
+    changeQueue(target -> target.keysChanged(copy));
   }
 
   @Override
   public <T> void publish(ClusterEvent<T> event, @Nullable T oldObject, @Nullable T newObject) {
-    queue().moveAllToActiveOrBackoffQueue(event, oldObject, newObject, null);
+    changeQueue(target -> target.moveAllToActiveOrBackoffQueue(event, oldObject, newObject, null));
   }
 
   @Override

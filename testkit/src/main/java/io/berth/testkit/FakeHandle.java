@@ -22,6 +22,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Planning;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
@@ -204,6 +205,12 @@ public final class FakeHandle implements Handle {
   @Override
   public <K> Usage<K> usage(Function<PodInfo, @Nullable K> key, Function<PodInfo, Resources> amount) {
     return FakeUsageFeed.feed(this, new UsageBooks<K>(key, amount));
+  }
+
+  /** Plans on {@link #cache()}, with the plugins given to {@link #running}. */
+  @Override
+  public Planning planning() {
+    return new FakePlanning(this, plugins);
   }
 
   @Override

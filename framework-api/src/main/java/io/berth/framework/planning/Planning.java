@@ -15,7 +15,7 @@ import java.util.function.Function;
  * for the PostFilter plugins after it, the scheduler filters the pod again.
  */
 public interface Planning {
-  /** Returns whether the scheduler has read the cluster since its start. Until then a snapshot may lack nodes and pods. */
+  /** Returns whether the scheduler has read the whole cluster and is not closed. Otherwise a snapshot may lack nodes and pods. */
   boolean isSynced();
 
   /** Returns the cluster as it is now, with reserved pods. The snapshot is immutable and may be passed to other threads. */

@@ -6,8 +6,10 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ContainerImage;
 import io.fabric8.kubernetes.api.model.Node;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -188,11 +191,9 @@ public final class SchedulerCache {
     return new CacheViolations(entries, tree, pods, assumed, snapshots.current()).find();
   }
 
-  /**
-   * Takes a pod off its node for the length of a question that must not see it. {@link Absence#end} puts everything back exactly.
-   */
-  public Absence absent(PodInfo pod) {
-    return new Absence(pod);
+  /** Begins temporary changes that only snapshots show. The cache must not be changed otherwise until {@link Draft#rollBack}. */
+  public Draft draft() {
+    return new Draft();
   }
 
   private void put(PodInfo pod) {
@@ -248,27 +249,42 @@ public final class SchedulerCache {
     return names;
   }
 
-  /** A pod that is out of sight. */
-  public final class Absence {
-    private final PodInfo pod;
-    private final NodeEntry entry;
-    private final NodeInfo before;
+  /** Temporary changes to the pods on nodes. */
+  public final class Draft {
+    private final Deque<Runnable> undo = new ArrayDeque<>();
 
-    private Absence(PodInfo pod) {
-      this.pod = pod;
-      this.entry = Objects.requireNonNull(entries.get(pod.nodeName()), "a cached pod has an entry");
-      this.before = entry.info;
-      entry.held = true;
-      entry.removePod(pod);
-      touch(entry);
+    private Draft() {}
+
+    /** Puts the pod on the node that it names. */
+    public void add(PodInfo pod) {
+      change(pod, NodeEntry::addPod, NodeEntry::removePod);
     }
 
-    /** Puts the pod back. Nothing else may have changed meanwhile. */
-    public void end() {
-      entry.held = false;
-      entry.addPod(pod);
-      entry.info = before;
+    /** Takes the pod, in the version that its node has, off that node. */
+    public void remove(PodInfo pod) {
+      change(pod, NodeEntry::removePod, NodeEntry::addPod);
+    }
+
+    private void change(PodInfo pod, BiConsumer<NodeEntry, PodInfo> step, BiConsumer<NodeEntry, PodInfo> inverse) {
+      NodeEntry entry = Objects.requireNonNull(entries.get(pod.nodeName()), "a known node has an entry");
+      NodeInfo before = entry.info;
+      step.accept(entry, pod);
+      entry.held = true;
       touch(entry);
+      undo.push(
+          () -> {
+            inverse.accept(entry, pod);
+            entry.info = before;
+            entry.held = false;
+            touch(entry);
+          });
+    }
+
+    /** Restores the very node objects from before the changes, so that results cached for them stay valid. */
+    public void rollBack() {
+      while (!undo.isEmpty()) {
+        undo.pop().run();
+      }
     }
   }
 }

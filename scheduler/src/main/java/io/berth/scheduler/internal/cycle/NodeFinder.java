@@ -80,7 +80,7 @@ final class NodeFinder {
         return new NodeSearch(Status.SUCCESS, List.of(), diagnosis);
       }
       String nominated = pod.nominatedNodeName();
-      int index = nominated.isEmpty() ? -1 : snapshot.indexOf(nominated);
+      int index = nominated.isEmpty() || preFilter.excludesNominatedNode() ? -1 : snapshot.indexOf(nominated);
       if (index >= 0 && fits(index)) {
         return new NodeSearch(Status.SUCCESS, List.of(snapshot.nodes().get(index)), diagnosis);
       }
@@ -103,8 +103,7 @@ final class NodeFinder {
       int[] only = null;
       if (names != null) {
         only = names.stream().mapToInt(snapshot::indexOf).filter(index -> index >= 0).sorted().toArray();
-        String plugins = String.join(" ", preFilter.narrowedBy());
-        diagnosis.nodes().setAbsent(Status.unresolvable("node(s) didn't satisfy plugin(s) [" + plugins + "]"));
+        diagnosis.nodes().setAbsent(preFilter.excluded());
       }
       int count = only == null ? snapshot.nodes().size() : only.length;
       int wanted = profile.hasScorePlugins() ? numFeasibleNodesToFind(profile, count) : Math.min(1, count);

@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.CycleState;
+import io.berth.framework.NodeToStatus;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.PostFilterResult;
@@ -11,8 +12,10 @@ import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.queue.QueuedPod;
 import io.berth.scheduler.internal.runtime.CancellationSource;
+import io.berth.scheduler.internal.runtime.FailedSearch;
 import io.berth.scheduler.internal.runtime.PermitOutcome;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
+import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,7 @@ public final class SchedulingCycle {
   private final BindingCycles bindings;
   private final PodStatusWriter statuses;
   private @Nullable Occupation occupation;
+  private boolean running;
   private long cycles;
 
   /** A cycle that waits for PostFilter. */
@@ -65,6 +69,11 @@ public final class SchedulingCycle {
     return occupation != null;
   }
 
+  /** Returns whether a cycle is at an extension point other than PostFilter, so that its snapshot must not change. */
+  public boolean pinsSnapshot() {
+    return running && occupation == null;
+  }
+
   /** The binding cycles under way. */
   public BindingCycles bindings() {
     return bindings;
@@ -86,7 +95,12 @@ public final class SchedulingCycle {
     }
     CycleState state = new CycleState();
     state.recordPluginMetrics(cycles++ % PLUGIN_METRICS_SAMPLE == 0);
-    schedule(new Attempt(queued, pod, profile, state, context.timers().nanoTime()));
+    running = true;
+    try {
+      schedule(new Attempt(queued, pod, profile, state, context.timers().nanoTime()));
+    } finally {
+      running = false;
+    }
   }
 
   /** A pod that is being deleted, or is assumed by an earlier attempt, is left alone. */
@@ -118,7 +132,7 @@ public final class SchedulingCycle {
     } else if (!search.feasible().isEmpty()) {
       pick(attempt, search);
     } else if (profile.hasPostFilterPlugins()) {
-      postFilter(attempt, search.diagnosis(), nodes);
+      postFilter(attempt, new Unfit(attempt, search.diagnosis(), snapshot));
     } else {
       fail(attempt, CycleFailure.unfit(search.diagnosis(), nodes), NominatingInfo.CLEAR);
     }
@@ -134,17 +148,16 @@ public final class SchedulingCycle {
     place(attempt, choice.node().name());
   }
 
-  private void postFilter(Attempt attempt, Diagnosis diagnosis, int nodes) {
+  private void postFilter(Attempt attempt, Unfit unfit) {
     Occupation mine = new Occupation(attempt, new CancellationSource());
     occupation = mine;
     attempt.profile().runPostFilterPlugins(
-        attempt.state(),
+        unfit,
         attempt.pod(),
-        diagnosis.nodes(),
         mine.cancellation,
         result -> {
           occupation = null;
-          postFiltered(attempt, diagnosis, nodes, result);
+          postFiltered(attempt, unfit.diagnosis, unfit.snapshot.nodes().size(), result);
         });
   }
 
@@ -221,5 +234,50 @@ public final class SchedulingCycle {
       occupied.cancellation.cancel("the scheduler is closed");
     }
     bindings.close();
+  }
+
+  /** A pod's failed search. Cycle states read through to plugins' indexes, so a newer snapshot needs a new search. */
+  private final class Unfit implements FailedSearch {
+    private final Attempt attempt;
+    private CycleState state;
+    private Diagnosis diagnosis;
+    private ClusterSnapshot snapshot;
+
+    Unfit(Attempt attempt, Diagnosis diagnosis, ClusterSnapshot snapshot) {
+      this.attempt = attempt;
+      this.state = attempt.state();
+      this.diagnosis = diagnosis;
+      this.snapshot = snapshot;
+    }
+
+    @Override
+    public boolean stillFails() {
+      if (snapshot.version() == context.cache().snapshot().version()) {
+        return true;
+      }
+      ClusterSnapshot current = snapshots.update();
+      if (current.nodes().isEmpty() || !snapshots.trust(attempt.profile()).isSuccess()) {
+        return false;
+      }
+      state = new CycleState();
+      NodeSearch search = finder.find(attempt.profile(), state, attempt.pod(), current);
+      if (!search.status().isSuccess() || !search.feasible().isEmpty()) {
+        context.queue().activate(List.of(attempt.pod()));
+        return false;
+      }
+      diagnosis = search.diagnosis();
+      snapshot = current;
+      return true;
+    }
+
+    @Override
+    public CycleState state() {
+      return state;
+    }
+
+    @Override
+    public NodeToStatus statuses() {
+      return diagnosis.nodes();
+    }
   }
 }

@@ -64,7 +64,7 @@ public final class SnapshotFeed {
   }
 
   /** Success, or the error of a listener of the profile. */
-  Status trust(ProfileRunner profile) {
+  public Status trust(ProfileRunner profile) {
     return broken.isEmpty() ? Status.SUCCESS : broken.getOrDefault(profile.name(), Status.SUCCESS);
   }
 }

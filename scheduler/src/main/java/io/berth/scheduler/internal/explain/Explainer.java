@@ -41,11 +41,12 @@ public final class Explainer {
     if (placed == null) {
       return explain(pod, pod.nodeName(), snapshots.update());
     }
-    SchedulerCache.Absence absence = cache.absent(placed);
+    SchedulerCache.Draft draft = cache.draft();
+    draft.remove(placed);
     try {
       return explain(pod.withNodeName(""), placed.nodeName(), snapshots.update());
     } finally {
-      absence.end();
+      draft.rollBack();
       snapshots.update();
     }
   }

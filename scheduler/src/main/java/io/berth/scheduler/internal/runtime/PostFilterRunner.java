@@ -4,7 +4,6 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.ExtensionPoint;
-import io.berth.framework.NodeToStatus;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PostFilterResult;
@@ -42,15 +41,13 @@ final class PostFilterRunner {
   }
 
   /** Runs the plugins up to the first that succeeds, fails, or says that nothing can help; then calls back on the scheduler's thread. */
-  void run(
-      CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation, Consumer<PostFilterResult> callback) {
-    new Round(state, pod, statuses, cancellation, callback).next();
+  void run(FailedSearch search, PodInfo pod, Cancellation cancellation, Consumer<PostFilterResult> callback) {
+    new Round(search, pod, cancellation, callback).next();
   }
 
   private final class Round {
-    private final CycleState state;
+    private final FailedSearch search;
     private final PodInfo pod;
-    private final NodeToStatus statuses;
     private final Cancellation cancellation;
     private final Consumer<PostFilterResult> callback;
     private final List<String> reasons = new ArrayList<>();
@@ -60,24 +57,23 @@ final class PostFilterRunner {
     private @Nullable String rejector;
     private int i;
 
-    Round(
-        CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation, Consumer<PostFilterResult> callback) {
-      this.state = state;
+    Round(FailedSearch search, PodInfo pod, Cancellation cancellation, Consumer<PostFilterResult> callback) {
+      this.search = search;
       this.pod = pod;
-      this.statuses = statuses;
       this.cancellation = cancellation;
       this.callback = callback;
     }
 
     void next() {
-      if (i == plugins.length || cancellation.isCancelled()) {
+      if (i == plugins.length || cancellation.isCancelled() || !search.stillFails()) {
         Status status = new Status(Code.UNSCHEDULABLE, reasons, rejector, null);
         end(new PostFilterResult(status, nominating, waitsFor));
         return;
       }
+      CycleState state = search.state();
       long pluginStart = state.recordPluginMetrics() ? meter.start() : 0;
       thread.whenDone(
-          PluginStage.call(() -> plugins[i].postFilter(state, pod, statuses, cancellation)),
+          PluginStage.call(() -> plugins[i].postFilter(state, pod, search.statuses(), cancellation)),
           (result, thrown) -> {
             PostFilterResult answer = answer(result, thrown);
             if (state.recordPluginMetrics()) {

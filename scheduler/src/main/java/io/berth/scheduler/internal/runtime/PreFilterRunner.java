@@ -47,6 +47,7 @@ final class PreFilterRunner {
     Status rejection = null;
     Set<String> nodes = null;
     Set<String> narrowedBy = null;
+    boolean excludesNominated = false;
     for (int i = 0; i < plugins.length; i++) {
       PreFilterDecision decision = call(i, state, pod, snapshot);
       if (decision instanceof PreFilterDecision.Skip) {
@@ -69,8 +70,9 @@ final class PreFilterRunner {
         nodes = intersection(nodes, only.names());
         narrowedBy = narrowedBy == null ? new TreeSet<>() : narrowedBy;
         narrowedBy.add(names[i]);
+        excludesNominated |= plugins[i].restrictsNominatedNode() && !only.names().contains(pod.nominatedNodeName());
         if (nodes.isEmpty()) {
-          return new PreFilterOutcome(noNodeLeft(narrowedBy), nodes, List.copyOf(narrowedBy));
+          return new PreFilterOutcome(noNodeLeft(narrowedBy), nodes, List.copyOf(narrowedBy), excludesNominated);
         }
       }
     }
@@ -78,7 +80,7 @@ final class PreFilterRunner {
       return PreFilterOutcome.ALL_NODES;
     }
     return new PreFilterOutcome(
-        rejection == null ? Status.SUCCESS : rejection, nodes, narrowedBy == null ? List.of() : List.copyOf(narrowedBy));
+        rejection == null ? Status.SUCCESS : rejection, nodes, narrowedBy == null ? List.of() : List.copyOf(narrowedBy), excludesNominated);
   }
 
   private PreFilterDecision call(int i, CycleState state, PodInfo pod, Snapshot snapshot) {

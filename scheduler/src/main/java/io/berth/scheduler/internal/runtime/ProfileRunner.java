@@ -4,7 +4,6 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.ExtensionPoint;
-import io.berth.framework.NodeToStatus;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.PluginsRunner;
@@ -146,9 +145,8 @@ public final class ProfileRunner implements PluginsRunner {
   }
 
   /** All PostFilter plugins; the callback comes on the scheduler's thread, maybe before this returns. */
-  public void runPostFilterPlugins(
-      CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation, Consumer<PostFilterResult> callback) {
-    postFilter.run(state, pod, statuses, cancellation, callback);
+  public void runPostFilterPlugins(FailedSearch search, PodInfo pod, Cancellation cancellation, Consumer<PostFilterResult> callback) {
+    postFilter.run(search, pod, cancellation, callback);
   }
 
   @Override

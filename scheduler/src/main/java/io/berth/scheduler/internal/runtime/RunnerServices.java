@@ -18,4 +18,9 @@ public record RunnerServices(
     WaitingPods waitingPods,
     SchedulingThread thread,
     Timers timers,
-    SchedulerMetrics metrics) {}
+    SchedulerMetrics metrics) {
+  /** Returns a copy that reads other nominations. */
+  public RunnerServices withNominator(PodNominator other) {
+    return new RunnerServices(other, waitingPods, thread, timers, metrics);
+  }
+}

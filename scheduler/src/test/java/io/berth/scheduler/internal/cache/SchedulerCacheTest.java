@@ -244,12 +244,13 @@ class SchedulerCacheTest {
     cache.updateSnapshot();
     NodeInfo before = cache.snapshot().node("n1");
 
-    SchedulerCache.Absence absence = cache.absent(pod);
+    SchedulerCache.Draft draft = cache.draft();
+    draft.remove(pod);
     SnapshotDelta away = cache.updateSnapshot();
     assertThat(cache.snapshot().node("n1").pods()).isEmpty();
     assertThat(away.nodes().get(0).removed()).containsExactly(pod);
 
-    absence.end();
+    draft.rollBack();
     SnapshotDelta back = cache.updateSnapshot();
     assertThat(cache.snapshot().node("n1")).isSameAs(before);
     assertThat(back.nodes().get(0).added()).containsExactly(pod);

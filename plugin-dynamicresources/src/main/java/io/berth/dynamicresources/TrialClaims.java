@@ -1,0 +1,122 @@
+package io.berth.dynamicresources;
+
+import io.berth.dynamicresources.allocator.AllocatedState;
+import io.berth.dynamicresources.claims.ClaimAllocation;
+import io.berth.dynamicresources.claims.ClaimInfo;
+import io.berth.dynamicresources.internal.PersistentMap;
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Claims and allocated devices as a trial has changed them; outside of a trial, as they are. A claim whose consumers are all removed is
+ * deallocated, which stands for the new claim that a pod's replacement gets. Owned by the scheduler's thread.
+ */
+final class TrialClaims {
+  private final DeviceManager manager;
+  private final ExtendedResources extendedResources;
+  private final Set<String> removedPods = new HashSet<>();
+  private final Map<String, ClaimInfo> changedClaims = new HashMap<>();
+  private final Map<String, List<ClaimInfo>> claimsOfPlacedPods = new HashMap<>();
+  private final Map<String, Integer> placedConsumers = new HashMap<>();
+  private @Nullable AllocatedState allocated;
+  private @Nullable PersistentMap<String, ClaimAllocation> booked;
+
+  TrialClaims(DeviceManager manager, ExtendedResources extendedResources) {
+    this.manager = manager;
+    this.extendedResources = extendedResources;
+  }
+
+  AllocatedState allocated() {
+    return allocated == null ? manager.allocated() : allocated;
+  }
+
+  PersistentMap<String, ClaimAllocation> booked() {
+    return booked == null ? manager.claims().booked() : booked;
+  }
+
+  List<ClaimInfo> current(List<ClaimInfo> claims) {
+    return changedClaims.isEmpty() ? claims : claims.stream().map(claim -> changedClaims.getOrDefault(claim.uid(), claim)).toList();
+  }
+
+  /** Returns the pod's claim for extended resources; a removed pod gets a new one. */
+  @Nullable ClaimInfo specialClaim(PodInfo pod) {
+    return removedPods.contains(pod.uid()) ? extendedResources.newSpecialClaim(pod) : extendedResources.specialClaim(pod);
+  }
+
+  void removed(PodInfo pod) {
+    removedPods.add(pod.uid());
+    List<ClaimInfo> claims = claimsOfPlacedPods.remove(pod.uid());
+    if (claims == null) {
+      claims = heldInCluster(pod);
+    } else {
+      claims.forEach(claim -> placedConsumers.merge(claim.uid(), -1, Integer::sum));
+    }
+    for (ClaimInfo claim : current(claims)) {
+      ClaimAllocation allocation = booked().get(claim.uid());
+      boolean unused = placedConsumers.getOrDefault(claim.uid(), 0) == 0;
+      if (allocation != null && unused && manager.release().isLeftByAll(claim, pod.nodeName(), removedPods)) {
+        allocated = allocated().without(allocation.taken());
+        booked = booked().without(claim.uid());
+        change(claim, null);
+      }
+    }
+  }
+
+  private List<ClaimInfo> heldInCluster(PodInfo pod) {
+    List<ClaimInfo> claims = new ArrayList<>(manager.release().heldBy(pod));
+    ClaimInfo special = extendedResources.specialClaim(pod);
+    if (special != null) {
+      claims.add(special);
+    }
+    return claims;
+  }
+
+  void placed(ClaimsState state, PodInfo pod) {
+    NodeAllocation found = state.onNode(pod.nodeName());
+    Iterator<AllocationResult> results = found == null ? Collections.emptyIterator() : found.results().iterator();
+    List<ClaimInfo> claims = IntStream.range(0, state.size()).mapToObj(state::claim).toList();
+    claimsOfPlacedPods.put(pod.uid(), claims);
+    for (ClaimInfo claim : claims) {
+      placedConsumers.merge(claim.uid(), 1, Integer::sum);
+      // The claim for extended resources is the last one, and has no result on a node that needs none.
+      if (!claim.isAllocated() && results.hasNext()) {
+        ClaimAllocation allocation = Objects.requireNonNull(change(claim, results.next()).allocation());
+        allocated = allocated().with(allocation.taken());
+        booked = booked().with(claim.uid(), allocation);
+      }
+    }
+  }
+
+  private ClaimInfo change(ClaimInfo claim, @Nullable AllocationResult allocation) {
+    ResourceClaim copy = new ResourceClaim();
+    copy.setMetadata(claim.claim().getMetadata());
+    copy.setSpec(claim.claim().getSpec());
+    copy.setStatus(new ResourceClaimStatus());
+    copy.getStatus().setAllocation(allocation);
+    ClaimInfo changed = ClaimInfo.of(copy);
+    changedClaims.put(claim.uid(), changed);
+    return changed;
+  }
+
+  void reset() {
+    removedPods.clear();
+    changedClaims.clear();
+    claimsOfPlacedPods.clear();
+    placedConsumers.clear();
+    allocated = null;
+    booked = null;
+  }
+}

@@ -1,0 +1,144 @@
+package io.berth.testkit;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.NominatingInfo;
+import io.berth.framework.Plugin;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Planning;
+import io.berth.framework.planning.Trial;
+import io.berth.framework.planning.TrialExtensions;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Planning for a fake handle. A trial edits the fake cache and the nominations, and undoes its steps afterwards. */
+record FakePlanning(FakeHandle handle, List<Plugin> plugins) implements Planning {
+  @Override
+  public boolean isSynced() {
+    return true;
+  }
+
+  @Override
+  public Snapshot currentSnapshot() {
+    return handle.cache().snapshot();
+  }
+
+  @Override
+  public <T> T trial(Function<Trial, T> steps) {
+    FakeTrial trial = new FakeTrial();
+    try {
+      return steps.apply(trial);
+    } finally {
+      trial.undo.forEach(Runnable::run);
+      currentSnapshot();
+      all(TrialExtensions.class).forEach(TrialExtensions::trialEnded);
+    }
+  }
+
+  @Override
+  public Status nominate(PodInfo pod, String nodeName, List<PodInfo> victims) {
+    CycleState state = new CycleState();
+    Status status = filter(state, pod, nodeName);
+    if (status.isError() || currentSnapshot().node(nodeName) == null) {
+      return status;
+    }
+    status = handle.runner().runNominationExtensionsAddNominatedPod(state, pod, nodeName, victims);
+    handle.nominator().addNominatedPod(pod, NominatingInfo.override(nodeName));
+    return status;
+  }
+
+  private Status filter(CycleState state, PodInfo pod, String nodeName) {
+    Snapshot snapshot = currentSnapshot();
+    NodeInfo node = snapshot.node(nodeName);
+    if (node == null) {
+      return Status.unresolvable("node " + nodeName + " does not exist");
+    }
+    Set<String> skipped = new HashSet<>();
+    for (PreFilterPlugin plugin : all(PreFilterPlugin.class)) {
+      PreFilterDecision decision = plugin.preFilter(state, pod, snapshot);
+      if (decision instanceof PreFilterDecision.Reject reject) {
+        return reject.status().withPlugin(plugin.name());
+      }
+      if (decision instanceof PreFilterDecision.Only only && !only.names().contains(nodeName)) {
+        return Status.unresolvable("node(s) didn't satisfy plugin(s) [" + plugin.name() + "]").withPlugin(plugin.name());
+      }
+      if (decision instanceof PreFilterDecision.Skip) {
+        skipped.add(plugin.name());
+      }
+    }
+    state.skipFilterPlugins(skipped);
+    return handle.runner().runFilterPluginsWithNominatedPods(state, pod, node);
+  }
+
+  private <P> List<P> all(Class<P> type) {
+    return plugins.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private final class FakeTrial implements Trial {
+    private final Deque<Runnable> undo = new ArrayDeque<>();
+    private final FakeCache cache = handle.cache();
+
+    @Override
+    public Snapshot snapshot() {
+      return currentSnapshot();
+    }
+
+    @Override
+    public void remove(PodInfo pod) {
+      hideNomination(pod);
+      PodInfo placed = cache.pod(pod.uid());
+      if (placed != null) {
+        cache.remove(placed);
+        undo.push(() -> cache.put(placed));
+        all(TrialExtensions.class).forEach(plugin -> plugin.removedInTrial(placed));
+      }
+    }
+
+    @Override
+    public Map<String, Status> fits(PodInfo pod, Collection<String> nodeNames) {
+      Map<String, Status> statuses = new LinkedHashMap<>();
+      nodeNames.forEach(name -> statuses.put(name, filter(new CycleState(), pending(pod), name)));
+      return statuses;
+    }
+
+    @Override
+    public Status place(PodInfo pod, String nodeName) {
+      CycleState state = new CycleState();
+      Status status = filter(state, pending(pod), nodeName);
+      if (status.isSuccess()) {
+        PodInfo placed = pod.withNodeName(nodeName);
+        hideNomination(pod);
+        cache.put(placed);
+        undo.push(() -> cache.remove(placed));
+        all(TrialExtensions.class).forEach(plugin -> plugin.placedInTrial(state, placed));
+      }
+      return status;
+    }
+
+    private PodInfo pending(PodInfo pod) {
+      if (cache.pod(pod.uid()) != null) {
+        throw new IllegalArgumentException("pod " + pod.key() + " is on a node in this trial; remove it first");
+      }
+      return pod.withNodeName("");
+    }
+
+    private void hideNomination(PodInfo pod) {
+      String node = handle.nominator().nominatedNode(pod.uid());
+      if (node != null) {
+        handle.nominator().deleteNominatedPodIfExists(pod);
+        undo.push(() -> handle.nominator().addNominatedPod(pod, NominatingInfo.override(node)));
+      }
+    }
+  }
+}
