@@ -26,6 +26,11 @@
       </dependency>
       <dependency>
         <groupId>io.berth</groupId>
+        <artifactId>berth-default-profile</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.berth</groupId>
         <artifactId>berth-plugin-dynamicresources</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-default-profile</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-plugin-dynamicresources</artifactId>
     </dependency>
     <dependency>

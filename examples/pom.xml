@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-plugins-default</artifactId>
+      <artifactId>berth-default-profile</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>

@@ -35,11 +35,7 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-plugin-dynamicresources</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
-      <artifactId>berth-plugin-defaultpreemption</artifactId>
+      <artifactId>berth-default-profile</artifactId>
     </dependency>
     <dependency>
       <groupId>org.assertj</groupId>
@@ -80,8 +76,7 @@
                     <include>io.berth:berth-scheduler</include>
                     <include>io.berth:berth-simulator</include>
                     <include>io.berth:berth-plugins-default</include>
-                    <include>io.berth:berth-plugin-defaultpreemption</include>
-                    <include>io.berth:berth-plugin-dynamicresources</include>
+                    <include>io.berth:berth-default-profile</include>
                     <include>io.fabric8:kubernetes-model-*</include>
                     <include>org.jspecify:jspecify</include>
                     <include>org.slf4j:slf4j-api</include>

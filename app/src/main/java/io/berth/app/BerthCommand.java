@@ -1,10 +1,16 @@
 package io.berth.app;
 
+import io.berth.app.config.PluginRegistry;
+import io.berth.app.manifest.Printable;
 import io.berth.app.record.RecordCommand;
 import io.berth.app.run.RunCommand;
 import io.berth.app.simulate.SimulateCommand;
+import io.berth.framework.config.InvalidArgsException;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,6 +34,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
     })
 public final class BerthCommand implements Runnable {
 
+  private static final Map<String, BiFunction<Console, PluginRegistry, Object>> COMMANDS = new LinkedHashMap<>();
+
+  static {
+    COMMANDS.put("simulate", SimulateCommand::new);
+    COMMANDS.put("record", RecordCommand::new);
+    COMMANDS.put("run", RunCommand::new);
+  }
+
   @Spec private CommandSpec spec;
 
   /** The version of the jar. */
@@ -46,13 +60,17 @@ public final class BerthCommand implements Runnable {
 
   /** Runs a command line and gives its exit status. */
   public static int execute(Console console, String... args) {
+    return execute(console, PluginRegistry.builtIn(), args);
+  }
+
+  static int execute(Console console, PluginRegistry plugins, String[] args) {
     var commandLine = new CommandLine(new BerthCommand());
-    commands(console, args.length == 0 ? "" : args[0]).forEach(commandLine::addSubcommand);
+    commands(console, plugins, args.length == 0 ? "" : args[0]).forEach(commandLine::addSubcommand);
     commandLine.setOut(console.out());
     commandLine.setErr(console.err());
     commandLine.getSubcommands().values().forEach(command -> command.getCommandSpec().versionProvider(new Version()));
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-    commandLine.setExecutionExceptionHandler((exception, cmd, parsed) -> unexpected(exception, console.err()));
+    commandLine.setExecutionExceptionHandler((exception, cmd, parsed) -> failed(exception, console.err()));
     commandLine.setParameterExceptionHandler((exception, given) -> wrongCommandLine(exception, console.err()));
     int status = commandLine.execute(args);
     if (console.out().checkError()) {
@@ -63,14 +81,10 @@ public final class BerthCommand implements Runnable {
     return status;
   }
 
-  /** The command that is asked for; all of them when none is, or one that there is not. Reading annotations takes its time. */
-  private static List<Object> commands(Console console, String asked) {
-    return switch (asked) {
-      case "simulate" -> List.of(new SimulateCommand(console));
-      case "record" -> List.of(new RecordCommand(console));
-      case "run" -> List.of(new RunCommand(console));
-      default -> List.of(new SimulateCommand(console), new RecordCommand(console), new RunCommand(console));
-    };
+  /** Creates only the requested subcommand, because scanning annotations is slow; creates all if the name is missing or unknown. */
+  private static List<Object> commands(Console console, PluginRegistry plugins, String asked) {
+    var wanted = COMMANDS.containsKey(asked) ? List.of(COMMANDS.get(asked)) : COMMANDS.values();
+    return wanted.stream().map(command -> command.apply(console, plugins)).toList();
   }
 
   private static int wrongCommandLine(ParameterException exception, PrintWriter err) {
@@ -91,13 +105,21 @@ public final class BerthCommand implements Runnable {
         : exception.getMessage();
   }
 
+  private static int failed(Exception exception, PrintWriter err) {
+    if (exception instanceof InvalidArgsException) { // a plugin needs arguments, and no file gives any
+      err.println("error: " + Printable.line(exception.getMessage()) + "; give the plugin's args under pluginConfig in a --config file");
+      return ExitCodes.UNUSABLE;
+    }
+    return unexpected(exception, err);
+  }
+
   /** A fault of ours; the trace is for those who asked for it. */
   private static int unexpected(Exception exception, PrintWriter err) {
     err.println("berth: failed unexpectedly: " + exception);
-    if (Boolean.getBoolean("berth.debug")) {
+    if (Boolean.getBoolean("berth.debug") || "1".equals(System.getenv("BERTH_DEBUG"))) {
       exception.printStackTrace(err);
     } else {
-      err.println("berth: this is a fault in Berth; BERTH_DEBUG=1 shows where it happened");
+      err.println("berth: this is a fault in Berth or in a plugin; BERTH_DEBUG=1 shows where it happened");
     }
     return ExitCodes.FAILED;
   }

@@ -1,9 +1,9 @@
 package io.berth.benchmarks;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.framework.Profile;
 import io.berth.framework.RealTime;
+import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;

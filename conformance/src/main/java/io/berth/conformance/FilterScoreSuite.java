@@ -1,10 +1,10 @@
 package io.berth.conformance;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.framework.Plugin;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.model.NodeInfo;
+import io.berth.profile.DefaultProfile;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

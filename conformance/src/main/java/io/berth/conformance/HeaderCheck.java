@@ -1,6 +1,5 @@
 package io.berth.conformance;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.framework.Feature;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.FilterPlugin;
@@ -9,6 +8,7 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreScorePlugin;
 import io.berth.framework.Profile;
 import io.berth.framework.ScorePlugin;
+import io.berth.profile.DefaultProfile;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

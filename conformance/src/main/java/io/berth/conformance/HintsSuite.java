@@ -1,6 +1,5 @@
 package io.berth.conformance;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Plugin;
 import io.berth.framework.PreEnqueuePlugin;
@@ -9,6 +8,7 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.profile.DefaultProfile;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.List;

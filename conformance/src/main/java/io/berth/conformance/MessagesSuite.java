@@ -1,8 +1,8 @@
 package io.berth.conformance;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.framework.Profile;
 import io.berth.preemption.DefaultPreemption;
+import io.berth.profile.DefaultProfile;
 import io.berth.simulator.RecordedEvent;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;

@@ -1,8 +1,8 @@
 package io.berth.conformance;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;

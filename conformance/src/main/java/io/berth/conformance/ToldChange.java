@@ -1,9 +1,9 @@
 package io.berth.conformance;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.profile.DefaultProfile;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;

@@ -1,6 +1,5 @@
 package io.berth.conformance;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
@@ -18,6 +17,7 @@ import io.berth.preemption.Candidate;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionRules;
+import io.berth.profile.DefaultProfile;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

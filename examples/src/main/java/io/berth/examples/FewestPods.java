@@ -56,14 +56,7 @@ public record FewestPods(Handle handle) implements QueueSortPlugin, ScorePlugin,
           new PodBuilder().withNewMetadata().withName("pod-" + i).withNamespace("default").endMetadata().build());
     }
     Profile profile = Profile.builder("default-scheduler").enable("FewestPods", FewestPods::new).build();
-    try (Scheduler scheduler =
-        Scheduler.builder()
-            .cluster(cluster)
-            .profile(profile)
-            .timers(time)
-            .schedulingExecutor(time.executor())
-            .workExecutor(time.executor())
-            .build()) {
+    try (Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile).singleThreaded(time, time.executor()).build()) {
       scheduler.start();
       time.run();
     }

@@ -1,6 +1,6 @@
 package io.berth.examples;
 
-import io.berth.plugins.DefaultPlugins;
+import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.SimulatedKubelet;
@@ -25,8 +25,8 @@ public final class HeavyTailedLoad {
     var settle = Duration.ofSeconds(30);
     var monitor = TraceMonitor.start(trace, cluster, time, time.executor(), settle, settings.length());
     try (var kubelet = SimulatedKubelet.on(time, cluster);
-        var scheduler = Scheduler.builder().cluster(cluster).profile(DefaultPlugins.profile()).random(new Random(1))
-            .timers(time).schedulingExecutor(time.executor()).workExecutor(time.executor()).build()) {
+        var scheduler = Scheduler.builder().cluster(cluster).profile(DefaultProfile.profile()).random(new Random(1))
+            .singleThreaded(time, time.executor()).build()) {
       kubelet.start();
       scheduler.start();
       player.play(time, settle, settings.length());

@@ -6,18 +6,15 @@ import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.plugins.DefaultPlugins;
-import io.berth.preemption.DefaultPreemption;
-import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionRules;
+import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.SampleObjects;
 import io.berth.simulator.VirtualTime;
-import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
-import java.util.Map;
 
 /** Nobody but a system service preempts pods of another namespace. */
 public final class ProtectedTenants implements VictimEligibility {
@@ -33,32 +30,16 @@ public final class ProtectedTenants implements VictimEligibility {
   /** The default profile with this rule beside upstream's. */
   public static Profile profile() {
     var rules = PreemptionRules.UPSTREAM.andVictim(new ProtectedTenants());
-    var plugin =
-        new Profile.EnabledPlugin(
-            DefaultPreemption.NAME, DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT, rules), 1);
-    return DefaultPlugins.builder(Profile.DEFAULT_SCHEDULER_NAME)
-        .enableBefore("NodeResourcesBalancedAllocation", plugin)
-        .build();
+    return DefaultProfile.builder(Profile.DEFAULT_SCHEDULER_NAME).preemption(rules).build();
   }
 
   /** Two teams on one full node: one of them preempts its own pod, the other one nobody. */
   public static void main(String[] args) {
     VirtualTime time = VirtualTime.create();
     InMemoryCluster cluster = InMemoryCluster.on(time);
-    cluster.create(
-        new NodeBuilder()
-            .withNewMetadata().withName("n1").endMetadata()
-            .withNewStatus().withAllocatable(Map.of("cpu", new Quantity("1"), "pods", new Quantity("10"))).endStatus()
-            .build());
+    cluster.create(SampleObjects.node("n1", "1", "4Gi"));
     cluster.create(pod("red", "batch", 1).editSpec().withNodeName("n1").endSpec().build());
-    try (Scheduler scheduler =
-        Scheduler.builder()
-            .cluster(cluster)
-            .profile(profile())
-            .timers(time)
-            .schedulingExecutor(time.executor())
-            .workExecutor(time.executor())
-            .build()) {
+    try (Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile()).singleThreaded(time, time.executor()).build()) {
       scheduler.start();
       cluster.create(pod("red", "web", 100).build());
       time.run();

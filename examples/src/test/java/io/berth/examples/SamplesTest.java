@@ -16,7 +16,10 @@ final class SamplesTest {
   @Test
   void theEmbeddedSchedulerPlacesOnePodAndSaysWhyNotTheOther() {
     assertThat(printedBy(() -> EmbeddedScheduler.main(new String[0])))
-        .containsExactly("db: on n1", "web: Unschedulable, 0/1 nodes are available: 1 Insufficient cpu.");
+        .containsExactly(
+            "default/db: Successfully assigned default/db to n1",
+            "default/web: 0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes are available: "
+                + "1 No preemption victims found for incoming pod.");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.framework.FeatureGates;
 import io.berth.framework.config.ArgsReader;
+import io.berth.framework.config.GoDurations;
 import io.berth.framework.config.Problems;
 import java.time.Duration;
 import java.util.Map;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.FeatureGates;
+import io.berth.framework.config.GoDurations;
 import io.berth.framework.config.InvalidArgsException;
 import java.time.Duration;
 import java.util.Map;

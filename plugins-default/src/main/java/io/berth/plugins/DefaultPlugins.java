@@ -92,12 +92,15 @@ public final class DefaultPlugins {
     ENTRIES.put(name, new Entry(weight, factory));
   }
 
-  /** The default profile, for pods that ask for {@value Profile#DEFAULT_SCHEDULER_NAME}. */
+  /**
+   * Returns a profile of this module's plugins for {@value Profile#DEFAULT_SCHEDULER_NAME}. It has <em>neither preemption nor devices</em>;
+   * the complete default profile is {@code DefaultProfile} of {@code berth-default-profile}.
+   */
   public static Profile profile() {
     return builder(Profile.DEFAULT_SCHEDULER_NAME).build();
   }
 
-  /** A profile that starts with all default plugins, to be changed. */
+  /** A profile that starts with this module's plugins, to be changed; see {@link #profile()} for what it lacks. */
   public static Profile.Builder builder(String schedulerName) {
     Profile.Builder builder = Profile.builder(schedulerName);
     ENTRIES.forEach((name, entry) -> builder.enable(name, entry.factory.apply(Map.of()), entry.weight));

@@ -1,12 +1,8 @@
 package io.berth.scenario;
 
-import io.berth.dynamicresources.DynamicResources;
-import io.berth.dynamicresources.DynamicResourcesArgs;
 import io.berth.framework.FeatureGates;
-import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
-import io.berth.plugins.DefaultPlugins;
-import io.berth.preemption.DefaultPreemption;
+import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.KubeletOptions;
 
@@ -21,18 +17,9 @@ import io.berth.simulator.KubeletOptions;
  */
 public record WorldSettings(
     Profile profile, SchedulerOptions options, KubeletOptions kubelets, FeatureGates gates, long seed) {
-  /** Plugins with modules of their own stand before this one. */
-  private static final String NEXT = "NodeResourcesBalancedAllocation";
-
   /** The default profile, everything as usual. */
   public static WorldSettings defaults() {
-    PluginFactory devices = DynamicResources.factory(DynamicResourcesArgs.DEFAULT);
-    Profile profile =
-        DefaultPlugins.builder(Profile.DEFAULT_SCHEDULER_NAME)
-            .enableBefore(NEXT, new Profile.EnabledPlugin(DynamicResources.NAME, devices, DynamicResources.WEIGHT))
-            .enableBefore(NEXT, DefaultPreemption.withDefaults())
-            .build();
-    return new WorldSettings(profile, SchedulerOptions.defaults(), KubeletOptions.defaults(), FeatureGates.defaults(), 1);
+    return new WorldSettings(DefaultProfile.profile(), SchedulerOptions.defaults(), KubeletOptions.defaults(), FeatureGates.defaults(), 1);
   }
 
   /** The same with another profile. */

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -40,11 +41,17 @@ final class ProfileReader {
 
   private record Named(String name, int weight) {}
 
-  private record PluginSet(List<Named> enabled, Set<String> disabled) {}
+  private record PluginSet(List<Named> enabled, Set<String> disabled) {
+    static final PluginSet EMPTY = new PluginSet(List.of(), Set.of());
+  }
 
   private final ArgsReader reader;
   private final Map<String, Map<String, ?>> args;
   private final Set<String> leftOut;
+  private final PluginRegistry registry;
+  private final Set<String> enabledEverywhere = new LinkedHashSet<>();
+  private final Map<String, ArgsReader> configured = new LinkedHashMap<>();
+  private final List<String> warnings = new ArrayList<>();
 
   /**
    * A reader of one profile.
@@ -52,39 +59,64 @@ final class ProfileReader {
    * @param args the arguments of plugins, by name
    * @param leftOut gets the names of plugins that Berth does not have
    */
-  ProfileReader(ArgsReader reader, Map<String, Map<String, ?>> args, Set<String> leftOut) {
+  ProfileReader(ArgsReader reader, PluginRegistry registry, Map<String, Map<String, ?>> args, Set<String> leftOut) {
     this.reader = reader;
+    this.registry = registry;
     this.args = args;
     this.leftOut = leftOut;
   }
 
-  Profile read() {
-    String given = reader.string("schedulerName");
-    var profile = Profile.builder(given == null || given.isEmpty() ? Profile.DEFAULT_SCHEDULER_NAME : given);
-    int percentage = SchedulerConfiguration.percentage(reader);
-    if (percentage > 0) {
-      profile.percentageOfNodesToScore(percentage);
+  /**
+   * Reads the profile.
+   *
+   * @param only whether the file has no other profile, so that this one needs no name
+   */
+  Profile read(boolean only) {
+    String given = Objects.requireNonNullElse(reader.string("schedulerName"), "");
+    if (given.isEmpty() && !only) {
+      reader.problems().add(reader.path("schedulerName"), "is missing; each of several profiles needs a name");
     }
-    for (ArgsReader config : reader.objects("pluginConfig")) {
-      String name = config.string("name");
-      if (name == null || name.isEmpty()) {
-        config.problems().add(config.path("name"), "is missing");
-      } else if (!isKnown(name)) {
-        unknown(config.path("name"), name);
-      }
+    var profile = Profile.builder(given.isEmpty() ? Profile.DEFAULT_SCHEDULER_NAME : given);
+    if (reader.has("percentageOfNodesToScore")) {
+      profile.percentageOfNodesToScore(SchedulerConfiguration.percentage(reader));
     }
+    reader.objects("pluginConfig").forEach(this::pluginConfig);
     ArgsReader plugins = reader.object("plugins");
-    if (plugins == null) {
-      DefaultProfile.names().forEach(name -> enable(profile, new Named(name, DefaultProfile.weight(name))));
-    } else {
-      multiPoint(profile, set(plugins, "multiPoint"));
+    multiPoint(profile, plugins == null ? PluginSet.EMPTY : set(plugins, "multiPoint"));
+    if (plugins != null) {
       points(profile, plugins);
-      POD_GROUP_POINTS.forEach(plugins::object);
+      POD_GROUP_POINTS.forEach(point -> podGroupPoint(plugins, point));
     }
+    configured.forEach((name, config) -> {
+      if (!profile.isEnabled(name)) {
+        warnings.add(config.path("name") + ": " + name + " is not enabled, so its args have no effect; see plugins.multiPoint.enabled");
+      }
+    });
     return profile.build();
   }
 
-  private final Set<String> enabledEverywhere = new LinkedHashSet<>();
+  /** Returns the settings of the profile that have no effect. */
+  List<String> warnings() {
+    return warnings;
+  }
+
+  private void pluginConfig(ArgsReader config) {
+    String name = config.string("name");
+    config.object("args"); // PluginArgs has left only arguments that are not objects
+    if (name == null || name.isEmpty()) {
+      config.problems().add(config.path("name"), "is missing");
+    } else if (!isKnown(name)) {
+      unknown(config.path("name"), name);
+    } else if (configured.put(name, config) != null) {
+      config.problems().add(config.path("name"), name + " is configured twice; merge the entries");
+    }
+  }
+
+  private void podGroupPoint(ArgsReader plugins, String point) {
+    if (!set(plugins, point).enabled.isEmpty()) {
+      warnings.add(plugins.path(point) + ": has no effect, because Berth does not schedule pod groups");
+    }
+  }
 
   private void enable(Profile.Builder profile, Named plugin) {
     enabledEverywhere.add(plugin.name);
@@ -96,10 +128,10 @@ final class ProfileReader {
     var again = new LinkedHashMap<String, Named>();
     set.enabled.forEach(plugin -> again.put(plugin.name, plugin));
     if (!set.disabled.contains(ALL)) {
-      for (String name : DefaultProfile.names()) {
+      for (String name : registry.defaults()) {
         if (!set.disabled.contains(name)) {
           Named plugin = again.remove(name);
-          enable(profile, plugin == null ? new Named(name, DefaultProfile.weight(name)) : plugin);
+          enable(profile, plugin == null ? new Named(name, registry.weight(name)) : plugin);
         }
       }
     }
@@ -116,19 +148,19 @@ final class ProfileReader {
         named.add(plugin.name);
         if (enabledEverywhere.contains(plugin.name)) {
           first.add(plugin.name);
-          if (point == ExtensionPoint.SCORE) {
-            profile.weight(plugin.name, plugin.weight);
-          }
         } else {
-          if (onlyAt.computeIfAbsent(plugin.name, name -> new HashSet<>()).isEmpty() || point == ExtensionPoint.SCORE) {
+          if (onlyAt.computeIfAbsent(plugin.name, name -> new HashSet<>()).isEmpty()) {
             profile.enable(plugin.name, factory(plugin.name), plugin.weight);
           }
           onlyAt.get(plugin.name).add(point);
         }
+        if (point == ExtensionPoint.SCORE) {
+          profile.weight(plugin.name, plugin.weight);
+        }
       }
       profile.firstAt(point, first);
       Set<String> off = set.disabled.contains(ALL) ? enabledEverywhere : set.disabled;
-      off.stream().filter(name -> !named.contains(name)).forEach(name -> profile.disableAt(point, name));
+      off.stream().filter(name -> profile.isEnabled(name) && !named.contains(name)).forEach(name -> profile.disableAt(point, name));
     }
     onlyAt.forEach(
         (name, points) -> {
@@ -149,19 +181,27 @@ final class ProfileReader {
   private PluginSet set(ArgsReader plugins, String field) {
     ArgsReader section = plugins.object(field);
     if (section == null) {
-      return new PluginSet(List.of(), Set.of());
+      return PluginSet.EMPTY;
     }
     var enabled = new ArrayList<Named>();
     for (ArgsReader plugin : section.objects("enabled")) {
       Named named = named(plugin);
-      if (isKnown(named.name)) {
+      if (enabled.stream().anyMatch(other -> other.name.equals(named.name))) {
+        plugin.problems().add(plugin.path("name"), named.name + " is enabled twice; remove one entry");
+      } else if (isKnown(named.name)) {
         enabled.add(named);
       } else if (!named.name.isEmpty()) {
         unknown(plugin.path("name"), named.name);
       }
     }
     var disabled = new LinkedHashSet<String>();
-    section.objects("disabled").forEach(plugin -> disabled.add(named(plugin).name));
+    for (ArgsReader plugin : section.objects("disabled")) {
+      String name = named(plugin).name;
+      disabled.add(name);
+      if (!name.isEmpty() && !name.equals(ALL) && !isKnown(name) && !UPSTREAM_ONLY.contains(name)) {
+        warnings.add(plugin.path("name") + ": unknown plugin \"" + name + "\", so nothing is disabled; " + known());
+      }
+    }
     return new PluginSet(enabled, disabled);
   }
 
@@ -177,24 +217,30 @@ final class ProfileReader {
     return new Named(name == null ? "" : name, Math.max(1, weight));
   }
 
-  private static boolean isKnown(String name) {
-    return DefaultProfile.names().contains(name);
+  private boolean isKnown(String name) {
+    return registry.names().contains(name);
   }
 
   private void unknown(String path, String name) {
     if (UPSTREAM_ONLY.contains(name)) {
       leftOut.add(name);
     } else {
-      reader.problems().add(path, "\"" + name + "\" is no plugin; known: " + String.join(", ", DefaultProfile.names()));
+      reader.problems().add(path, "\"" + name + "\" is no plugin; " + known() + "; add your own with Berth.command().plugin(...)");
     }
+  }
+
+  private String known() {
+    return "known: " + String.join(", ", registry.names());
   }
 
   private PluginFactory factory(String name) {
     try {
-      return DefaultProfile.factory(name, args.getOrDefault(name, Map.of()));
+      return registry.factory(name, args.getOrDefault(name, Map.of()));
     } catch (InvalidArgsException e) {
       e.problems().forEach(problem -> reader.problems().add(reader.path("pluginConfig") + " of " + name, problem));
-      return DefaultProfile.factory(name, Map.of());
+      return handle -> {
+        throw e; // never called: a file with problems is not used
+      };
     }
   }
 

@@ -47,18 +47,38 @@ public record SchedulerConfiguration(
 
   /** What upstream does without a file: the default profile for each of these scheduler names. */
   public static SchedulerConfiguration ofDefaults(List<String> schedulerNames) {
-    var profiles = schedulerNames.stream().map(name -> DefaultProfile.builder(name).build()).toList();
+    return ofDefaults(schedulerNames, PluginRegistry.builtIn());
+  }
+
+  /**
+   * Returns a profile with the registry's default plugins for each scheduler name.
+   *
+   * @throws InvalidArgsException if a plugin cannot do without arguments
+   */
+  public static SchedulerConfiguration ofDefaults(List<String> schedulerNames, PluginRegistry plugins) {
+    var profiles = schedulerNames.stream().map(plugins::defaultProfile).toList();
     return new SchedulerConfiguration(
         profiles, 0, Duration.ofSeconds(1), Duration.ofSeconds(10), FeatureGates.defaults());
   }
 
   /** Reads a file; {@code null} when it cannot be used, which is told. */
   public static @Nullable SchedulerConfiguration read(Path file, Problems problems) {
-    return read(file, problems, unused -> {});
+    return read(file, PluginRegistry.builtIn(), problems);
+  }
+
+  /** Reads a file that may name any plugin of the registry; returns {@code null} after reporting errors. */
+  public static @Nullable SchedulerConfiguration read(Path file, PluginRegistry plugins, Problems problems) {
+    return read(file, plugins, problems, unused -> {});
   }
 
   /** Reads a file as {@link #read(Path, Problems)} does, and passes its process settings to {@code process} if it is valid. */
   public static @Nullable SchedulerConfiguration read(Path file, Problems problems, Consumer<ProcessSettings> process) {
+    return read(file, PluginRegistry.builtIn(), problems, process);
+  }
+
+  /** As above, with the plugins of a registry. */
+  public static @Nullable SchedulerConfiguration read(
+      Path file, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process) {
     var source = new Source(file.toString(), 0, true, () -> Files.newInputStream(file));
     if (!Files.exists(file)) {
       problems.error(Problem.ofFile(file.toString(), "does not exist", "check the spelling"));
@@ -69,15 +89,19 @@ public record SchedulerConfiguration(
       return null;
     }
     try {
-      return of(file.toString(), tree, problems, process);
+      return of(file.toString(), tree, plugins, problems, process);
     } catch (InvalidArgsException e) {
       e.problems().forEach(p -> problems.error(Problem.ofFile(file.toString(), p, "")));
       return null;
     }
   }
 
-  private static SchedulerConfiguration of(String file, Map<String, Object> whole, Problems problems, Consumer<ProcessSettings> process) {
+  private static SchedulerConfiguration of(
+      String file, Map<String, Object> whole, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process) {
     var tree = new LinkedHashMap<>(whole);
+    if (tree.getOrDefault("profiles", List.of()).equals(List.of())) {
+      tree.put("profiles", List.of(Map.of())); // one profile with all defaults
+    }
     List<Map<String, Map<String, ?>>> args = PluginArgs.takeOut(tree);
     ArgsReader reader = ArgsReader.of(KIND, tree);
     if (!tree.containsKey("kind") || !tree.containsKey("apiVersion")) {
@@ -96,10 +120,9 @@ public record SchedulerConfiguration(
     var profiles = new ArrayList<Profile>();
     List<ArgsReader> sections = reader.objects("profiles");
     for (int i = 0; i < sections.size(); i++) {
-      profiles.add(new ProfileReader(sections.get(i), i < args.size() ? args.get(i) : Map.of(), leftOut).read());
-    }
-    if (profiles.isEmpty()) {
-      profiles.add(DefaultProfile.profile());
+      var profile = new ProfileReader(sections.get(i), plugins, i < args.size() ? args.get(i) : Map.of(), leftOut);
+      profiles.add(profile.read(sections.size() == 1));
+      profile.warnings().forEach(warning -> problems.warning(warning, Problem.ofFile(file, warning, "")));
     }
     ProfileReader.checkNames(profiles, reader);
     ProcessSettings settings = ProcessSettings.read(reader);
@@ -116,7 +139,8 @@ public record SchedulerConfiguration(
 
   /** The same without a plugin. */
   public SchedulerConfiguration without(String plugin) {
-    var changed = profiles.stream().map(profile -> profile.toBuilder().disable(plugin).build()).toList();
+    var changed =
+        profiles.stream().map(Profile::toBuilder).map(each -> (each.isEnabled(plugin) ? each.disable(plugin) : each).build()).toList();
     return new SchedulerConfiguration(changed, percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, gates);
   }
 

@@ -3,6 +3,7 @@ package io.berth.app.record;
 import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
+import io.berth.app.config.PluginRegistry;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.run.LogTimes;
 import io.berth.app.run.UnusableException;
@@ -77,7 +78,12 @@ public final class RecordCommand extends SimulateCommand {
 
   /** A command that reads and writes there. */
   public RecordCommand(Console console) {
-    super(console);
+    this(console, PluginRegistry.builtIn());
+  }
+
+  /** Creates the command with these plugins. */
+  public RecordCommand(Console console, PluginRegistry plugins) {
+    super(console, plugins);
     this.console = console;
   }
 

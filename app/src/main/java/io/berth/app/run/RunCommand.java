@@ -4,6 +4,7 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.FeatureGatesOption;
+import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problems;
@@ -85,10 +86,17 @@ public final class RunCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   private final Console console;
+  private final PluginRegistry plugins;
   private ProcessSettings process = ProcessSettings.DEFAULT;
 
   /** A command that says there what it does. */
   public RunCommand(Console console) {
+    this(console, PluginRegistry.builtIn());
+  }
+
+  /** Creates the command with these plugins. */
+  public RunCommand(Console console, PluginRegistry plugins) {
+    this.plugins = plugins;
     this.console = console;
   }
 
@@ -156,10 +164,10 @@ public final class RunCommand implements Callable<Integer> {
     if (config == null) {
       List<String> names =
           schedulerNames.isEmpty() ? List.of(Profile.DEFAULT_SCHEDULER_NAME) : schedulerNames.stream().distinct().toList();
-      return SchedulerConfiguration.ofDefaults(names).withGates(featureGates.gates());
+      return SchedulerConfiguration.ofDefaults(names, plugins).withGates(featureGates.gates());
     }
     Problems problems = new Problems();
-    SchedulerConfiguration read = SchedulerConfiguration.read(config, problems, settings -> process = settings);
+    SchedulerConfiguration read = SchedulerConfiguration.read(config, plugins, problems, settings -> process = settings);
     process.warnings().forEach(warning -> console.err().println("warning: " + config + ": " + warning));
     problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
     problems.errors().forEach(error -> console.err().println("error: " + error));

@@ -4,6 +4,7 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.FeatureGatesOption;
+import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
@@ -156,10 +157,17 @@ public class SimulateCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   private final Console console;
+  private final PluginRegistry plugins;
   private @Nullable PageOutput page;
 
   /** A command that reads and writes there. */
   public SimulateCommand(Console console) {
+    this(console, PluginRegistry.builtIn());
+  }
+
+  /** Creates the command with these plugins. */
+  public SimulateCommand(Console console, PluginRegistry plugins) {
+    this.plugins = plugins;
     this.console = console;
   }
 
@@ -348,7 +356,7 @@ public class SimulateCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "--scheduler-name is empty; give the name that pods have in spec.schedulerName.");
     }
     List<String> names = schedulerNames.isEmpty() ? List.of(Profile.DEFAULT_SCHEDULER_NAME) : schedulerNames.stream().distinct().toList();
-    var read = config == null ? SchedulerConfiguration.ofDefaults(names) : SchedulerConfiguration.read(config, problems);
+    var read = config == null ? SchedulerConfiguration.ofDefaults(names, plugins) : SchedulerConfiguration.read(config, plugins, problems);
     if (read == null) {
       return null;
     }

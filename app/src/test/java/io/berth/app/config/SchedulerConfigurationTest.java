@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.Profile;
+import io.berth.profile.DefaultProfile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,12 @@
 package io.berth.conformance.histories;
 
 import io.berth.conformance.histories.History.Step;
+import io.berth.dynamicresources.DynamicResources;
+import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
-import io.berth.plugins.DefaultPlugins;
+import io.berth.preemption.DefaultPreemption;
+import io.berth.profile.DefaultProfile;
 import io.berth.scenario.InvariantViolation;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldSettings;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a history from its start to its end, or to the first thing that does not hold. */
@@ -84,7 +88,12 @@ final class HistoryRun {
       NaiveChecks naive,
       UnrelatedRetries retries,
       AtomicReference<@Nullable World> self) {
-    Profile.Builder profile = DefaultPlugins.builder(Profile.DEFAULT_SCHEDULER_NAME);
+    Profile.Builder profile = DefaultProfile.profile().toBuilder();
+    for (String plugin : List.of(DynamicResources.NAME, DefaultPreemption.NAME)) {
+      if (themes.stream().noneMatch(theme -> theme.checks(plugin))) {
+        profile.disable(plugin);
+      }
+    }
     if (asks(history)) {
       profile.enable(
           SlowPlugins.NAME,
@@ -107,6 +116,8 @@ final class HistoryRun {
       theme.choose(options);
       gates = theme.gates(gates);
     }
+    // The checks in SlowPlugins need the cluster as Filter saw it, so they run before DynamicResources waits for its writes.
+    profile.firstAt(ExtensionPoint.POST_FILTER, Stream.of(DefaultPreemption.NAME, SlowPlugins.NAME).filter(profile::isEnabled).toList());
     return WorldSettings.defaults()
         .withProfile(profile.build())
         .withSeed(history.seed())

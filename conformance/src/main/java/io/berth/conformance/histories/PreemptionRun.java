@@ -73,10 +73,15 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   }
 
   @Override
+  public boolean checks(String plugin) {
+    return plugin.equals(DefaultPreemption.NAME);
+  }
+
+  @Override
   public void enable(Profile.Builder profile) {
     var plugin =
         DefaultPreemption.factory(new DefaultPreemptionArgs(10, 2), PreemptionRules.UPSTREAM, this::considered);
-    profile.enableBefore("NodeResourcesBalancedAllocation", new Profile.EnabledPlugin(DefaultPreemption.NAME, plugin, 1));
+    profile.replace(DefaultPreemption.NAME, plugin);
   }
 
   @Override

@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What a theme adds to one run of a history. All methods are called on the thread that runs the world. */
 public interface ThemeRun {
+  /** Returns whether this theme checks the plugin's decisions. Preemption and devices stay in the profile only if a theme does. */
+  default boolean checks(String plugin) {
+    return false;
+  }
+
   /** Adds plugins to the profile, which starts as the default one. Called once, before {@link #begin}. */
   default void enable(Profile.Builder profile) {}
 

@@ -1,7 +1,7 @@
 package io.berth.conformance.opsche;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.conformance.opsche.SettingResult.Run;
+import io.berth.profile.DefaultProfile;
 import io.berth.simulator.trace.GeneratedTrace;
 import io.berth.simulator.trace.TraceGenerator;
 import io.berth.simulator.trace.TraceStatistics;

@@ -20,7 +20,7 @@ final class ModuleBoundariesTest {
   static final ArchRule pluginsDoNotSeeTheEngine =
       noClasses()
           .that()
-          .resideInAnyPackage("io.berth.plugins..")
+          .resideInAnyPackage("io.berth.plugins..", "io.berth.profile..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.berth.scheduler..", "io.berth.simulator..", "io.berth.app..", "io.berth.cluster..");

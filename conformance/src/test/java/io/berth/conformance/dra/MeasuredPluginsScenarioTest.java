@@ -8,8 +8,8 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;

@@ -9,7 +9,6 @@ import static io.berth.testkit.Fixtures.pdb;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.app.config.DefaultProfile;
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.framework.CycleState;
 import io.berth.framework.FeatureGates;
@@ -20,6 +19,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.plugins.nodeunschedulable.NodeUnschedulable;
+import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -167,7 +167,7 @@ class RememberedTrialsPropertyTest {
   }
 
   private static Profile turbulentProfile(String name, List<FilterPlugin> filters) {
-    Profile.Builder profile = DefaultProfile.builder(name);
+    Profile.Builder profile = DefaultProfile.builder(name).build().toBuilder();
     filters.forEach(
         filter -> profile.enableBefore(NodeUnschedulable.NAME, new Profile.EnabledPlugin(filter.name(), handle -> filter, 1)));
     profile.enableBefore(

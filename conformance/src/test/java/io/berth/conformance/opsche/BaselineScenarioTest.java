@@ -2,7 +2,7 @@ package io.berth.conformance.opsche;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.app.config.DefaultProfile;
+import io.berth.profile.DefaultProfile;
 import io.berth.simulator.trace.TraceGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -80,6 +80,11 @@ public final class ArgsReader {
     problems.throwIfAny(what);
   }
 
+  /** Returns whether the field has a value. */
+  public boolean has(String field) {
+    return value(field) != null;
+  }
+
   /** The text of a field, or {@code null}. */
   public @Nullable String string(String field) {
     return as(field, value(field), String.class, "text");

@@ -5,8 +5,8 @@ import io.berth.conformance.histories.Seen;
 import io.berth.conformance.histories.ThemeRun;
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.dynamicresources.DynamicResourcesArgs;
-import io.berth.framework.FeatureGates;
 import io.berth.framework.Feature;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
@@ -75,15 +75,19 @@ final class DraRun implements ThemeRun {
   }
 
   @Override
+  public boolean checks(String plugin) {
+    return plugin.equals(DynamicResources.NAME);
+  }
+
+  @Override
   public void enable(Profile.Builder profile) {
     var factory = DynamicResources.factory(new DynamicResourcesArgs(null, BINDING_TIMEOUT));
-    profile.enable(
+    profile.replace(
         DynamicResources.NAME,
         made -> {
           handle = made;
           return factory.create(made);
-        },
-        DynamicResources.WEIGHT);
+        });
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.berth.dynamicresources;
+package io.berth.framework.config;
 
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads durations as configuration files have them: {@code 10s}, {@code 1m30s}, {@code 1.5h}. */
-final class GoDurations {
+public final class GoDurations {
   private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
   private static final Map<String, Long> NANOS =
       Map.of(
@@ -24,7 +24,7 @@ final class GoDurations {
   private GoDurations() {}
 
   /** The duration, or {@code null} if the text is none, or is beyond 64 bits of nanoseconds. */
-  static @Nullable Duration parse(String text) {
+  public static @Nullable Duration parse(String text) {
     boolean negative = text.startsWith("-");
     String rest = negative || text.startsWith("+") ? text.substring(1) : text;
     if (rest.equals("0")) {

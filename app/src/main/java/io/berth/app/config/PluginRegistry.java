@@ -1,0 +1,105 @@
+package io.berth.app.config;
+
+import io.berth.framework.PluginFactory;
+import io.berth.framework.Profile;
+import io.berth.framework.config.InvalidArgsException;
+import io.berth.profile.DefaultProfile;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The plugins that a configuration file can name, in their default order. Each has a weight, and is either enabled in every profile by
+ * default or only where a file enables it. Immutable. Programs register their plugins through {@link io.berth.app.Berth}.
+ *
+ * <p>Source: pkg/scheduler/framework/runtime/registry.go, v1.37.2.
+ */
+public final class PluginRegistry {
+  private record Registration(Function<Map<String, ?>, PluginFactory> factory, int weight, boolean byDefault) {}
+
+  private final Map<String, Registration> plugins;
+
+  private PluginRegistry(Map<String, Registration> plugins) {
+    this.plugins = plugins;
+  }
+
+  /** Returns the plugins that come with Berth. */
+  public static PluginRegistry builtIn() {
+    PluginRegistry registry = new PluginRegistry(Map.of());
+    for (String name : DefaultProfile.names()) {
+      registry = registry.with(name, args -> DefaultProfile.factory(name, args)).withWeight(name, DefaultProfile.weight(name));
+    }
+    return registry;
+  }
+
+  /**
+   * Returns a copy with a plugin that is enabled by default: last and with weight 1, or with the position and weight of the plugin that
+   * had the name.
+   *
+   * @param factory reads the plugin's arguments, which are empty if none are given; throws {@link InvalidArgsException} for invalid ones
+   */
+  public PluginRegistry with(String name, Function<Map<String, ?>, PluginFactory> factory) {
+    if (name.isBlank()) {
+      throw new IllegalArgumentException("a plugin's name is empty; register it under the name that its name() returns");
+    }
+    return put(name, new Registration(factory, plugins.containsKey(name) ? weight(name) : 1, true));
+  }
+
+  /** Returns a copy in which a registered plugin has another default weight. */
+  public PluginRegistry withWeight(String name, int weight) {
+    if (weight < 1) {
+      throw new IllegalArgumentException("plugin " + name + ": weight " + weight + " is below 1");
+    }
+    return put(name, new Registration(get(name).factory(), weight, get(name).byDefault()));
+  }
+
+  /** Returns a copy in which a registered plugin runs only where a configuration file enables it. */
+  public PluginRegistry offByDefault(String name) {
+    return put(name, new Registration(get(name).factory(), weight(name), false));
+  }
+
+  /** Returns a copy in which a registered plugin is enabled by default. */
+  public PluginRegistry enabled(String name) {
+    return with(name, get(name).factory());
+  }
+
+  /** Returns the names of all registered plugins. */
+  public List<String> names() {
+    return List.copyOf(plugins.keySet());
+  }
+
+  /** Returns the names of the plugins that are enabled by default. */
+  List<String> defaults() {
+    return plugins.keySet().stream().filter(name -> get(name).byDefault()).toList();
+  }
+
+  int weight(String name) {
+    return get(name).weight();
+  }
+
+  PluginFactory factory(String name, Map<String, ?> args) {
+    return get(name).factory().apply(args);
+  }
+
+  /** Returns the profile that is used without a configuration file. */
+  Profile defaultProfile(String schedulerName) {
+    Profile.Builder profile = Profile.builder(schedulerName);
+    defaults().forEach(name -> profile.enable(name, factory(name, Map.of()), weight(name)));
+    return profile.build();
+  }
+
+  private Registration get(String name) {
+    Registration registration = plugins.get(name);
+    if (registration == null) {
+      throw new IllegalArgumentException("unknown plugin " + name + "; known: " + String.join(", ", names()));
+    }
+    return registration;
+  }
+
+  private PluginRegistry put(String name, Registration registration) {
+    var changed = new LinkedHashMap<>(plugins);
+    changed.put(name, registration);
+    return new PluginRegistry(changed);
+  }
+}
