@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the framework gives a plugin. One handle a profile. Unless said otherwise, methods are for the scheduler's own thread.
+ * What the framework gives a plugin. One handle a plugin. Unless said otherwise, methods are for the scheduler's own thread.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.37.2.
  */
@@ -83,6 +83,25 @@ public interface Handle {
   /** Announces changed keys of the queue's order. */
   QueueOrder queueOrder();
 
+  /**
+   * Returns every pod of this scheduler that is not bound yet, with what it waits for: all profiles' pods, active ones first, in queue
+   * order. Visits each such pod, so it is meant for planning, not for every cycle.
+   */
+  default List<PodWait> podWaits() {
+    return List.of();
+  }
+
+  /** Returns what the pod with this UID waits for, or {@code null} if it does not wait. The engine answers in constant time. */
+  default @Nullable PodWait podWait(String uid) {
+    return podWaits().stream().filter(wait -> wait.pod().uid().equals(uid)).findFirst().orElse(null);
+  }
+
+  /**
+   * Sets the reason that users see while this plugin holds the pod in Permit or PreBind. Call it from {@code permit} or {@code preBind},
+   * or later when the reason changes. Has no effect if the plugin does not hold the pod. Any thread.
+   */
+  default void explainWait(PodInfo pod, String plugin, String reason) {}
+
   /** Pods that wait in the permit phase, all profiles', in the order in which they began to wait. */
   List<WaitingPod> waitingPods();
 
@@ -93,8 +112,8 @@ public interface Handle {
   @Nullable PodInPreBind podInPreBind(String uid);
 
   /**
-   * The objects of a kind that the plugin {@linkplain Plugin#reads() reads} or registers events of, as the scheduler's thread has
-   * seen them. To be asked for at creation, and kept.
+   * Returns the objects of a kind, as the scheduler's thread has seen them. Call this in the plugin's factory and keep the result: the
+   * call makes the scheduler watch the kind. A later call fails in the testkit; a running scheduler warns, and the lister may be empty.
    */
   <T extends HasMetadata> Lister<T> lister(ResourceKind<T> kind);
 

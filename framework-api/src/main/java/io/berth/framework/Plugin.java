@@ -16,8 +16,8 @@ public interface Plugin {
   String name();
 
   /**
-   * The kinds whose listers the plugin uses, besides pods and nodes. The engine watches these kinds, those of the registered events,
-   * and no others. Asked once, at start.
+   * Returns further kinds to watch. Rarely needed: the engine also watches the kinds of the registered events, and those for which the
+   * factory called {@link Handle#lister} or {@link Handle#informer}. Called once, at start.
    */
   default Set<ResourceKind<?>> reads() {
     return Set.of();

@@ -152,6 +152,7 @@ final class ClaimPreBind {
       handle
           .eventRecorder()
           .event(pod, null, EventNote.normal("BindingConditionsPending", "Scheduling", note, handle.profileName()));
+      handle.explainWait(pod, DynamicResources.NAME, note);
       return Objects.requireNonNull(waits).await(claims, cancellation);
     }
 

@@ -1,11 +1,14 @@
 package io.berth.scheduler;
 
+import io.berth.framework.Plugin;
 import io.berth.framework.PodInPreBind;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Profile;
+import io.berth.framework.RealTime;
 import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cycle.CycleContext;
@@ -26,16 +29,20 @@ import io.berth.scheduler.internal.queue.HintMap;
 import io.berth.scheduler.internal.queue.QueueSettings;
 import io.berth.scheduler.internal.queue.QueuedPod;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
+import io.berth.scheduler.internal.runtime.BlockedThreadWatchdog;
 import io.berth.scheduler.internal.runtime.PluginByPlugin;
 import io.berth.scheduler.internal.runtime.ProfilePlugins;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.scheduler.internal.runtime.RunnerServices;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.LoggerFactory;
 
 /** Everything put together, and the loop: after each task, one cycle if a pod is ready. */
 final class Engine {
@@ -46,6 +53,8 @@ final class Engine {
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
   private final PlanningService planning;
+  private final PodWaits waits;
+  private final BlockedThreadWatchdog watchdog;
   private final Watches watches;
   private final Set<WatchScope<?>> watchedScopes;
   private final KindHandlers kindHandlers;
@@ -57,14 +66,10 @@ final class Engine {
   Engine(SchedulerBuilder builder) {
     parts = EngineParts.of(builder);
     options = builder.options;
-    Map<String, ProfileHandle> handles = new LinkedHashMap<>();
+    List<ProfileHandle> handles = new ArrayList<>();
     for (Profile profile : builder.profiles.values()) {
-      ProfileHandle handle = new ProfileHandle(profile.schedulerName(), parts);
-      ProfilePlugins plugins = ProfilePlugins.load(profile, handle);
-      handles.put(profile.schedulerName(), handle);
-      profiles.put(profile.schedulerName(), new ProfileRunner(profile, plugins, parts.runnerServices(parts.metrics())));
+      handles.addAll(load(profile));
     }
-    watchKinds(handles);
     watchedScopes = parts.stores().scopes();
     queue = newQueue();
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
@@ -86,23 +91,29 @@ final class Engine {
             new PlanningService.Parts(parts.cache(), snapshots, parts.usage(), profiles, parts.runnerServices(SchedulerMetrics.NONE)),
             () -> isSynced() && !closed,
             cycle::pinsSnapshot);
-    handles.forEach((name, handle) -> handle.complete(profiles.get(name), queue, planning));
+    waits = new PodWaits(parts, queue.view(), cycle.bindings());
+    handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
+    List<Plugin> plugins = profiles.values().stream().flatMap(runner -> runner.plugins().all().stream()).toList();
+    watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, LoggerFactory.getLogger(Scheduler.class)::warn);
     parts.thread().afterTask(this::beginCycleIfReady);
     parts.thread().onError(parts.health()::taskDied);
   }
 
-  private void watchKinds(Map<String, ProfileHandle> handles) {
-    profiles.forEach(
-        (name, runner) -> {
-          WatchedKinds kinds = new WatchedKinds(runner.plugins().all());
-          kinds.check(handles.get(name).asked());
-          kinds.kinds().stream().filter(kind -> !handles.get(name).narrowed().contains(kind)).forEach(this::openStore);
-        });
+  /** Creates the profile's plugins and the stores that they read; returns the plugins' handles. */
+  private Collection<ProfileHandle> load(Profile profile) {
+    String name = profile.schedulerName();
+    Map<String, ProfileHandle> handles = new LinkedHashMap<>();
+    profile.plugins().forEach(plugin -> handles.put(plugin.name(), new ProfileHandle(name, plugin.name(), parts)));
+    ProfilePlugins plugins = ProfilePlugins.load(profile, handles::get);
+    WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
+    plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
+    profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices(parts.metrics())));
+    return handles.values();
   }
 
-  private void openStore(ResourceKind<?> kind) {
-    if (!kind.equals(ResourceKind.PODS) && !kind.equals(ResourceKind.NODES)) {
-      parts.stores().informer(kind);
+  private void openStore(WatchScope<?> scope) {
+    if (!scope.kind().equals(ResourceKind.PODS) && !scope.kind().equals(ResourceKind.NODES)) {
+      parts.stores().informer(scope);
     }
   }
 
@@ -129,6 +140,7 @@ final class Engine {
             .executor(parts.thread())
             .metrics(parts.metrics())
             .observer(parts.observer())
+            .holds(parts.holds())
             .gates(parts.featureGates())
             .limits(
                 new QueueSettings.Limits(
@@ -146,6 +158,8 @@ final class Engine {
         parts.health(),
         parts.waitingPods(),
         parts.preBindPods(),
+        parts.preBindTimeout(),
+        parts.holds(),
         parts.thread(),
         parts.timers(),
         parts.metrics(),
@@ -173,11 +187,15 @@ final class Engine {
   }
 
   void start() {
+    if (parts.timers() instanceof RealTime) {
+      watchdog.start();
+    }
     parts.thread().execute(() -> watches.open(parts.stores(), kindHandlers, nodeHandler, podHandler));
   }
 
   /** Runs one cycle if one may begin. */
   boolean scheduleOne() {
+    guard().checkThread("Scheduler.scheduleOne");
     if (!mayBegin()) {
       return false;
     }
@@ -211,6 +229,7 @@ final class Engine {
   }
 
   Optional<Explanation> explain(String podKey) {
+    guard().checkThread("Scheduler.explain");
     PodInfo pod = parts.pods().get(podKey);
     ProfileRunner runner = pod == null ? null : profiles.get(pod.schedulerName());
     if (pod == null || runner == null) {
@@ -224,6 +243,7 @@ final class Engine {
   }
 
   Snapshot updateSnapshot() {
+    guard().checkThread("Scheduler.updateSnapshot");
     refuseWhileOccupied();
     return snapshots.update();
   }
@@ -250,6 +270,14 @@ final class Engine {
     return queue;
   }
 
+  PodWaits waits() {
+    return waits;
+  }
+
+  HandleGuard guard() {
+    return parts.guards().of("the program");
+  }
+
   SchedulingCycle cycle() {
     return cycle;
   }
@@ -267,6 +295,7 @@ final class Engine {
       return;
     }
     closed = true;
+    watchdog.close();
     parts.thread().execute(
         () -> {
           watches.close();

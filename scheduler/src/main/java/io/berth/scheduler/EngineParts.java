@@ -10,12 +10,14 @@ import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.Health;
 import io.berth.scheduler.internal.events.PodStore;
 import io.berth.scheduler.internal.events.Stores;
+import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.planning.UsageFeed;
 import io.berth.scheduler.internal.queue.Nominator;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.RunnerServices;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.berth.scheduler.internal.runtime.WaitingPods;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -42,11 +44,14 @@ record EngineParts(
     PodStore pods,
     UsageFeed usage,
     Stores stores,
-    Map<Class<?>, Object> shared,
+    Map<Class<?>, ProfileHandle.Shared> shared,
     NodeChanges nodeChanges,
     Nominator nominator,
     WaitingPods waitingPods,
     PreBindPods preBindPods,
+    Duration preBindTimeout,
+    Holds holds,
+    Guards guards,
     Health health,
     @Nullable OwnThreads ownThreads) {
 
@@ -83,6 +88,9 @@ record EngineParts(
         new Nominator(pods::isWaiting, nodeChanges),
         new WaitingPods(timers, thread),
         new PreBindPods(),
+        builder.preBindTimeout,
+        new Holds(timers, thread, builder.observer),
+        new Guards(builder.strict, thread.confinement()),
         new Health(),
         own);
   }

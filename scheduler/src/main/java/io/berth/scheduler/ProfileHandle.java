@@ -8,6 +8,7 @@ import io.berth.framework.PluginsRunner;
 import io.berth.framework.PodActivator;
 import io.berth.framework.PodInPreBind;
 import io.berth.framework.PodNominator;
+import io.berth.framework.PodWait;
 import io.berth.framework.QueueOrder;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Timers;
@@ -19,6 +20,7 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
@@ -29,10 +31,10 @@ import io.berth.scheduler.internal.planning.PlanningService;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -40,35 +42,38 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What the plugins of one profile get from the engine. Plugins are made before runner and queue are, so those come in later. */
+/** The handle of one plugin of a profile. Plugins are made before runner and queue are, so those come in later. */
 final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPublisher {
   private final String profileName;
   private final EngineParts parts;
-  private final Set<ResourceKind<?>> asked = new LinkedHashSet<>();
-  private final Set<ResourceKind<?>> narrowed = new LinkedHashSet<>();
+  private final HandleGuard guard;
+  private final PodNominator nominator;
+  private final List<WatchScope<?>> asked = new ArrayList<>();
   private @Nullable ProfileRunner runner;
   private @Nullable SchedulingQueue queue;
   private @Nullable PlanningService planning;
+  private @Nullable PodWaits waits;
 
-  ProfileHandle(String profileName, EngineParts parts) {
+  /** An object that plugins share, and the scopes that it reads on behalf of each of them. */
+  record Shared(Object object, List<WatchScope<?>> scopes) {}
+
+  ProfileHandle(String profileName, String pluginName, EngineParts parts) {
     this.profileName = profileName;
     this.parts = parts;
+    this.guard = parts.guards().of("plugin " + pluginName);
+    this.nominator = guard.guard(parts.nominator());
   }
 
-  void complete(ProfileRunner profileRunner, SchedulingQueue schedulingQueue, PlanningService planningService) {
+  void complete(ProfileRunner profileRunner, SchedulingQueue schedulingQueue, PlanningService planningService, PodWaits podWaits) {
+    waits = podWaits;
     planning = planningService;
     runner = profileRunner;
     queue = schedulingQueue;
   }
 
-  /** The kinds whose objects plugins asked for. */
-  Set<ResourceKind<?>> asked() {
+  /** Returns the scopes that the factory asked for. */
+  List<WatchScope<?>> asked() {
     return asked;
-  }
-
-  /** Returns the kinds of which a scope was asked for; registered events do not widen their watches. */
-  Set<ResourceKind<?>> narrowed() {
-    return narrowed;
   }
 
   private static <T> T there(@Nullable T part, String what) {
@@ -99,21 +104,24 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Snapshot snapshot() {
+    guard.checkThread("Handle.snapshot");
     return parts.cache().snapshot();
   }
 
   @Override
   public @Nullable PodInfo pod(String key) {
+    guard.checkThread("Handle.pod");
     return parts.pods().get(key);
   }
 
   @Override
   public <K> Usage<K> usage(Function<PodInfo, @Nullable K> key, Function<PodInfo, Resources> amount) {
-    return parts.usage().add(new UsageBooks<K>(key, amount));
+    return guard.guard(parts.usage().add(new UsageBooks<K>(key, amount)));
   }
 
   @Override
   public PlanningService planning() {
+    guard.checkThread("Handle.planning");
     return there(planning, "planning");
   }
 
@@ -124,16 +132,18 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public PluginsRunner runner() {
+    guard.checkThread("Handle.runner");
     return there(runner, "the runner of plugins");
   }
 
   @Override
   public PodNominator nominator() {
-    return parts.nominator();
+    return nominator;
   }
 
   @Override
   public NodeChanges nodeChanges() {
+    guard.checkThread("Handle.nodeChanges");
     return parts.nodeChanges();
   }
 
@@ -154,33 +164,58 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public void activate(Collection<PodInfo> pods) {
+    guard.checkThread("PodActivator.activate");
     List<PodInfo> copy = List.copyOf(pods);
     changeQueue(target -> target.activate(copy));
   }
 
   @Override
   public void keysChanged(Collection<String> podUids) {
+    guard.checkThread("QueueOrder.keysChanged");
     List<String> copy = List.copyOf(podUids);
     changeQueue(target -> target.keysChanged(copy));
   }
 
   @Override
   public <T> void publish(ClusterEvent<T> event, @Nullable T oldObject, @Nullable T newObject) {
+    guard.checkThread("EventPublisher.publish");
     changeQueue(target -> target.moveAllToActiveOrBackoffQueue(event, oldObject, newObject, null));
   }
 
   @Override
+  public List<PodWait> podWaits() {
+    guard.checkThread("Handle.podWaits");
+    return there(waits, "the queue").list();
+  }
+
+  @Override
+  public @Nullable PodWait podWait(String uid) {
+    guard.checkThread("Handle.podWait");
+    return there(waits, "the queue").find(uid);
+  }
+
+  @Override
+  public void explainWait(PodInfo pod, String plugin, String reason) {
+    Objects.requireNonNull(reason, "reason");
+    // Always in a task of its own: during permit() the hold does not exist yet.
+    parts.thread().execute(() -> parts.holds().update(pod.uid(), plugin, reason));
+  }
+
+  @Override
   public List<WaitingPod> waitingPods() {
+    guard.checkThread("Handle.waitingPods");
     return parts.waitingPods().list();
   }
 
   @Override
   public @Nullable WaitingPod waitingPod(String uid) {
+    guard.checkThread("Handle.waitingPod");
     return parts.waitingPods().get(uid);
   }
 
   @Override
   public @Nullable PodInPreBind podInPreBind(String uid) {
+    guard.checkThread("Handle.podInPreBind");
     return parts.preBindPods().get(uid);
   }
 
@@ -191,22 +226,31 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public <T extends HasMetadata> Informer<T> informer(ResourceKind<T> kind) {
-    asked.add(kind);
-    return parts.stores().informer(kind);
+    return informer(kind.all());
   }
 
   @Override
   public <T extends HasMetadata> Informer<T> informer(WatchScope<T> scope) {
-    narrowed.add(scope.kind());
-    return parts.stores().informer(scope);
+    if (runner == null) {
+      asked.add(scope);
+    } else {
+      guard.lateLister(scope.kind());
+    }
+    return guard.guard(parts.stores().informer(scope));
   }
 
   @Override
   public <T> T shared(Class<T> type, Supplier<T> make) {
-    Object known = parts.shared().get(type);
-    T object = known == null ? make.get() : type.cast(known);
-    parts.shared().put(type, object);
-    return object;
+    Shared known = parts.shared().get(type);
+    if (known == null) {
+      int before = asked.size();
+      T object = make.get();
+      known = new Shared(object, List.copyOf(asked.subList(before, asked.size())));
+      parts.shared().put(type, known);
+    } else if (runner == null) {
+      asked.addAll(known.scopes());
+    }
+    return type.cast(known.object());
   }
 
   @Override
@@ -221,7 +265,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Timers timers() {
-    return parts.timers();
+    return parts.guards().timers(parts.timers());
   }
 
   @Override
@@ -231,11 +275,12 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Executor workExecutor() {
-    return parts.workExecutor();
+    return parts.guards().workExecutor(parts.workExecutor());
   }
 
   @Override
   public RandomGenerator random() {
+    guard.checkThread("Handle.random");
     return parts.random();
   }
 

@@ -6,6 +6,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +32,8 @@ public final class SchedulerBuilder {
   SchedulerMetrics metrics = SchedulerMetrics.NONE;
   SchedulingObserver observer = SchedulingObserver.NONE;
   SchedulerOptions options = SchedulerOptions.defaults();
+  Duration preBindTimeout = Duration.ZERO;
+  boolean strict;
 
   SchedulerBuilder() {}
 
@@ -109,6 +112,27 @@ public final class SchedulerBuilder {
   /** Behaviour; upstream's defaults unless given. */
   public SchedulerBuilder options(SchedulerOptions value) {
     options = Objects.requireNonNull(value, "options");
+    return this;
+  }
+
+  /**
+   * Limits how long a pod's PreBind plugins may take together; zero, the default, means no limit, as upstream. At the limit the plugins
+   * are cancelled, and the pod is unreserved and retried. A plugin that ignores the cancellation is abandoned five seconds later.
+   */
+  public SchedulerBuilder preBindTimeout(Duration value) {
+    if (value.isNegative()) {
+      throw new IllegalArgumentException("preBindTimeout " + value + " is negative; use zero for no limit");
+    }
+    preBindTimeout = value;
+    return this;
+  }
+
+  /**
+   * Turns the warnings about late listers and calls from a wrong thread into exceptions, which {@link SchedulerInvariants} also reports.
+   * Tasks of the timers and the work executor then count as other threads even if one thread runs everything. For tests.
+   */
+  public SchedulerBuilder strict() {
+    strict = true;
     return this;
   }
 

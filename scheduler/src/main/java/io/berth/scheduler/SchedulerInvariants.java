@@ -35,9 +35,11 @@ public final class SchedulerInvariants {
     Engine engine = scheduler.engine();
     List<String> found = new ArrayList<>();
     engine.parts().thread().failures().forEach(failure -> found.add("a task of the scheduler failed: " + failure));
+    found.addAll(engine.parts().guards().failures());
     found.addAll(engine.parts().cache().violations());
     found.addAll(engine.queue().view().violations());
     assumedPodsAreBeingBound(engine, found);
+    holdsHaveAnOwner(engine, found);
     if (engine.isSynced()) {
       nothingIsLost(engine, found);
     }
@@ -66,6 +68,15 @@ public final class SchedulerInvariants {
     engine.cycle().bindings().uids().forEach(uid -> found.add("the pod with UID " + uid + " is being bound"));
     engine.parts().cache().assumedPods().forEach(pod -> found.add("pod " + pod.key() + " is assumed on " + pod.nodeName()));
     return found;
+  }
+
+  private static void holdsHaveAnOwner(Engine engine, List<String> found) {
+    for (String uid : engine.parts().holds().uids()) {
+      QueueEntry entry = engine.queue().view().find(uid);
+      if ((entry == null || entry.gatedBy() == null) && !engine.cycle().bindings().uids().contains(uid)) {
+        found.add("pod " + engine.parts().holds().find(uid) + ", but is neither gated nor in a binding cycle");
+      }
+    }
   }
 
   private static void assumedPodsAreBeingBound(Engine engine, List<String> found) {

@@ -1,5 +1,6 @@
 package io.berth.scheduler;
 
+import io.berth.framework.PodWait;
 import io.berth.framework.model.PodInfo;
 
 /**
@@ -18,6 +19,12 @@ public interface SchedulingObserver {
    * @param event the label of what brought it there, as in the metric {@code scheduler_queue_incoming_pods_total}
    */
   default void queued(PodInfo pod, PendingPod.Place place, String event) {}
+
+  /**
+   * Called when a plugin begins to hold a pod, and when the plugins or their reasons change. A hold in PreBind, which is routine for
+   * pods with claims, is passed on only once it has lasted five seconds.
+   */
+  default void held(PodWait wait) {}
 
   /**
    * The pod was popped, and its cycle begins; {@link Scheduler#explain} may be asked from here, and tells what the cycle will see.

@@ -3,15 +3,18 @@ package io.berth.scheduler;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Plugin;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.event.EventResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,22 +33,30 @@ final class WatchedKinds {
 
   private final Set<ResourceKind<?>> kinds = new LinkedHashSet<>();
   private final Set<String> own = new LinkedHashSet<>();
+  private final Map<String, Set<WatchScope<?>>> scopes = new HashMap<>();
 
-  /** Collects the plugins' kinds. */
-  WatchedKinds(Collection<Plugin> plugins) {
-    plugins.forEach(plugin -> kinds.addAll(Objects.requireNonNull(plugin.reads(), () -> "reads() of plugin " + plugin.name())));
+  /** Collects the plugins' kinds, given the scopes that each has asked its handle for. */
+  WatchedKinds(Collection<Plugin> plugins, Function<Plugin, List<WatchScope<?>>> asked) {
+    for (Plugin plugin : plugins) {
+      scopes.put(plugin.name(), new LinkedHashSet<>(asked.apply(plugin)));
+      Objects.requireNonNull(plugin.reads(), () -> "reads() of plugin " + plugin.name()).forEach(kind -> add(plugin, kind));
+      scopesOf(plugin).forEach(scope -> kinds.add(scope.kind()));
+    }
     for (Plugin plugin : plugins) {
       if (plugin instanceof EnqueueExtensions extensions) {
         var events = Objects.requireNonNull(extensions.eventsToRegister(), () -> "eventsToRegister() of plugin " + plugin.name());
-        for (ClusterEventWithHint<?> event : events) {
-          ResourceKind<?> kind = kind(event.event().resource());
-          if (kind != null) {
-            kinds.add(kind);
-          }
-        }
+        events.stream().map(event -> kind(event.event().resource())).filter(Objects::nonNull).forEach(kind -> add(plugin, kind));
       }
     }
     checkOwnNames();
+  }
+
+  /** Watches the whole kind, unless this plugin has asked for a part of it. */
+  private void add(Plugin plugin, ResourceKind<?> kind) {
+    kinds.add(kind);
+    if (scopesOf(plugin).stream().noneMatch(scope -> scope.kind().equals(kind))) {
+      scopesOf(plugin).add(kind.all());
+    }
   }
 
   /** Events go by their resource's name, so a plugin's own resource must not share it with one that the cluster tells of. */
@@ -60,25 +71,9 @@ final class WatchedKinds {
     }
   }
 
-  Set<ResourceKind<?>> kinds() {
-    return kinds;
-  }
-
-  /**
-   * Checks what plugins asked the handle for.
-   *
-   * @throws IllegalArgumentException naming kinds that no plugin declared
-   */
-  void check(Collection<ResourceKind<?>> asked) {
-    List<ResourceKind<?>> undeclared =
-        asked.stream()
-            .filter(kind -> !kinds.contains(kind))
-            .filter(kind -> !kind.equals(ResourceKind.PODS) && !kind.equals(ResourceKind.NODES))
-            .toList();
-    if (!undeclared.isEmpty()) {
-      throw new IllegalArgumentException(
-          "a plugin asked for objects of " + undeclared + " that no plugin's reads() or registered events name");
-    }
+  /** Returns what is watched for the plugin. */
+  Set<WatchScope<?>> scopesOf(Plugin plugin) {
+    return scopes.get(plugin.name());
   }
 
   private @Nullable ResourceKind<?> kind(EventResource<?> resource) {
@@ -117,7 +112,7 @@ final class WatchedKinds {
             type);
     if (!result.events().name().equals(resource.name())) {
       throw new IllegalArgumentException(
-          "events of " + resource.name() + " carry objects of " + result + "; name the kind in the plugin's reads()");
+          "events of " + resource.name() + " carry objects of " + result + "; ask for the kind's lister in the plugin's factory");
     }
     return result;
   }

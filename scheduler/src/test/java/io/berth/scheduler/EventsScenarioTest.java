@@ -9,14 +9,13 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static io.berth.testkit.Fixtures.service;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.berth.framework.EnqueueExtensions;
-import io.berth.framework.Handle;
-import io.berth.framework.NominationExtensions;
 import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FilterPlugin;
+import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
+import io.berth.framework.NominationExtensions;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.PermitDecision;
 import io.berth.framework.PreemptionEligibility;
@@ -210,13 +209,13 @@ class EventsScenarioTest {
   }
 
   @Test
-  void aPluginMustDeclareWhatItAsksFor() {
-    assertThatThrownBy(
-            () -> new SchedulerHarness(withCpu().enable("Cpu", handle -> {
-              handle.lister(ResourceKind.REPLICA_SETS);
-              return cpuFilter("Cpu");
-            }).build()))
-        .hasMessageContaining("a plugin asked for objects of [replicasets.apps/v1] that no plugin's reads() or registered events name");
+  void askingForAListerInTheFactoryOpensItsWatch() {
+    var harness =
+        new SchedulerHarness(withCpu().replace("Cpu", handle -> {
+          handle.lister(ResourceKind.REPLICA_SETS);
+          return cpuFilter("Cpu");
+        }).build());
+    assertThat(harness.cluster.sink(ResourceKind.REPLICA_SETS)).isNotNull();
   }
 
   /** Wants a service to be there; reads services, and hears of namespaces by their events only. */

@@ -9,6 +9,7 @@ import io.berth.framework.PluginsRunner;
 import io.berth.framework.PodActivator;
 import io.berth.framework.PodInPreBind;
 import io.berth.framework.PodNominator;
+import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.QueueOrder;
 import io.berth.framework.Snapshot;
@@ -63,6 +64,7 @@ public final class FakeHandle implements Handle {
   private final List<WaitingPod> waiting = new ArrayList<>();
   private final Map<String, PodInPreBind> preBinding = new LinkedHashMap<>();
   private final RandomGenerator random = new SplittableRandom(1);
+  private List<PodWait> podWaits = List.of();
   private FeatureGates gates = FeatureGates.defaults();
   private EffectiveRequests requests = EffectiveRequests.upstream();
   private final RecordingMetrics recordedMetrics = new RecordingMetrics();
@@ -107,6 +109,17 @@ public final class FakeHandle implements Handle {
   public FakeHandle waiting(WaitingPod pod) {
     waiting.add(pod);
     return this;
+  }
+
+  /** Sets what {@link #podWaits()} returns. */
+  public FakeHandle podWaits(PodWait... waits) {
+    podWaits = List.of(waits);
+    return this;
+  }
+
+  @Override
+  public List<PodWait> podWaits() {
+    return podWaits;
   }
 
   /** Adds a pod in the PreBind phase. */

@@ -2,16 +2,22 @@ package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.Cancellation;
 import io.berth.framework.NominatingInfo;
+import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.queue.QueueEvents;
 import io.berth.scheduler.internal.runtime.BindingCall;
+import io.berth.scheduler.internal.runtime.GoDuration;
 import io.berth.scheduler.internal.runtime.PreBindOutcome;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Source: pkg/scheduler/schedule_one.go (bindingCycle, handleBindingCycleError), v1.37.2.
  */
-final class BindingCycle {
+final class BindingCycle implements BindingCall.Progress {
   private static final Logger LOG = LoggerFactory.getLogger(BindingCycle.class);
 
   private final BindingCycles cycles;
@@ -42,6 +48,10 @@ final class BindingCycle {
     return pod.uid();
   }
 
+  PodWait asWait() {
+    return PodWait.queued(pod, PodWait.Stage.BIND, attempt.queued().timestamp(), List.of());
+  }
+
   void begin(Map<String, Duration> waits) {
     PreBindOutcome preFlight = attempt.profile().runPreBindPreFlights(attempt.state(), pod, pod.nodeName());
     Status status = preFlight.status();
@@ -56,8 +66,23 @@ final class BindingCycle {
     if (waits.isEmpty()) {
       permitted(preFlight);
     } else {
-      attempt.profile().waitOnPermit(pod, waits, decision -> decided(decision, preFlight));
+      hold(PodWait.Stage.PERMIT, waits.keySet(), plugin -> "waiting up to " + GoDuration.format(waits.get(plugin)) + " for approval");
+      attempt.profile().waitOnPermit(pod, waits, this::pluginDone, decision -> decided(decision, preFlight));
     }
+  }
+
+  private void hold(PodWait.Stage stage, Collection<String> plugins, UnaryOperator<String> reason) {
+    context.holds().hold(pod, stage, plugins.stream().collect(Collectors.toMap(plugin -> plugin, reason)));
+  }
+
+  @Override
+  public void groupStarts(List<String> plugins) {
+    hold(PodWait.Stage.PRE_BIND, plugins, plugin -> "its preBind call has not completed");
+  }
+
+  @Override
+  public void pluginDone(String plugin) {
+    context.holds().update(pod.uid(), plugin, null);
   }
 
   private void decided(Status decision, PreBindOutcome preFlight) {
@@ -78,11 +103,14 @@ final class BindingCycle {
     PreBindPods.Entry entry = context.preBindPods().add(pod.uid());
     preBinding = entry;
     Cancellation cancellation = entry.cancellation();
-    BindingCall call = new BindingCall(attempt.state(), pod, pod.nodeName(), cancellation);
-    attempt.profile().runPreBindPlugins(call, preFlight, status -> preBound(status, entry));
+    BindingCall call = new BindingCall(attempt.state(), pod, pod.nodeName(), cancellation, this);
+    PreBindDeadline deadline = new PreBindDeadline(context);
+    Runnable abandon = attempt.profile().runPreBindPlugins(call, preFlight, status -> preBound(status, entry, deadline));
+    deadline.start(entry, abandon);
   }
 
-  private void preBound(Status status, PreBindPods.Entry entry) {
+  private void preBound(Status status, PreBindPods.Entry entry, PreBindDeadline deadline) {
+    deadline.stop();
     if (!status.isSuccess()) {
       fail(CycleFailure.error(status));
     } else if (!entry.markPrebound()) {
@@ -94,6 +122,7 @@ final class BindingCycle {
 
   /** A condition of an earlier attempt that is still on its way must not arrive after the binding, which sets it too. */
   private void bind() {
+    context.holds().release(pod.uid());
     cycles.statuses.whenWritten(pod, this::bindNow);
   }
 
@@ -154,6 +183,7 @@ final class BindingCycle {
   }
 
   private void end() {
+    context.holds().release(pod.uid());
     if (preBinding != null) {
       context.preBindPods().remove(pod.uid());
       preBinding = null;

@@ -1,5 +1,6 @@
 package io.berth.scheduler.internal.cycle;
 
+import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,7 @@ public final class BindingCycles {
     this.context = context;
     this.failures = failures;
     this.statuses = statuses;
+    context.holds().reportTo(new HoldReporter(context, statuses));
   }
 
   void begin(Attempt attempt, PodInfo assumed, Map<String, Duration> waits) {
@@ -44,6 +47,12 @@ public final class BindingCycles {
   /** UIDs of the pods whose binding cycle is under way. */
   public Collection<String> uids() {
     return Collections.unmodifiableCollection(cycles.keySet());
+  }
+
+  /** Returns the state of a pod in its binding cycle, leaving holds aside; {@code null} for other pods. */
+  public @Nullable PodWait waitOf(String uid) {
+    BindingCycle cycle = cycles.get(uid);
+    return cycle == null ? null : cycle.asWait();
   }
 
   /** The pod is bound; its echo may not have come yet. */
@@ -68,6 +77,7 @@ public final class BindingCycles {
   /** Binding cycles go no further than where they are. */
   void close() {
     closed = true;
+    context.holds().close();
   }
 
   /** Gives back what the pod holds on its node; false when the cache says that it is not assumed there. */

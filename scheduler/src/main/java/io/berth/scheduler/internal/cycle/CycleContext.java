@@ -8,10 +8,12 @@ import io.berth.scheduler.SchedulingObserver;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.Health;
 import io.berth.scheduler.internal.events.PodStore;
+import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.berth.scheduler.internal.runtime.WaitingPods;
+import java.time.Duration;
 
 /**
  * What all cycles of a scheduler share.
@@ -24,6 +26,8 @@ import io.berth.scheduler.internal.runtime.WaitingPods;
  * @param health whether what the scheduler knows is still true
  * @param waitingPods pods in the permit phase
  * @param preBindPods pods in the PreBind phase
+ * @param preBindTimeout the time limit of that phase; zero for none
+ * @param holds records why pods are held
  * @param thread the scheduler's own
  * @param timers time
  * @param metrics measurements
@@ -38,6 +42,8 @@ public record CycleContext(
     Health health,
     WaitingPods waitingPods,
     PreBindPods preBindPods,
+    Duration preBindTimeout,
+    Holds holds,
     SchedulingThread thread,
     Timers timers,
     SchedulerMetrics metrics,

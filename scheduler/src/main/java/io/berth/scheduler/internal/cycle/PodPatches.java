@@ -49,6 +49,11 @@ final class PodPatches {
   }
 
   void write(PodInfo pod, PodStatusPatch patch) {
+    write(pod, patch, () -> {});
+  }
+
+  /** Writes the patch, and runs {@code onFailure} if it fails although the pod exists. */
+  void write(PodInfo pod, PodStatusPatch patch, Runnable onFailure) {
     ObjectRef<Pod> ref = ObjectRef.of(ResourceKind.PODS, pod.pod());
     String nominated = patch.nominatedNodeName();
     String nomination = nominated == null ? nomination(pod) : nominated;
@@ -60,10 +65,10 @@ final class PodPatches {
     Written written = new Written(version(pod), nomination, stage);
     last.put(pod.uid(), written);
     boolean echoMatters = nominated != null || before != null;
-    thread.whenDone(stage, (outcome, thrown) -> complete(pod, written, echoMatters, outcome));
+    thread.whenDone(stage, (outcome, thrown) -> complete(pod, written, echoMatters, outcome, onFailure));
   }
 
-  private void complete(PodInfo pod, Written written, boolean echoMatters, @Nullable WriteOutcome<Pod> outcome) {
+  private void complete(PodInfo pod, Written written, boolean echoMatters, @Nullable WriteOutcome<Pod> outcome, Runnable onFailure) {
     written.open = null;
     boolean done = outcome != null && outcome.isDone();
     if (!done || !echoMatters) {
@@ -73,6 +78,7 @@ final class PodPatches {
       LOG.debug("pod {} is gone", pod.key());
     } else if (!done) {
       LOG.warn("the status of pod {} was not updated: {}", pod.key(), outcome == null ? "no outcome" : outcome.describe());
+      onFailure.run();
     }
     written.waiting.forEach(task -> whenWritten(pod.uid(), task));
   }

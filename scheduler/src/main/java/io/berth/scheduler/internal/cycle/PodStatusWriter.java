@@ -8,7 +8,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +20,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/schedule_one.go (updatePod) and pkg/api/v1/pod/util.go (UpdatePodCondition), v1.37.2.
  */
 final class PodStatusWriter {
+  /** The reason of a held pod. Autoscalers add nodes for the reason Unschedulable only. */
+  static final String HELD = "SchedulingHeld";
+
   private static final String POD_SCHEDULED = "PodScheduled";
 
   private final PodPatches patches;
   private final Timers timers;
+
+  /** The reason last written for each pod that has been reported as held; the pod's own condition may lag behind it. */
+  private final Map<String, String> lastReasons = new HashMap<>();
 
   PodStatusWriter(PodPatches patches, Timers timers) {
     this.patches = patches;
@@ -32,23 +40,39 @@ final class PodStatusWriter {
   void notScheduled(PodInfo pod, String reason, String message, NominatingInfo nominating) {
     PodCondition old = condition(pod.pod());
     boolean sameStatus = old != null && "False".equals(old.getStatus());
-    boolean changed = !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
+    boolean wasHeld = HELD.equals(lastReasons.replace(pod.uid(), reason));
+    boolean changed = wasHeld || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
     String nomination = nomination(pod, nominating);
     if (!changed && nomination == null) {
       return;
     }
-    PodCondition condition =
-        new PodConditionBuilder()
-            .withType(POD_SCHEDULED)
-            .withStatus("False")
-            .withReason(reason)
-            .withMessage(message)
-            .withObservedGeneration(pod.pod().getMetadata().getGeneration())
-            .withLastProbeTime(old == null ? null : old.getLastProbeTime())
-            .withLastTransitionTime(
-                sameStatus ? old.getLastTransitionTime() : timers.now().truncatedTo(ChronoUnit.SECONDS).toString())
-            .build();
-    patches.write(pod, new PodStatusPatch(changed ? List.of(condition) : List.of(), nomination));
+    patches.write(pod, new PodStatusPatch(changed ? List.of(newCondition(pod, reason, message)) : List.of(), nomination));
+  }
+
+  /** Writes that a plugin holds the pod. */
+  void held(PodInfo pod, String message, Runnable onFailure) {
+    lastReasons.put(pod.uid(), HELD);
+    patches.write(pod, new PodStatusPatch(List.of(newCondition(pod, HELD, message)), null), onFailure);
+  }
+
+  /** Returns whether a scheduler before this one has written a hold whose message starts with this cause. */
+  boolean isHeldSinceEarlierRun(PodInfo pod, String cause) {
+    PodCondition old = condition(pod.pod());
+    return !lastReasons.containsKey(pod.uid()) && old != null && old.getMessage() != null && old.getMessage().startsWith(cause);
+  }
+
+  private PodCondition newCondition(PodInfo pod, String reason, String message) {
+    PodCondition old = condition(pod.pod());
+    boolean sameStatus = old != null && "False".equals(old.getStatus());
+    return new PodConditionBuilder()
+        .withType(POD_SCHEDULED)
+        .withStatus("False")
+        .withReason(reason)
+        .withMessage(message)
+        .withObservedGeneration(pod.pod().getMetadata().getGeneration())
+        .withLastProbeTime(old == null ? null : old.getLastProbeTime())
+        .withLastTransitionTime(sameStatus ? old.getLastTransitionTime() : timers.now().truncatedTo(ChronoUnit.SECONDS).toString())
+        .build();
   }
 
   /** The pod is about to be bound to the node; tells others, such as an autoscaler, early. */
@@ -83,6 +107,7 @@ final class PodStatusWriter {
 
   /** The pod is bound or gone. */
   void forget(String uid) {
+    lastReasons.remove(uid);
     patches.forget(uid);
   }
 }

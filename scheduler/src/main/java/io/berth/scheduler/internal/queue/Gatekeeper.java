@@ -1,10 +1,12 @@
 package io.berth.scheduler.internal.queue;
 
 import io.berth.framework.Code;
+import io.berth.framework.PodWait;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.runtime.PluginFailure;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +28,11 @@ final class Gatekeeper {
   private final Map<String, List<PreEnqueuePlugin>> plugins;
   private final Timers timers;
   private final SchedulerMetrics metrics;
+  private final Holds holds;
   private int runs;
 
-  Gatekeeper(Map<String, List<PreEnqueuePlugin>> plugins, Timers timers, SchedulerMetrics metrics) {
+  Gatekeeper(Map<String, List<PreEnqueuePlugin>> plugins, Timers timers, SchedulerMetrics metrics, Holds holds) {
+    this.holds = holds;
     this.plugins = plugins;
     this.timers = timers;
     this.metrics = metrics;
@@ -68,6 +72,9 @@ final class Gatekeeper {
         }
       }
     }
+    if (gate != null) {
+      holds.release(pod.uid());
+    }
     pod.ungate();
     return Code.SUCCESS;
   }
@@ -90,6 +97,8 @@ final class Gatekeeper {
       metrics.unschedulablePods(plugin.name(), pod.pod().schedulerName(), 1);
     }
     pod.gate(plugin.name());
+    String reason = status.isError() ? "the plugin failed: " + status.message() : status.message();
+    holds.hold(pod.pod(), PodWait.Stage.PRE_ENQUEUE, Map.of(plugin.name(), reason));
     if (status.isError()) {
       LOG.warn("PreEnqueue of {} failed for pod {}: {}", plugin.name(), pod.pod().key(), status.message(), status.cause());
     }

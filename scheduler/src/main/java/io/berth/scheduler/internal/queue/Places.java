@@ -6,6 +6,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulingObserver;
+import io.berth.scheduler.internal.holds.Holds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -31,6 +32,7 @@ final class Places {
 
   private final Timers timers;
   private final Gatekeeper gatekeeper;
+  private final Holds holds;
   private final QueueMetrics metrics;
   private final SchedulingObserver observer;
   private final boolean popFromBackoff;
@@ -38,7 +40,8 @@ final class Places {
 
   Places(QueueSettings settings, QueueMetrics metrics, boolean popFromBackoff) {
     this.timers = settings.timers();
-    this.gatekeeper = new Gatekeeper(settings.preEnqueue(), timers, settings.metrics());
+    this.holds = settings.holds();
+    this.gatekeeper = new Gatekeeper(settings.preEnqueue(), timers, settings.metrics(), holds);
     this.metrics = metrics;
     this.observer = settings.observer();
     this.popFromBackoff = popFromBackoff;
@@ -162,12 +165,14 @@ final class Places {
       pool.remove(pod);
     }
     pod.place = null;
+    holds.release(pod.uid());
     metrics.unblocked(pod);
   }
 
   /** The pod's object has changed, and with it perhaps what it is ordered by. */
   void refresh(QueuedPod pod, PodInfo latest) {
     pod.refresh(latest);
+    holds.refresh(latest);
     if (pod.place == QueuePlace.ACTIVE) {
       active.reposition(pod);
     } else if (pod.place == QueuePlace.BACKOFF) {

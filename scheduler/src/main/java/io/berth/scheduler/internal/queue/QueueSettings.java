@@ -6,6 +6,7 @@ import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.Timers;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.scheduler.SchedulingObserver;
+import io.berth.scheduler.internal.holds.Holds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     ready) it does after a flush, too
  * @param metrics measurements
  * @param observer hears where pods are put
+ * @param holds records why pods are gated
  * @param gates SchedulerPopFromBackoffQ and SchedulerPreQueueingHints count
  * @param limits how long pods wait
  */
@@ -37,6 +39,7 @@ public record QueueSettings(
     Executor executor,
     SchedulerMetrics metrics,
     SchedulingObserver observer,
+    Holds holds,
     FeatureGates gates,
     Limits limits) {
   /**
@@ -76,6 +79,7 @@ public record QueueSettings(
     private @Nullable Executor executor;
     private SchedulerMetrics metrics = SchedulerMetrics.NONE;
     private SchedulingObserver observer = SchedulingObserver.NONE;
+    private @Nullable Holds holds;
     private FeatureGates gates = FeatureGates.defaults();
     private Limits limits = Limits.DEFAULT;
 
@@ -129,6 +133,12 @@ public record QueueSettings(
       return this;
     }
 
+    /** The record of why pods are gated. */
+    public Builder holds(Holds given) {
+      holds = given;
+      return this;
+    }
+
     /** Feature gates. */
     public Builder gates(FeatureGates given) {
       gates = given;
@@ -152,6 +162,7 @@ public record QueueSettings(
           Objects.requireNonNull(executor, "executor"),
           metrics,
           observer,
+          holds == null ? new Holds(timers, executor, observer) : holds,
           gates,
           limits);
     }

@@ -4,10 +4,11 @@ import java.math.BigDecimal;
 import java.time.Duration;
 
 /** Writes durations as upstream's messages have them: {@code 1m30s}, {@code 1.5s}, {@code 200ms}. */
-final class GoDuration {
+public final class GoDuration {
   private GoDuration() {}
 
-  static String format(Duration duration) {
+  /** Returns the duration as Go prints it. */
+  public static String format(Duration duration) {
     if (duration.isZero()) {
       return "0s";
     }

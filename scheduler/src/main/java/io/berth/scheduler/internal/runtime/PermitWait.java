@@ -22,14 +22,16 @@ import java.util.function.Consumer;
  */
 final class PermitWait implements WaitingPod {
   private final PodInfo pod;
+  private final Consumer<String> allowedBy;
   private final Consumer<Status> decision;
   private final Set<String> pending;
   private final Map<String, Timers.Timer> timers = new LinkedHashMap<>();
   private boolean decided;
 
-  PermitWait(PodInfo pod, Collection<String> plugins, Consumer<Status> decision) {
+  PermitWait(PodInfo pod, Collection<String> plugins, Consumer<String> allowedBy, Consumer<Status> decision) {
     this.pod = pod;
     this.pending = new LinkedHashSet<>(plugins);
+    this.allowedBy = allowedBy;
     this.decision = decision;
   }
 
@@ -60,7 +62,9 @@ final class PermitWait implements WaitingPod {
   @Override
   public void allow(String plugin) {
     synchronized (this) {
-      pending.remove(plugin);
+      if (pending.remove(plugin) && !pending.isEmpty() && !decided) {
+        allowedBy.accept(plugin); // only posts a task; under the lock, so that the task precedes the decision
+      }
       Timers.Timer timer = timers.remove(plugin);
       if (timer != null) {
         timer.cancel();

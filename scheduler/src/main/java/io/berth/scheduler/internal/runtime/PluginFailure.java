@@ -13,6 +13,9 @@ public final class PluginFailure {
   /** A plugin that gives no answer has failed, and has not agreed. */
   static final Status NO_ANSWER = Status.error("it returned null");
 
+  private static final String READ_ONLY =
+      "probably from changing a borrowed object: pods, nodes and the objects of listers are read-only, so change a copy";
+
   private PluginFailure() {}
 
   /** What a plugin answered. */
@@ -28,6 +31,9 @@ public final class PluginFailure {
     }
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();
+    }
+    if (cause instanceof UnsupportedOperationException && cause.getMessage() == null) {
+      return Status.error(cause).withReason(READ_ONLY);
     }
     return cause instanceof PluginFailedException failed ? failed.status() : Status.error(cause);
   }

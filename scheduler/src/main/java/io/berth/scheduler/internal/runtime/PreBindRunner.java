@@ -7,6 +7,8 @@ import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -94,12 +96,14 @@ final class PreBindRunner {
   }
 
   /** Runs the groups one after the other; a group whose plugin fails is the last one. Then calls back on the scheduler's thread. */
-  void run(BindingCall call, PreBindOutcome preFlight, Consumer<Status> callback) {
+  Runnable run(BindingCall call, PreBindOutcome preFlight, Consumer<Status> callback) {
     long start = meter.start();
-    new Groups(call, preFlight.groups(), status -> {
+    Groups groups = new Groups(call, preFlight.groups(), status -> {
       meter.point(ExtensionPoint.PRE_BIND, status.code(), start);
       callback.accept(status);
-    }).next();
+    });
+    groups.next();
+    return groups::abandon;
   }
 
   private final class Groups {
@@ -107,8 +111,8 @@ final class PreBindRunner {
     private final List<int[]> groups;
     private final Consumer<Status> callback;
     private final CancellationSource cancellation = new CancellationSource();
+    private final BitSet running = new BitSet();
     private int group;
-    private int running;
     private @Nullable Status failure;
 
     Groups(BindingCall call, List<int[]> groups, Consumer<Status> callback) {
@@ -124,7 +128,8 @@ final class PreBindRunner {
         return;
       }
       int[] members = groups.get(group++);
-      running = members.length;
+      Arrays.stream(members).forEach(running::set);
+      call.progress().groupStarts(running.stream().mapToObj(index -> names[index]).toList());
       for (int index : members) {
         start(index);
       }
@@ -143,13 +148,26 @@ final class PreBindRunner {
           });
     }
 
+    /** Fails the plugins that are still running; their answers are ignored. */
+    void abandon() {
+      for (int index : running.stream().toArray()) {
+        ended(index, Status.error("abandoned"));
+      }
+    }
+
     private void ended(int index, Status status) {
+      if (!running.get(index)) {
+        return;
+      }
       if (!status.isSuccess() && failure == null) {
         failure = failed(names[index], status);
         cancellation.cancel("some other PreBind operation failed");
       }
-      if (--running == 0) {
+      running.clear(index);
+      if (running.isEmpty()) {
         next();
+      } else {
+        call.progress().pluginDone(names[index]);
       }
     }
 

@@ -19,11 +19,13 @@ import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.ReservePlugin;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.SnapshotListener;
+import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.planning.TrialExtensions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * One profile's plugins, point by point. As with upstream's MultiPoint, each serves the points that it implements.
@@ -74,11 +76,11 @@ public final class ProfilePlugins {
    *
    * @throws IllegalArgumentException naming everything that is wrong with the profile
    */
-  public static ProfilePlugins load(Profile profile, Handle handle) {
+  public static ProfilePlugins load(Profile profile, Function<String, Handle> handleOfPlugin) {
     Map<String, Plugin> byName = new LinkedHashMap<>();
     List<String> problems = new ArrayList<>();
     for (Profile.EnabledPlugin enabled : profile.plugins()) {
-      Plugin plugin = enabled.factory().create(handle);
+      Plugin plugin = create(enabled, handleOfPlugin.apply(enabled.name()));
       if (plugin == null) {
         problems.add("plugin " + enabled.name() + " is null; its factory must make it");
         continue;
@@ -94,6 +96,16 @@ public final class ProfilePlugins {
           "profile " + profile.schedulerName() + ": " + String.join("; ", problems));
     }
     return new ProfilePlugins(profile, byName);
+  }
+
+  private static Plugin create(Profile.EnabledPlugin enabled, Handle handle) {
+    try {
+      return enabled.factory().create(handle);
+    } catch (InvalidArgsException e) {
+      throw e; // names the arguments already
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException("the factory of plugin " + enabled.name() + " failed: " + e, e);
+    }
   }
 
   private <T extends Plugin> List<T> at(Profile profile, ExtensionPoint point, Class<T> type) {

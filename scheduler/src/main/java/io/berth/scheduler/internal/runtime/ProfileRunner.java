@@ -222,13 +222,15 @@ public final class ProfileRunner implements PluginsRunner {
   /**
    * Makes the pod wait.
    *
+   * @param allowedBy called with each plugin that allows the pod while others still hold it
    * @param decided called once, in a task of its own
    */
-  public void waitOnPermit(PodInfo pod, Map<String, Duration> waits, Consumer<Status> decided) {
+  public void waitOnPermit(PodInfo pod, Map<String, Duration> waits, Consumer<String> allowedBy, Consumer<Status> decided) {
     long start = meter.start();
     waitingPods.add(
         pod,
         waits,
+        allowedBy,
         status -> {
           meter.permitWait(status.code(), start);
           decided.accept(
@@ -243,9 +245,13 @@ public final class ProfileRunner implements PluginsRunner {
     return preBind.preFlight(state, pod, nodeName);
   }
 
-  /** The PreBind plugins that have work to do; the callback comes on the scheduler's thread, maybe before this returns. */
-  public void runPreBindPlugins(BindingCall call, PreBindOutcome preFlight, Consumer<Status> callback) {
-    preBind.run(call, preFlight, callback);
+  /**
+   * The PreBind plugins that have work to do; the callback comes on the scheduler's thread, maybe before this returns.
+   *
+   * @return an action that fails the phase without waiting for the plugins that are still running
+   */
+  public Runnable runPreBindPlugins(BindingCall call, PreBindOutcome preFlight, Consumer<Status> callback) {
+    return preBind.run(call, preFlight, callback);
   }
 
   /** The Bind plugins up to one that does not skip; the callback comes on the scheduler's thread, maybe before this returns. */

@@ -1,9 +1,11 @@
 package io.berth.scheduler.internal.runtime;
 
+import io.berth.framework.guard.ThreadConfinement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,9 @@ public final class SchedulingThread implements Executor {
 
   private final Executor executor;
   private final List<RuntimeException> failures = new ArrayList<>();
+  private final ThreadConfinement confinement = new ThreadConfinement();
+  private final AtomicLong tasksStarted = new AtomicLong();
+  private volatile @Nullable Thread busyThread;
   private Runnable afterTask = () -> {};
   private Consumer<Error> onError = error -> {};
 
@@ -52,6 +57,9 @@ public final class SchedulingThread implements Executor {
    * on. After an {@link Error} nobody knows what is left of the scheduler: it is told, and thrown on.
    */
   public void run(Runnable task) {
+    confinement.claim();
+    tasksStarted.incrementAndGet();
+    busyThread = Thread.currentThread();
     try {
       task.run();
     } catch (RuntimeException e) {
@@ -62,8 +70,23 @@ public final class SchedulingThread implements Executor {
     } catch (Error e) {
       onError.accept(e);
       throw e;
+    } finally {
+      busyThread = null;
     }
     afterTask.run();
+  }
+
+  /** Returns the tracker of the thread that runs the tasks. */
+  public ThreadConfinement confinement() {
+    return confinement;
+  }
+
+  long tasksStarted() {
+    return tasksStarted.get();
+  }
+
+  @Nullable Thread busyThread() {
+    return busyThread;
   }
 
   /** What tasks have thrown, the first few. */

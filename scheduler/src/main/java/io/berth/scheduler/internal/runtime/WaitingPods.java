@@ -32,10 +32,16 @@ public final class WaitingPods {
    * The pod begins to wait.
    *
    * @param waits how long it waits for each plugin at most
+   * @param allowedBy called on the scheduler's thread with each plugin that allows the pod while others still hold it
    * @param decided called once on the scheduler's thread, in a task of its own, with success or why the pod must not go on
    */
-  void add(PodInfo pod, Map<String, Duration> waits, Consumer<Status> decided) {
-    PermitWait wait = new PermitWait(pod, waits.keySet(), status -> thread.execute(() -> end(pod.uid(), decided, status)));
+  void add(PodInfo pod, Map<String, Duration> waits, Consumer<String> allowedBy, Consumer<Status> decided) {
+    PermitWait wait =
+        new PermitWait(
+            pod,
+            waits.keySet(),
+            plugin -> thread.execute(() -> allowedBy.accept(plugin)),
+            status -> thread.execute(() -> end(pod.uid(), decided, status)));
     pods.put(pod.uid(), wait);
     wait.start(timers, waits);
   }

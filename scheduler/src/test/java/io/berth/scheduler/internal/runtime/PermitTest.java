@@ -25,7 +25,7 @@ class PermitTest {
     ProfileRunner runner = fixture.runner(plugins);
     PermitOutcome outcome = runner.runPermitPlugins(fixture.state, fixture.pod, "n1");
     assertThat(outcome.status().isWait()).isTrue();
-    runner.waitOnPermit(fixture.pod, outcome.waits(), decided::add);
+    runner.waitOnPermit(fixture.pod, outcome.waits(), plugin -> {}, decided::add);
     return fixture.waitingPods.get(fixture.pod.uid());
   }
 

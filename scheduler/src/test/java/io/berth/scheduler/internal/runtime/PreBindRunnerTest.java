@@ -38,7 +38,7 @@ class PreBindRunnerTest {
   private PreBindOutcome start(PreBindPlugin... plugins) {
     ProfileRunner runner = fixture.runner(plugins);
     PreBindOutcome preFlight = runner.runPreBindPreFlights(fixture.state, fixture.pod, "n1");
-    BindingCall call = new BindingCall(fixture.state, fixture.pod, "n1", cancellation);
+    BindingCall call = new BindingCall(fixture.state, fixture.pod, "n1", cancellation, new BindingCall.Progress() {});
     if (preFlight.status().isSuccess()) {
       runner.runPreBindPlugins(call, preFlight, ended::add);
     }

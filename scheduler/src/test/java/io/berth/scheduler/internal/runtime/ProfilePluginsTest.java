@@ -22,7 +22,7 @@ class ProfilePluginsTest {
   }
 
   private static List<String> filters(Profile.Builder builder) {
-    ProfilePlugins plugins = ProfilePlugins.load(builder.build(), RunnerFixture.noHandle());
+    ProfilePlugins plugins = ProfilePlugins.load(builder.build(), name -> RunnerFixture.noHandle());
     return plugins.filter.stream().map(Plugin::name).toList();
   }
 
@@ -44,7 +44,7 @@ class ProfilePluginsTest {
 
   @Test
   void aPluginServesThePointsThatItImplementsOnly() {
-    ProfilePlugins plugins = ProfilePlugins.load(withFilters("A").build(), RunnerFixture.noHandle());
+    ProfilePlugins plugins = ProfilePlugins.load(withFilters("A").build(), name -> RunnerFixture.noHandle());
 
     assertThat(plugins.preFilter).isEmpty();
     assertThat(plugins.score).isEmpty();
@@ -60,7 +60,7 @@ class ProfilePluginsTest {
             .firstAt(ExtensionPoint.SCORE, List.of("A", "Unknown"))
             .build();
 
-    assertThatThrownBy(() -> ProfilePlugins.load(profile, RunnerFixture.noHandle()))
+    assertThatThrownBy(() -> ProfilePlugins.load(profile, name -> RunnerFixture.noHandle()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("profile p:")
         .hasMessageContaining("plugin A calls itself Other")

@@ -39,7 +39,7 @@ final class RunnerFixture {
   ProfileRunner runner(Profile profile) {
     return new ProfileRunner(
         profile,
-        ProfilePlugins.load(profile, noHandle()),
+        ProfilePlugins.load(profile, name -> noHandle()),
         new RunnerServices(nominator, waitingPods, thread, time, SchedulerMetrics.NONE));
   }
 

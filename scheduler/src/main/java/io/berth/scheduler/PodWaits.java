@@ -1,0 +1,70 @@
+package io.berth.scheduler;
+
+import io.berth.framework.PodWait;
+import io.berth.framework.PodWait.Stage;
+import io.berth.framework.model.PodInfo;
+import io.berth.scheduler.internal.cycle.BindingCycles;
+import io.berth.scheduler.internal.queue.QueueContents;
+import io.berth.scheduler.internal.queue.QueueEntry;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A view of the pods that are not bound yet, joined from the queue, the binding cycles and the holds. For the scheduler's thread. */
+final class PodWaits {
+  private final EngineParts parts;
+  private final QueueContents queue;
+  private final BindingCycles bindings;
+
+  PodWaits(EngineParts parts, QueueContents queue, BindingCycles bindings) {
+    this.parts = parts;
+    this.queue = queue;
+    this.bindings = bindings;
+  }
+
+  List<PodWait> list() {
+    Set<String> uids = new LinkedHashSet<>();
+    queue.entries().forEach(entry -> uids.add(entry.pod().uid()));
+    uids.addAll(bindings.uids());
+    return uids.stream().map(this::find).filter(Objects::nonNull).toList();
+  }
+
+  @Nullable PodWait findByKey(String key) {
+    PodInfo pod = parts.pods().get(key);
+    return pod == null ? null : find(pod.uid());
+  }
+
+  @Nullable PodWait find(String uid) {
+    PodWait wait = parts.holds().find(uid);
+    if (wait == null) {
+      wait = bindings.waitOf(uid);
+    }
+    if (wait == null) {
+      wait = queued(uid);
+    }
+    // An attempt may outlive its pod.
+    PodInfo latest = wait == null ? null : parts.pods().get(wait.pod().key());
+    return latest != null && latest.uid().equals(uid) && latest.nodeName().isEmpty() ? wait : null;
+  }
+
+  private @Nullable PodWait queued(String uid) {
+    QueueEntry entry = queue.find(uid);
+    if (entry == null) {
+      return null;
+    }
+    Stage stage =
+        switch (entry.place()) {
+          case GATED -> Stage.PRE_ENQUEUE;
+          case ACTIVE -> Stage.ACTIVE;
+          case BACKOFF -> Stage.BACKOFF;
+          case UNSCHEDULABLE -> Stage.UNSCHEDULABLE;
+          case IN_FLIGHT -> Stage.SCHEDULING;
+        };
+    List<String> plugins = new ArrayList<>(entry.rejectedBy());
+    plugins.addAll(entry.pending());
+    return PodWait.queued(entry.pod(), stage, entry.timestamp(), plugins);
+  }
+}

@@ -1,0 +1,109 @@
+package io.berth.scheduler.internal.runtime;
+
+import io.berth.framework.Plugin;
+import io.berth.framework.Timers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports plugins that occupy the scheduler's thread for long. It samples the thread from a timer, so plugin calls are not timed and a
+ * call that never returns is reported too. One sample runs at a time.
+ */
+public final class BlockedThreadWatchdog {
+  private static final Duration PERIOD = Duration.ofMillis(250);
+
+  /** A task of one second is seen by this many samples. */
+  private static final int SAMPLES = 4;
+
+  private static final Duration QUIET_TIME = Duration.ofMinutes(1);
+
+  private final SchedulingThread thread;
+  private final Timers timers;
+  private final Consumer<String> log;
+  private final Map<String, Set<String>> pluginsByClass = new HashMap<>();
+  private final Map<String, Instant> quietUntil = new HashMap<>();
+  private long task;
+  private int samples;
+  private Timers.@Nullable Timer timer;
+  private boolean closed;
+
+  /** Creates a watchdog that is not started. The timers must run their tasks on another thread than the scheduler's. */
+  public BlockedThreadWatchdog(SchedulingThread thread, Timers timers, Collection<Plugin> plugins, Consumer<String> log) {
+    this.thread = thread;
+    this.timers = timers;
+    this.log = log;
+    for (Plugin plugin : plugins) {
+      for (Class<?> type = plugin.getClass(); Plugin.class.isAssignableFrom(type); type = type.getSuperclass()) {
+        pluginsByClass.computeIfAbsent(type.getName(), name -> new TreeSet<>()).add(plugin.name());
+      }
+    }
+  }
+
+  /** Starts sampling. */
+  public synchronized void start() {
+    if (!closed) {
+      timer = timers.schedule(PERIOD, this::sample);
+    }
+  }
+
+  /** Stops sampling for good. */
+  public synchronized void close() {
+    closed = true;
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  private synchronized void sample() {
+    long current = thread.tasksStarted();
+    Thread busy = thread.busyThread();
+    samples = current == task ? samples + 1 : 1;
+    task = current;
+    if (busy != null && samples % SAMPLES == 0) {
+      List<StackTraceElement> stack = List.of(busy.getStackTrace());
+      if (thread.tasksStarted() == current) {
+        inspect(stack);
+      }
+    }
+    start();
+  }
+
+  /** Blames the innermost plugin: a PostFilter plugin may be running another plugin's Filter. */
+  private void inspect(List<StackTraceElement> stack) {
+    for (int i = 0; i < stack.size(); i++) {
+      Set<String> plugins = pluginsOf(stack.get(i).getClassName());
+      if (!plugins.isEmpty()) {
+        report("plugin " + String.join(" or ", plugins), stack.subList(0, i + 1));
+        return;
+      }
+    }
+    report("a task", stack);
+  }
+
+  private Set<String> pluginsOf(String className) {
+    Set<String> plugins = pluginsByClass.getOrDefault(className, Set.of());
+    int nested = className.lastIndexOf('$');
+    return plugins.isEmpty() && nested > 0 ? pluginsOf(className.substring(0, nested)) : plugins;
+  }
+
+  private void report(String culprit, List<StackTraceElement> stack) {
+    Instant now = timers.now();
+    if (now.isBefore(quietUntil.getOrDefault(culprit, Instant.MIN))) {
+      return;
+    }
+    quietUntil.put(culprit, now.plus(QUIET_TIME));
+    log.accept(
+        culprit + " is blocking the scheduler's thread, which has been busy for about " + GoDuration.format(PERIOD.multipliedBy(samples))
+            + "; no other pod is scheduled meanwhile. Read from a lister, or move the slow call into handle.blocking(...) in Permit or "
+            + "PreBind" + stack.stream().map(frame -> "\n\tat " + frame).collect(Collectors.joining()));
+  }
+}
