@@ -74,6 +74,14 @@
       <artifactId>kubernetes-model-scheduling</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-vertx-5</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -132,6 +140,14 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <!-- These come with fabric8's Vert.x client and its mock server, which choose their versions. -->
+          <ignoredUsedUndeclaredDependencies combine.children="append">
+            <dependency>io.vertx:vertx-web-client</dependency>
+            <dependency>io.netty:*</dependency>
+            <dependency>org.bouncycastle:*</dependency>
+          </ignoredUsedUndeclaredDependencies>
+        </configuration>
         <executions>
           <execution>
             <!-- for the script that runs the command -->

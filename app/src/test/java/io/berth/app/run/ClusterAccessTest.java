@@ -3,12 +3,16 @@ package io.berth.app.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.app.config.ProcessSettings;
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.manifest.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +26,38 @@ final class ClusterAccessTest {
     try (MockApiServer server = new MockApiServer();
         var client = ClusterAccess.connect(server.kubeconfig(folder), Map.of())) {
       assertThat(client.getConfiguration().getRequestRetryBackoffLimit()).isZero();
+    }
+  }
+
+  private ProcessSettings clientConnection(String fields) throws IOException {
+    String text = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nclientConnection: {" + fields + "}";
+    var settings = new AtomicReference<ProcessSettings>();
+    SchedulerConfiguration.read(Files.writeString(folder.resolve("config.yaml"), text), new Problems(), settings::set);
+    return settings.get();
+  }
+
+  @Test
+  void theOptionWinsOverClientConnectionWhichWinsOverTheEnvironment(@TempDir Path otherFolder) throws Exception {
+    try (MockApiServer first = new MockApiServer();
+        MockApiServer second = new MockApiServer()) {
+      Path configured = first.kubeconfig(folder);
+      Path other = second.kubeconfig(otherFolder);
+      ProcessSettings settings = clientConnection("kubeconfig: '" + configured + "'");
+
+      try (var byFile = ClusterAccess.connect(null, settings, Map.of("KUBECONFIG", other.toString()));
+          var byOption = ClusterAccess.connect(other, settings, Map.of())) {
+        assertThat(configured).content().contains(byFile.getMasterUrl().getAuthority());
+        assertThat(other).content().contains(byOption.getMasterUrl().getAuthority());
+      }
+    }
+  }
+
+  @Test
+  void clientConnectionLimitsTheRateOfRequests() throws Exception {
+    try (MockApiServer server = new MockApiServer();
+        var client = ClusterAccess.connect(server.kubeconfig(folder), clientConnection("qps: 0.0001, burst: 1"), Map.of())) {
+      assertThat(client.nodes().list().getItems()).isEmpty();
+      assertThatThrownBy(() -> client.nodes().list()).rootCause().hasMessageContaining("raise clientConnection.qps");
     }
   }
 
@@ -42,7 +78,7 @@ final class ClusterAccessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "just text", "[1, 2]", "clusters: 7"})
+  @ValueSource(strings = {"just text", "[1, 2]", "clusters: 7"})
   void saysWhatAKubeconfigIsToHave(String content) throws IOException {
     Path file = Files.writeString(folder.resolve("kubeconfig"), content);
 
@@ -63,7 +99,7 @@ final class ClusterAccessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"apiVersion: v1\nkind: Config\n", "contexts: []\ncurrent-context: gone\n"})
+  @ValueSource(strings = {"", "apiVersion: v1\nkind: Config\n", "contexts: []\ncurrent-context: gone\n"})
   void asksForACurrentContext(String content) throws IOException {
     Path file = Files.writeString(folder.resolve("kubeconfig"), content);
 
@@ -95,8 +131,7 @@ final class ClusterAccessTest {
 
     assertThatThrownBy(() -> ClusterAccess.connect(file, Map.of()))
         .isInstanceOf(UnusableException.class)
-        .hasMessageContainingAll("https://127.0.0.1:1/: cannot be connected to: ", missing.toString())
-        .hasMessageEndingWith("; check the certificates and keys in the kubeconfig, and the files that it names");
+        .hasMessageStartingWith("certificate-authority " + missing + ": cannot be read");
   }
 
   @Test

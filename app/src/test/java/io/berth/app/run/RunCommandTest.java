@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.BerthCommand;
 import io.berth.app.Console;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class RunCommandTest {
   private final StringWriter err = new StringWriter();
@@ -25,6 +29,21 @@ final class RunCommandTest {
     assertThat(berth("run", "--config", "/does/not/exist")).isEqualTo(2);
 
     assertThat(err.toString()).startsWith("error: /does/not/exist: does not exist");
+  }
+
+  @Test
+  void takesTheKubeconfigFromTheConfigurationAndWarnsOfLeaderElection(@TempDir Path folder) throws IOException {
+    Path config = Files.writeString(folder.resolve("config.yaml"), """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        clientConnection: {kubeconfig: /does/not/exist}
+        leaderElection: {leaderElect: true}
+        """);
+
+    assertThat(berth("run", "--config", config.toString())).isEqualTo(2);
+
+    assertThat(err.toString())
+        .contains("run only one process for a scheduler name", "error: clientConnection.kubeconfig /does/not/exist: does not exist");
   }
 
   @Test
