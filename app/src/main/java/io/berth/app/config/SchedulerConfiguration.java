@@ -8,6 +8,8 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.InvalidArgsException;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.RequestRule;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,6 +126,10 @@ public record SchedulerConfiguration(
       profiles.add(profile.read(sections.size() == 1));
       profile.warnings().forEach(warning -> problems.warning(warning, Problem.ofFile(file, warning, "")));
     }
+    RequestRule rule = readRequestRule(reader);
+    if (rule != null) {
+      profiles.replaceAll(profile -> profile.toBuilder().requestRule(rule).build());
+    }
     ProfileReader.checkNames(profiles, reader);
     ProcessSettings settings = ProcessSettings.read(reader);
     reader.finish();
@@ -135,6 +141,26 @@ public record SchedulerConfiguration(
     }
     return new SchedulerConfiguration(
         profiles, percentage, Duration.ofSeconds(initial), Duration.ofSeconds(max), FeatureGates.defaults());
+  }
+
+  private static @Nullable RequestRule readRequestRule(ArgsReader reader) {
+    String name = reader.string("effectiveRequests");
+    List<RequestRule> known = List.of(RequestRule.values());
+    RequestRule rule = known.stream().filter(each -> each.toString().equals(name)).findFirst().orElse(null);
+    if (name != null && rule == null) {
+      reader.problems().add("effectiveRequests", "unknown rule \"" + name + "\"; use one of " + known);
+    }
+    return rule;
+  }
+
+  /** Returns the rule in the file's field {@code effectiveRequests}, or else the default for the enabled plugins. */
+  public RequestRule requestRule() {
+    return Profile.requestRule(profiles);
+  }
+
+  /** Returns the function by which a scheduler with this configuration counts requests. */
+  public EffectiveRequests effectiveRequests() {
+    return requestRule().requests(gates);
   }
 
   /** The same without a plugin. */

@@ -11,7 +11,6 @@ import io.berth.app.simulate.Report.Counts;
 import io.berth.app.simulate.Report.PendingPod;
 import io.berth.app.simulate.Report.Placement;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.resource.EffectiveRequests;
 import io.berth.plugins.volumes.UnsupportedVolumes;
 import io.berth.scheduler.Explanation;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -33,7 +32,6 @@ final class Simulation {
   private final World world;
   private final Problems problems;
   private final ProgressLine progress;
-  private final EffectiveRequests requests = EffectiveRequests.upstream();
 
   private Simulation(SimulationInput input, World world, Console console, Problems problems) {
     this.input = input;
@@ -73,7 +71,7 @@ final class Simulation {
 
   private Report run(Wishes wishes, List<String> explained) {
     var nodes = new ArrayList<>(input.nodes().stream().map(m -> m.object().getMetadata().getName()).toList());
-    Utilisation before = ClusterLoader.utilisation(world.cluster(), nodes, requests);
+    Utilisation before = ClusterLoader.utilisation(world.cluster(), nodes, world.requests());
     Devices devicesBefore = devices();
     Caveats.tellUncountedBudgets(input.others(), problems);
     Caveats.tellAbsentConsumers(devicesBefore, knownPods(), problems);
@@ -84,7 +82,7 @@ final class Simulation {
     wishes.plan.run(world, player, () -> progress.show(this::progressText));
     world.check();
     player.createdNodes().stream().filter(name -> !nodes.contains(name)).forEach(nodes::add);
-    Utilisation after = ClusterLoader.utilisation(world.cluster(), nodes, requests);
+    Utilisation after = ClusterLoader.utilisation(world.cluster(), nodes, world.requests());
     Outcome outcome = outcome(wanted(player));
     List<PendingPod> reasons = new PendingReasons(world, progress).of(outcome.pending(), wishes.allRejections);
     List<Explanation> explanations = explained.stream().flatMap(this::explain).toList();

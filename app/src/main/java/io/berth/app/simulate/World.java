@@ -6,6 +6,7 @@ import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.PendingPod;
@@ -54,6 +55,7 @@ final class World {
 
   /** Within this time every pod that backs off is tried. */
   private final Duration patience;
+  private final EffectiveRequests requests;
 
   private final Pace pace;
 
@@ -110,6 +112,7 @@ final class World {
             ResourceClaimController.on(time, cluster),
             new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned),
             DeviceReadiness.on(time, cluster, Duration.ofSeconds(1)));
+    requests = configuration.effectiveRequests();
     patience = configuration.podMaxBackoff().multipliedBy(2).plusSeconds(1);
     schedulerNames = configuration.profiles().stream().map(Profile::schedulerName).collect(Collectors.toCollection(TreeSet::new));
   }
@@ -131,6 +134,11 @@ final class World {
   /** The same with a scheduler that sees everything, can be asked, and schedules nothing. */
   static World watching(SchedulerConfiguration configuration) {
     return new World(configuration, Pace.FLAT_OUT, true);
+  }
+
+  /** Returns the scheduler's rule for requests, which reports must use too. */
+  EffectiveRequests requests() {
+    return requests;
   }
 
   /** The pods that were evicted for others, in order. */
