@@ -1,0 +1,213 @@
+package io.berth.resize.kai;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.berth.framework.cluster.ResourceKind;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.model.annotation.Group;
+import io.fabric8.kubernetes.model.annotation.Kind;
+import io.fabric8.kubernetes.model.annotation.Plural;
+import io.fabric8.kubernetes.model.annotation.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+
+/** KAI's cluster-scoped {@code Queue}. Mutable like every fabric8 object; the {@code with} methods return copies. */
+@Group("scheduling.run.ai")
+@Version("v2")
+@Kind("Queue")
+@Plural("queues")
+@JsonDeserialize(using = ValueDeserializer.None.class)
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+@SuppressWarnings("serial") // written as JSON only
+public final class KaiQueue implements HasMetadata {
+  /** The kind, for informers and writes. */
+  public static final ResourceKind<KaiQueue> KIND = new ResourceKind<>("scheduling.run.ai", "v2", "queues", "Queue", false, KaiQueue.class);
+
+  /** The value of a quota or limit that does not bound anything. */
+  public static final double UNLIMITED = -1;
+
+  private ObjectMeta metadata = new ObjectMeta();
+  private Spec spec = Spec.UNSET;
+  private @Nullable Status status;
+
+  /**
+   * The settings of a queue.
+   *
+   * @param parentQueue the parent's name; unset or empty for a root
+   * @param displayName the name in scheduler messages
+   * @param priority higher is served first; 100 if unset
+   * @param resources the bounds, by the keys {@code cpu}, {@code memory} and {@code gpu}
+   * @param preemptMinRuntime how long KAI protects a job from preemption
+   * @param reclaimMinRuntime how long KAI protects a job from reclaim
+   * @param consolidationMinRuntime how long KAI protects a job from consolidation
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Spec(
+      @Nullable String parentQueue,
+      @Nullable String displayName,
+      @Nullable Integer priority,
+      @Nullable Map<String, Share> resources,
+      @Nullable String preemptMinRuntime,
+      @Nullable String reclaimMinRuntime,
+      @Nullable String consolidationMinRuntime) {
+    private static final Spec UNSET = new Spec(null, null, null, null, null, null, null);
+
+    /** Returns the settings of one resource, all unset if the resource is missing. */
+    public Share share(String resource) {
+      return requireNonNullElse(resources == null ? null : resources.get(resource), new Share(null, null, null));
+    }
+  }
+
+  /**
+   * The settings of one resource: CPU in thousandths of a core, memory in 10<sup>6</sup> bytes, GPUs in devices. Unset means 0.
+   *
+   * @param quota the guaranteed amount, which bounds non-preemptible pods
+   * @param limit the bound for all pods
+   * @param overQuotaWeight the queue's weight when a surplus is divided
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Share(@Nullable Double quota, @Nullable Double limit, @Nullable Double overQuotaWeight) {}
+
+  /**
+   * The usage of a queue and its descendants, as ordinary resource lists: cores and bytes.
+   *
+   * @param allocated the requests of pods that have a node
+   * @param allocatedNonPreemptible the non-preemptible part of {@code allocated}
+   * @param requested the requests of all pods, pending ones included
+   * @param childQueues the names of the children
+   * @param conditions {@code OverQuota} and {@code Orphan}
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  public record Status(
+      @Nullable Map<String, Quantity> allocated,
+      @Nullable Map<String, Quantity> allocatedNonPreemptible,
+      @Nullable Map<String, Quantity> requested,
+      @Nullable List<String> childQueues,
+      @Nullable List<Condition> conditions) {}
+
+  /**
+   * A condition of a queue.
+   *
+   * @param type the condition's name
+   * @param status {@code True}, {@code False} or {@code Unknown}
+   * @param reason the cause in one word
+   * @param message the cause in a sentence
+   * @param lastProbeTime when the condition was last checked
+   * @param lastTransitionTime when {@code status} last changed
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Condition(
+      String type,
+      String status,
+      @Nullable String reason,
+      @Nullable String message,
+      @Nullable String lastProbeTime,
+      @Nullable String lastTransitionTime) {}
+
+  /** Creates an empty object, for decoders. */
+  public KaiQueue() {}
+
+  /** Returns a queue whose quotas and limits are all unlimited. An empty parent makes it a root. */
+  public static KaiQueue of(String name, String parent) {
+    var open = new Share(UNLIMITED, UNLIMITED, 1.0);
+    var queue = new KaiQueue();
+    queue.metadata.setName(name);
+    queue.spec = new Spec(parent, null, null, new TreeMap<>(Map.of("cpu", open, "memory", open, "gpu", open)), null, null, null);
+    return queue;
+  }
+
+  /** Returns a copy with another limit for {@code cpu}, {@code memory} or {@code gpu}, in the units of {@link Share}. */
+  public KaiQueue withLimit(String resource, double limit) {
+    Share old = spec.share(resource);
+    return withShare(resource, new Share(old.quota(), limit, old.overQuotaWeight()));
+  }
+
+  /** Returns a copy with another quota for {@code cpu}, {@code memory} or {@code gpu}, in the units of {@link Share}. */
+  public KaiQueue withQuota(String resource, double quota) {
+    Share old = spec.share(resource);
+    return withShare(resource, new Share(quota, old.limit(), old.overQuotaWeight()));
+  }
+
+  /** Returns a copy with another status. */
+  public KaiQueue withStatus(@Nullable Status other) {
+    var copy = new KaiQueue();
+    copy.metadata = new ObjectMetaBuilder(metadata).build();
+    copy.spec = spec;
+    copy.status = other;
+    return copy;
+  }
+
+  private KaiQueue withShare(String resource, Share share) {
+    Map<String, Share> shares = new TreeMap<>(requireNonNullElse(spec.resources(), Map.of()));
+    shares.put(resource, share);
+    KaiQueue copy = withStatus(status);
+    copy.spec = new Spec(spec.parentQueue(), spec.displayName(), spec.priority(), shares,
+        spec.preemptMinRuntime(), spec.reclaimMinRuntime(), spec.consolidationMinRuntime());
+    return copy;
+  }
+
+  @Override
+  public ObjectMeta getMetadata() {
+    return metadata;
+  }
+
+  @Override
+  public void setMetadata(ObjectMeta metadata) {
+    this.metadata = metadata;
+  }
+
+  /** Does nothing: the version is fixed. */
+  @Override
+  public void setApiVersion(String version) {}
+
+  /** Returns the spec, with all fields unset if the object has none. */
+  public Spec getSpec() {
+    return spec;
+  }
+
+  /** Replaces the spec. */
+  public void setSpec(@Nullable Spec spec) {
+    this.spec = requireNonNullElse(spec, Spec.UNSET);
+  }
+
+  /** Returns the status, or {@code null} if none was written. */
+  public @Nullable Status getStatus() {
+    return status;
+  }
+
+  /** Replaces the status. */
+  public void setStatus(@Nullable Status status) {
+    this.status = status;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof KaiQueue that
+        && metadata.equals(that.metadata) && spec.equals(that.spec) && Objects.equals(status, that.status);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(metadata, spec, status);
+  }
+
+  @Override
+  public String toString() {
+    return "Queue " + metadata.getName() + " " + spec;
+  }
+}

@@ -1,0 +1,73 @@
+package io.berth.resize.plugins;
+
+import io.berth.framework.Handle;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Collects the keys of changed objects and processes them together, a fixed time after the first change. A batch with a delay also
+ * waits until the scheduler has listed the cluster. No timer runs while nothing changes.
+ */
+final class Batch {
+  private final Handle handle;
+  private final Duration delay;
+  private final Supplier<? extends Collection<String>> allKeys;
+  private final Consumer<Set<String>> processor;
+  private Set<String> keys = new LinkedHashSet<>();
+  private boolean all;
+  private boolean scheduled;
+
+  Batch(Handle handle, Duration delay, Supplier<? extends Collection<String>> allKeys, Consumer<Set<String>> processor) {
+    this.handle = handle;
+    this.delay = delay;
+    this.allKeys = allKeys;
+    this.processor = processor;
+  }
+
+  Batch(Handle handle, Duration delay, Consumer<Set<String>> processor) {
+    this(handle, delay, List::of, processor);
+  }
+
+  void add(String key) {
+    keys.add(key);
+    schedule();
+  }
+
+  /** Adds all keys that exist when the batch is processed. */
+  void addAll() {
+    all = true;
+    schedule();
+  }
+
+  private void schedule() {
+    if (scheduled) {
+      return;
+    }
+    scheduled = true;
+    if (delay.isZero()) {
+      handle.schedulingExecutor().execute(this::process);
+    } else {
+      handle.timers().schedule(delay, () -> handle.schedulingExecutor().execute(this::process));
+    }
+  }
+
+  private void process() {
+    scheduled = false;
+    if (!delay.isZero() && !handle.planning().isSynced()) {
+      schedule();
+      return;
+    }
+    Set<String> due = keys;
+    if (all) {
+      due.addAll(allKeys.get());
+    }
+    keys = new LinkedHashSet<>();
+    all = false;
+    processor.accept(due);
+  }
+}

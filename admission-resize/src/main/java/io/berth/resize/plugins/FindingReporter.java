@@ -1,0 +1,60 @@
+package io.berth.resize.plugins;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.EventNote;
+import io.berth.resize.queues.Finding;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports findings as warning events and in the log, once each time they appear. A finding must be present in two consecutive checks,
+ * so that objects which are created one after the other cause no warning.
+ */
+final class FindingReporter {
+  private static final Logger LOG = LoggerFactory.getLogger(FindingReporter.class);
+  private static final Duration CHECK_DELAY = Duration.ofSeconds(5);
+
+  private final Handle handle;
+  private final Function<String, List<Finding>> findingsOf;
+  private final Batch changed;
+
+  /** For each object with findings, their reasons and whether each has been reported. */
+  private final Map<String, Map<String, Boolean>> seen = new HashMap<>();
+
+  FindingReporter(Handle handle, Supplier<List<String>> allKeys, Function<String, List<Finding>> findingsOf) {
+    this.handle = handle;
+    this.findingsOf = findingsOf;
+    this.changed = new Batch(handle, CHECK_DELAY, allKeys, keys -> keys.forEach(this::check));
+  }
+
+  void changed(String key) {
+    changed.add(key);
+  }
+
+  void allChanged() {
+    changed.addAll();
+  }
+
+  private void check(String key) {
+    Map<String, Boolean> before = requireNonNullElse(seen.remove(key), Map.of());
+    for (Finding finding : findingsOf.apply(key)) {
+      Boolean reported = before.get(finding.reason());
+      seen.computeIfAbsent(key, unused -> new HashMap<>()).put(finding.reason(), reported != null);
+      if (reported == null) {
+        changed.add(key);
+      } else if (!reported) {
+        LOG.warn("{}", finding.message());
+        EventNote note = EventNote.warning(finding.reason(), "Scheduling", finding.message(), handle.profileName());
+        handle.eventRecorder().event(finding.object(), note);
+      }
+    }
+  }
+}

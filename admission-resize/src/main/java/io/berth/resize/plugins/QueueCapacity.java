@@ -1,0 +1,209 @@
+package io.berth.resize.plugins;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.Handle;
+import io.berth.framework.Plugin;
+import io.berth.framework.PluginFactory;
+import io.berth.framework.PodWait;
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.config.ArgsReader;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
+import io.berth.framework.event.QueueingHint;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.RequestRule;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.CapacityCheck;
+import io.berth.resize.queues.Hold;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Places a pod only while its queue and all ancestors stay within their limits and, for a non-preemptible pod, their quotas. Pods that
+ * name neither a PodGroup nor a queue are not checked.
+ *
+ * <p>A pod without room is held before the active queue, so a full queue never causes a preemption. When a pod has room in its queue
+ * but not on a node, preemption may evict only preemptible pods of the same queue.
+ */
+public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, FilterPlugin, EnqueueExtensions, PreemptionExtensions {
+  /** The plugin's name in a profile. */
+  public static final String NAME = "QueueCapacity";
+
+  private static final PreemptionEligibility OTHER_QUEUE = new PreemptionEligibility.NotEligible("pods belong to another queue", NAME);
+  private static final PreemptionEligibility PROTECTED = new PreemptionEligibility.NotEligible("pods are non-preemptible", NAME);
+
+  private final Handle handle;
+  private final QueueAccounting accounting;
+  private final CapacityCheck capacity;
+  private final HeldPods held;
+
+  private record Factory(boolean writeQueueStatus) implements PluginFactory {
+    @Override
+    public Plugin create(Handle handle) {
+      return new QueueCapacity(handle, writeQueueStatus);
+    }
+
+    @Override
+    public RequestRule preferredRequestRule() {
+      return RequestRule.PER_CONTAINER;
+    }
+  }
+
+  private QueueCapacity(Handle handle, boolean writeQueueStatus) {
+    SchedulerQueues queues = SchedulerQueues.of(handle);
+    if (writeQueueStatus) {
+      queues.writeStatus();
+    }
+    this.handle = handle;
+    this.accounting = queues.accounting();
+    this.capacity = new CapacityCheck(accounting);
+    this.held = queues.held();
+  }
+
+  /** Returns the plugin's factory with default arguments. It makes {@code perContainer} the scheduler's default request rule. */
+  public static PluginFactory factory() {
+    return factory(Map.of());
+  }
+
+  /**
+   * Returns the plugin's factory. The only argument is {@code writeQueueStatus}, false by default because KAI's own controller writes
+   * the same fields.
+   *
+   * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or has the wrong type
+   */
+  public static PluginFactory factory(Map<String, ?> args) {
+    ArgsReader reader = ArgsReader.of(NAME + "Args", args);
+    var factory = new Factory(reader.bool("writeQueueStatus", false));
+    reader.finish();
+    return factory;
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public Set<ResourceKind<?>> reads() {
+    return Set.of(KaiQueue.KIND, KaiPodGroup.KIND, QueueAccounting.PRIORITY_CLASSES, ResourceKind.RESOURCE_CLAIMS);
+  }
+
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return Set.of(ResourceKind.RESOURCE_CLAIMS);
+  }
+
+  /** A nominated pod passes, because only a failed cycle releases the node's room that its nomination holds. */
+  @Override
+  public Status preEnqueue(PodInfo pod) {
+    if (!pod.nominatedNodeName().isEmpty() || handle.nominator().nominatedNode(pod.uid()) != null) {
+      return Status.SUCCESS;
+    }
+    QueuePod pending = pending(pod);
+    Hold hold = pending == null ? null : capacity.hold(pending);
+    held.set(pod, hold);
+    return status(hold);
+  }
+
+  /** Checks again, because other pods may have taken the room while this one was in the active queue. */
+  @Override
+  public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+    QueuePod pending = pending(pod);
+    if (pending == null) {
+      return PreFilterDecision.SKIP;
+    }
+    Hold hold = capacity.hold(pending);
+    if (isInItsCycle(pod) && held.set(pod, hold)) {
+      handle.activate(pod); // returns the pod to PreEnqueue, whose reason does not make an autoscaler add nodes
+    }
+    if (hold != null) {
+      return PreFilterDecision.reject(status(hold));
+    }
+    return pending.demandDependsOnNode() ? PreFilterDecision.ALL_NODES : PreFilterDecision.SKIP;
+  }
+
+  /** Explanations and trials run PreFilter too, and must leave no trace. */
+  private boolean isInItsCycle(PodInfo pod) {
+    PodWait wait = handle.podWait(pod.uid());
+    return wait != null && wait.stage() == PodWait.Stage.SCHEDULING;
+  }
+
+  /** Runs only for pods that request GPU memory, which is a larger share of a smaller GPU. */
+  @Override
+  public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+    QueuePod pending = pending(pod);
+    return status(pending == null ? null : capacity.hold(pending, node.name()));
+  }
+
+  /** Returns the pod to check, or {@code null} if it does not use queues or is charged already. */
+  private @Nullable QueuePod pending(PodInfo pod) {
+    QueuePod known = accounting.pod(pod.key());
+    if (known != null && known.uid().equals(pod.uid())) {
+      return known.placed() ? null : known;
+    }
+    return QueuePod.usesQueues(pod.pod()) ? QueuePod.of(pod) : null;
+  }
+
+  private static Status status(@Nullable Hold hold) {
+    return hold == null ? Status.SUCCESS : Status.unresolvable(hold.message());
+  }
+
+  @Override
+  public VictimEligibility victimsOf(PodInfo preemptor) {
+    String queue = accounting.membership(QueuePod.of(preemptor)).queue();
+    return (unused, victim, node) -> {
+      QueuePod counted = accounting.pod(victim.key());
+      if (counted == null) {
+        return queue.isEmpty() ? PreemptionEligibility.ELIGIBLE : OTHER_QUEUE;
+      }
+      Membership member = accounting.membership(counted);
+      if (queue.isEmpty() || !member.queue().equals(queue)) {
+        return OTHER_QUEUE;
+      }
+      return member.preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
+    };
+  }
+
+  /** The events for pods that Filter rejected or that found no victims. Held pods are activated directly, as many as have room. */
+  @Override
+  public List<ClusterEventWithHint<?>> eventsToRegister() {
+    return List.of(
+        unlessHeld(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE), QueuePod::of),
+        unlessHeld(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL), NodeInfo::labels),
+        unlessHeld(KaiQueue.KIND.events(), ActionType.ALL, KaiQueue::getSpec),
+        unlessHeld(KaiPodGroup.KIND.events(), ActionType.ALL, group -> Arrays.asList(group.getSpec(), group.getStatus())),
+        unlessHeld(QueueAccounting.PRIORITY_CLASSES.events(), ActionType.ALL, priorityClass -> priorityClass),
+        ClusterEventWithHint.of(EventResource.TARGET_POD, ActionType.UPDATE,
+            (pod, before, after) -> ifChanged(before, after, own -> List.of(QueuePod.of(own), own.nominatedNodeName()))));
+  }
+
+  private <T> ClusterEventWithHint<T> unlessHeld(EventResource<T> resource, ActionType actions, Function<T, Object> relevantPart) {
+    return ClusterEventWithHint.of(
+        resource, actions, (pod, before, after) -> held.contains(pod) ? QueueingHint.QUEUE_SKIP : ifChanged(before, after, relevantPart));
+  }
+
+  private static <T> QueueingHint ifChanged(@Nullable T before, @Nullable T after, Function<T, Object> relevantPart) {
+    boolean same = before != null && after != null && relevantPart.apply(before).equals(relevantPart.apply(after));
+    return same ? QueueingHint.QUEUE_SKIP : QueueingHint.QUEUE;
+  }
+}

@@ -1,0 +1,138 @@
+package io.berth.resize.plugins;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.ResourceEventHandler;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.usage.Charge;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueListener;
+import io.berth.resize.queues.QueuePod;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The queue accounting of one scheduler: fed by its usage books and informers, and shared by the queue plugins of all profiles. */
+final class SchedulerQueues implements QueueListener {
+  private static final Duration PUBLISH_DELAY = Duration.ofSeconds(1);
+
+  private final Handle handle;
+  private final QueueAccounting accounting = new QueueAccounting(this);
+  private final Informer<KaiQueue> queues;
+  private final HeldPods held;
+  private final QueueMetrics metrics;
+  private final Batch unpublished;
+  private final FindingReporter queueFindings;
+  private final FindingReporter groupFindings;
+  private @Nullable QueueStatusWriter statusWriter;
+
+  private SchedulerQueues(Handle handle) {
+    this.handle = handle;
+    queues = handle.informer(KaiQueue.KIND);
+    held = new HeldPods(handle, accounting);
+    metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
+    unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
+    queueFindings = new FindingReporter(handle, this::queueNames, accounting::queueFindings);
+    groupFindings = new FindingReporter(handle, accounting::podGroups, accounting::groupFindings);
+    follow(queues);
+    follow(handle.informer(KaiPodGroup.KIND));
+    follow(handle.informer(QueueAccounting.PRIORITY_CLASSES));
+    follow(handle.informer(ResourceKind.RESOURCE_CLAIMS));
+    follow(handle.informer(ResourceKind.NODES));
+    // The trimmed pod is the key, so the books report every change that matters to a queue.
+    handle.<QueuePod>usage(pod -> QueuePod.usesQueues(pod.pod()) ? QueuePod.of(pod) : null).addListener(this::charged);
+  }
+
+  static SchedulerQueues of(Handle handle) {
+    return handle.shared(SchedulerQueues.class, () -> new SchedulerQueues(handle));
+  }
+
+  QueueAccounting accounting() {
+    return accounting;
+  }
+
+  HeldPods held() {
+    return held;
+  }
+
+  void writeStatus() {
+    if (statusWriter == null) {
+      statusWriter = new QueueStatusWriter(handle, queues, accounting.tree());
+    }
+  }
+
+  private void charged(@Nullable Charge<QueuePod> before, @Nullable Charge<QueuePod> after) {
+    if (after != null) {
+      accounting.putPod(after.key());
+    } else if (before != null && before.key().equals(accounting.pod(before.key().key()))) {
+      accounting.removePod(before.key().key()); // unless a new pod of the same name has replaced it
+    }
+  }
+
+  private <T extends HasMetadata> void follow(Informer<T> informer) {
+    informer.addHandler(new ResourceEventHandler<>() {
+      @Override
+      public void onAdd(T object) {
+        accounting.put(object, handle.effectiveRequests());
+        if (statusWriter != null && object instanceof KaiQueue) {
+          unpublished.add(object.getMetadata().getName()); // the status that has arrived may be outdated
+        }
+      }
+
+      @Override
+      public void onUpdate(T oldObject, T newObject) {
+        onAdd(newObject);
+      }
+
+      @Override
+      public void onDelete(T object, boolean finalStateUnknown) {
+        accounting.remove(object);
+      }
+    });
+  }
+
+  /** An edit can change the paths of other queues and make them leaves or inner queues. Edits are rare, so everything is checked. */
+  @Override
+  public void specChanged(String queue) {
+    held.queuesEdited();
+    unpublished.add(queue);
+    unpublished.addAll();
+    queueFindings.changed(queue);
+    queueFindings.allChanged();
+    groupFindings.allChanged();
+  }
+
+  @Override
+  public void usageChanged(String queue, boolean released) {
+    if (released) {
+      held.roomReleased(queue);
+    }
+    unpublished.add(queue);
+    queueFindings.changed(queue);
+  }
+
+  @Override
+  public void podChanged(String pod) {
+    held.podChanged(pod);
+  }
+
+  @Override
+  public void groupChanged(String group) {
+    groupFindings.changed(group);
+  }
+
+  private List<String> queueNames() {
+    return accounting.tree().queues().stream().map(QueueInfo::name).toList();
+  }
+
+  private void publish(String queue) {
+    metrics.update(queue, accounting.tree());
+    if (statusWriter != null) {
+      statusWriter.update(queue);
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.berth.resize.queues;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.resize.kai.KaiPodGroup;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The allocate-time check: from the leaf to the root first the limits, then for a non-preemptible pod the quotas. It reads the live
+ * accounting, plus the pods that were {@linkplain #assume assumed} on this object.
+ */
+public final class CapacityCheck {
+  private final QueueAccounting accounting;
+  private final QueueTree tree;
+  private final Map<String, QueueUsage> assumed = new HashMap<>();
+
+  /** Creates a check without assumed pods. */
+  public CapacityCheck(QueueAccounting accounting) {
+    this.accounting = accounting;
+    this.tree = accounting.tree();
+  }
+
+  /** Returns why a pending pod cannot be placed on any node, or {@code null} if its queues have room or it has no queue. */
+  public @Nullable Hold hold(QueuePod pod) {
+    return hold(pod, "");
+  }
+
+  /** Returns why a pending pod cannot be placed on one node, or {@code null}. See {@link QueuePod#demandDependsOnNode}. */
+  public @Nullable Hold hold(QueuePod pod, String node) {
+    if (!pod.counts()) {
+      return null;
+    }
+    Membership member = accounting.membership(pod);
+    String mistake = mistake(pod, member);
+    if (mistake != null) {
+      return Hold.of(member.queue(), mistake);
+    }
+    QueueAmounts demand = accounting.demand(pod, node);
+    Breach overQuota = null;
+    for (QueueInfo queue : tree.path(member.queue())) {
+      QueueUsage usage = tree.usage(queue.name()).plus(assumed.getOrDefault(queue.name(), QueueUsage.ZERO));
+      for (Breach breach : Breach.ofPlacement(queue, usage, demand, member.preemptible())) {
+        if (breach.bound() == Bound.LIMIT) {
+          return Hold.of(breach);
+        }
+        overQuota = requireNonNullElse(overQuota, breach);
+      }
+    }
+    return overQuota == null ? null : Hold.of(overQuota);
+  }
+
+  /** Counts a pending pod as placed in later checks on this object. */
+  public void assume(QueuePod pod) {
+    Membership member = accounting.membership(pod);
+    QueueUsage usage = QueueUsage.placed(accounting.demand(pod, ""), member.preemptible());
+    tree.path(member.queue()).forEach(queue -> assumed.merge(queue.name(), usage, QueueUsage::plus));
+  }
+
+  private @Nullable String mistake(QueuePod pod, Membership member) {
+    if (member.podGroupMissing()) {
+      return "PodGroup " + Finding.quote(pod.job().groupKey()) + " does not exist; create it or correct the annotation "
+          + KaiPodGroup.ANNOTATION;
+    }
+    if (member.queue().isEmpty()) {
+      return "PodGroup " + pod.job().groupKey() + " has no queue; set its spec.queue";
+    }
+    return pod.gpus().error() != null ? pod.gpus().error() : tree.whyUnusable(member.queue());
+  }
+}

@@ -1,0 +1,78 @@
+package io.berth.resize.queues;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.resize.kai.KaiPodGroup;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The checks of one PodGroup and its pods. */
+final class GroupFindings {
+  private final PodGroups.Group group;
+  private final List<Finding> findings = new ArrayList<>();
+
+  private GroupFindings(PodGroups.Group group) {
+    this.group = group;
+  }
+
+  static List<Finding> of(PodGroups.Group group, List<QueuePod> pods, QueueAccounting accounting) {
+    var checks = new GroupFindings(group);
+    checks.queue(accounting.tree());
+    checks.ignoredFields();
+    checks.minMember(pods);
+    checks.preemptibility(pods, accounting);
+    checks.infeasibleResizes(pods);
+    return checks.findings;
+  }
+
+  private void queue(QueueTree tree) {
+    String problem = group.queue().isEmpty() ? "spec.queue is empty; set it to a leaf queue" : tree.whyUnusable(group.queue());
+    if (problem != null) {
+      add(tree.defect(group.queue()) == null ? "QueueNotLeaf" : "QueueDoesNotExist", problem);
+    }
+  }
+
+  private void ignoredFields() {
+    KaiPodGroup.Spec spec = group.spec();
+    if (spec.minSubGroup() != null) {
+      add("IgnoredField", "spec.minSubGroup is ignored, because pods are placed one by one");
+    }
+    if (spec.subGroups() != null && !spec.subGroups().isEmpty()) {
+      add("IgnoredField", "spec.subGroups is ignored with its minimums and topology constraints, because pods are placed one by one");
+    }
+    if (spec.topologyConstraint() != null && !spec.topologyConstraint().isEmpty()) {
+      add("IgnoredField", "spec.topologyConstraint is ignored; use pod affinity to keep the pods together");
+    }
+  }
+
+  /** A group without pods has finished or not started, and a single pending pod has its own reason. */
+  private void minMember(List<QueuePod> pods) {
+    int min = requireNonNullElse(group.spec().minMember(), 0);
+    long placed = pods.stream().filter(QueuePod::placed).count();
+    if (min > 1 && !pods.isEmpty() && placed < min) {
+      add("BelowMinMember", "minMember is " + min + ", but only " + placed + " of its " + pods.size() + " pods are placed; pods are placed"
+          + " one by one and keep their room, so " + (pods.size() < min ? "create the missing pods" : "make room for the pending pods")
+          + " or delete the job");
+    }
+  }
+
+  private void preemptibility(List<QueuePod> pods, QueueAccounting accounting) {
+    pods.stream().flatMap(pod -> Stream.ofNullable(accounting.membership(pod).warning())).distinct().sorted()
+        .forEach(warning -> add("UnknownPreemptibility", warning));
+    if ("semi-preemptible".equals(group.spec().preemptibility()) && group.corePods().isEmpty()) {
+      add("NoCorePods", "all pods of this semi-preemptible group are preemptible; name the core in status.schedulingState.corePods");
+    }
+  }
+
+  private void infeasibleResizes(List<QueuePod> pods) {
+    pods.stream().filter(pod -> pod.infeasibleTarget() != null).sorted(Comparator.comparing(QueuePod::key))
+        .forEach(pod -> add("ResizeInfeasible", "the node of pod " + pod.name() + " can never grant " + pod.infeasibleTarget()
+            + ", so the pod is still charged " + pod.requests() + "; resize it to less or recreate it"));
+  }
+
+  private void add(String reason, String message) {
+    findings.add(new Finding(group.ref(), reason, "PodGroup " + group.ref().key() + ": " + message));
+  }
+}

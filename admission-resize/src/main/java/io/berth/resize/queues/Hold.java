@@ -1,0 +1,61 @@
+package io.berth.resize.queues;
+
+import java.math.BigDecimal;
+import org.jspecify.annotations.Nullable;
+
+/** The reason why a pod cannot be placed in its queue. It omits current usage, so it stays equal while other pods come and go. */
+public final class Hold {
+  private final String queue;
+  private final Object cause;
+
+  /** The text is built on demand, because most holds are only compared with the previous one. */
+  private record OverBound(String queue, QueueResource resource, Bound bound, BigDecimal request, BigDecimal max) {
+    @Override
+    public String toString() {
+      String wayOut = request.compareTo(max) > 0 ? "lower the request" : "wait for other pods to end";
+      return bound.reason() + ": the pod's " + resource + " request of "
+          + resource.format(request) + " would take queue " + queue + " over its " + resource + " " + bound + " of " + resource.format(max)
+          + "; " + wayOut + (bound == Bound.QUOTA ? ", make the job preemptible" : "") + " or raise spec.resources." + resource.key() + "."
+          + bound + (max.signum() <= 0 ? " (unset means 0, -1 means unlimited)" : "");
+    }
+  }
+
+  private Hold(String queue, Object cause) {
+    this.queue = queue;
+    this.cause = cause;
+  }
+
+  static Hold of(Breach breach) {
+    QueueInfo queue = breach.queue();
+    return new Hold(queue.name(), new OverBound(queue.toString(), breach.resource(), breach.bound(), breach.added(), breach.max()));
+  }
+
+  static Hold of(String queue, String message) {
+    return new Hold(queue, message);
+  }
+
+  /** Returns the queue that holds the pod, which may be an ancestor of the pod's queue. Empty if the pod's queue is unknown. */
+  public String queue() {
+    return queue;
+  }
+
+  /** Returns the cause and a way out. */
+  public String message() {
+    return cause.toString();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Hold that && queue.equals(that.queue) && cause.equals(that.cause);
+  }
+
+  @Override
+  public int hashCode() {
+    return cause.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return message();
+  }
+}

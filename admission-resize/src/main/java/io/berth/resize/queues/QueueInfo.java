@@ -1,0 +1,130 @@
+package io.berth.resize.queues;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Status;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.resource.QuantityFormatException;
+import io.berth.resize.kai.KaiQueue;
+import java.math.BigDecimal;
+import java.util.EnumMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link KaiQueue}, read once into exact amounts. Immutable. */
+public final class QueueInfo {
+  private static final int DEFAULT_PRIORITY = 100;
+  private static final BigDecimal UNLIMITED = BigDecimal.valueOf(KaiQueue.UNLIMITED);
+
+  private final ObjectRef<KaiQueue> ref;
+  private final KaiQueue.Spec spec;
+  private final Map<QueueResource, BigDecimal> limits = new EnumMap<>(QueueResource.class);
+  private final Map<QueueResource, BigDecimal> quotas = new EnumMap<>(QueueResource.class);
+  private final QueueUsage reportedUsage;
+
+  private QueueInfo(KaiQueue queue) {
+    ref = ObjectRef.of(KaiQueue.KIND, queue);
+    spec = queue.getSpec();
+    for (QueueResource resource : QueueResource.values()) {
+      KaiQueue.Share share = spec.share(resource.key());
+      putIfBounded(limits, resource, decimal(share.limit()));
+      putIfBounded(quotas, resource, decimal(share.quota()));
+    }
+    reportedUsage = read(queue.getStatus());
+  }
+
+  /** Reads a queue. */
+  public static QueueInfo of(KaiQueue queue) {
+    return new QueueInfo(queue);
+  }
+
+  /** Returns the decimal number that was written, so that 0.1 and 0.2 add up to 0.3. */
+  private static BigDecimal decimal(@Nullable Double value) {
+    if (value == null || value.isNaN()) {
+      return BigDecimal.ZERO;
+    }
+    return value.isInfinite() ? UNLIMITED : BigDecimal.valueOf(value);
+  }
+
+  private static void putIfBounded(Map<QueueResource, BigDecimal> bounds, QueueResource resource, BigDecimal value) {
+    boolean unlimited = resource == QueueResource.MEMORY ? value.signum() < 0 : value.compareTo(UNLIMITED) == 0;
+    if (!unlimited) {
+      bounds.put(resource, resource.fromSpecUnit(value));
+    }
+  }
+
+  private static QueueUsage read(KaiQueue.@Nullable Status status) {
+    if (status == null) {
+      return QueueUsage.ZERO;
+    }
+    try {
+      return new QueueUsage(
+          QueueAmounts.ofResourceList(status.allocated()),
+          QueueAmounts.ofResourceList(status.allocatedNonPreemptible()),
+          QueueAmounts.ofResourceList(status.requested()));
+    } catch (QuantityFormatException e) {
+      return QueueUsage.ZERO; // the bounds must apply whatever another controller wrote into the status
+    }
+  }
+
+  /** Returns {@code metadata.name}. */
+  public String name() {
+    return ref.name();
+  }
+
+  /** Returns {@code spec.displayName}, or the name if that is unset. */
+  public String displayName() {
+    String given = spec.displayName();
+    return given == null || given.isEmpty() ? name() : given;
+  }
+
+  /** Returns the parent's name, empty for a root. */
+  public String parent() {
+    return requireNonNullElse(spec.parentQueue(), "");
+  }
+
+  /** Returns the priority, 100 by default. */
+  public int priority() {
+    return requireNonNullElse(spec.priority(), DEFAULT_PRIORITY);
+  }
+
+  /** Returns whether {@code spec.resources} is present. */
+  public boolean hasResources() {
+    return spec.resources() != null;
+  }
+
+  /** Returns the over-quota weight, 0 if unset. */
+  public BigDecimal weight(QueueResource resource) {
+    return decimal(spec.share(resource.key()).overQuotaWeight());
+  }
+
+  /** Returns the bound for placing pods, or {@code null} if unlimited. Unset is 0. A negative CPU or GPU bound admits nothing. */
+  public @Nullable BigDecimal bound(Bound bound, QueueResource resource) {
+    return (bound == Bound.LIMIT ? limits : quotas).get(resource);
+  }
+
+  /** Returns the bound for resizes. As in KAI's webhook, it is also {@code null} if negative or without {@code spec.resources}. */
+  public @Nullable BigDecimal resizeBound(Bound bound, QueueResource resource) {
+    BigDecimal value = bound(bound, resource);
+    return hasResources() && value != null && value.signum() >= 0 ? value : null;
+  }
+
+  /** Returns the usage in the object's status, zero if absent or unreadable. It lags behind the pods and may lack their overhead. */
+  public QueueUsage reportedUsage() {
+    return reportedUsage;
+  }
+
+  ObjectRef<KaiQueue> ref() {
+    return ref;
+  }
+
+  KaiQueue.Spec spec() {
+    return spec;
+  }
+
+  /** Returns the name for messages, followed by the display name if there is one. */
+  @Override
+  public String toString() {
+    return displayName().equals(name()) ? name() : name() + " (" + Finding.quote(displayName()) + ")";
+  }
+}

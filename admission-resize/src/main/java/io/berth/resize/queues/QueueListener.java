@@ -1,0 +1,20 @@
+package io.berth.resize.queues;
+
+/** A listener for changes of a {@link QueueAccounting}. It is called during the change, so it must read the accounting only later. */
+public interface QueueListener {
+  /** Called when a queue is created or deleted, or its spec changes. */
+  default void specChanged(String queue) {}
+
+  /**
+   * Called for each queue whose usage changes, ancestors included.
+   *
+   * @param released whether an allocated amount has decreased
+   */
+  default void usageChanged(String queue, boolean released) {}
+
+  /** Called with {@code namespace/name} when a pod is added, removed or charged anew. */
+  default void podChanged(String pod) {}
+
+  /** Called with {@code namespace/name} when a PodGroup or one of its pods changes. */
+  default void groupChanged(String group) {}
+}

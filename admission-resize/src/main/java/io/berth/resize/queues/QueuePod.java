@@ -1,0 +1,151 @@
+package io.berth.resize.queues;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.PodRequests;
+import io.berth.framework.resource.PodResources;
+import io.berth.framework.resource.Resources;
+import io.berth.resize.kai.KaiPodGroup;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a pod that queue accounting needs. Immutable, and without a reference to the pod object. */
+public final class QueuePod {
+  private static final String QUEUE_LABEL = "kai.scheduler/queue";
+
+  private final String key;
+  private final String uid;
+  private final String node;
+  private final boolean ended;
+  private final QueueAmounts requests;
+  private final @Nullable Resources infeasibleTarget;
+  private final Job job;
+  private final GpuRequest gpus;
+
+  /** The pod's own statements about its job. Each is empty if unset. */
+  record Job(String namespace, String podGroup, String queue, String preemptibility, String priorityClass) {
+    String groupKey() {
+      return namespace + "/" + podGroup;
+    }
+  }
+
+  private QueuePod(Pod pod, String node, PodResources resources) {
+    ObjectMeta meta = pod.getMetadata();
+    String namespace = requireNonNullElse(meta.getNamespace(), "");
+    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
+    String priorityClass = value(meta.getLabels(), "priorityClassName");
+    if (priorityClass.isEmpty() && pod.getSpec() != null) {
+      priorityClass = requireNonNullElse(pod.getSpec().getPriorityClassName(), "");
+    }
+    this.key = keyOf(pod);
+    this.uid = meta.getUid() == null || meta.getUid().isEmpty() ? key : meta.getUid();
+    this.node = node;
+    this.ended = "Succeeded".equals(phase) || "Failed".equals(phase);
+    this.requests = QueueAmounts.of(resources.onNode());
+    this.infeasibleTarget = PodRequests.isPodResizeInfeasible(pod) ? resources.incoming() : null;
+    this.job = new Job(namespace, value(meta.getAnnotations(), KaiPodGroup.ANNOTATION), value(meta.getLabels(), QUEUE_LABEL),
+        value(meta.getLabels(), "kai.scheduler/preemptibility"), priorityClass);
+    this.gpus = GpuRequest.of(pod, namespace);
+  }
+
+  /** Reads a scheduler's pod, with the effective requests that the scheduler has computed. */
+  public static QueuePod of(PodInfo pod) {
+    return new QueuePod(pod.pod(), pod.nodeName(), pod.resources());
+  }
+
+  /**
+   * Reads a pod outside of a scheduler.
+   *
+   * @throws IllegalArgumentException if an amount in the pod is not a quantity
+   */
+  public static QueuePod of(Pod pod, EffectiveRequests rule) {
+    return new QueuePod(pod, pod.getSpec() == null ? "" : requireNonNullElse(pod.getSpec().getNodeName(), ""), rule.of(pod));
+  }
+
+  /** Returns whether the pod names a PodGroup or a queue. Other pods are neither counted nor checked. */
+  public static boolean usesQueues(Pod pod) {
+    ObjectMeta meta = pod.getMetadata();
+    return !value(meta.getAnnotations(), KaiPodGroup.ANNOTATION).isEmpty() || !value(meta.getLabels(), QUEUE_LABEL).isEmpty();
+  }
+
+  static String keyOf(HasMetadata object) {
+    return requireNonNullElse(object.getMetadata().getNamespace(), "") + "/" + object.getMetadata().getName();
+  }
+
+  static String value(@Nullable Map<String, String> map, String key) {
+    return map == null ? "" : requireNonNullElse(map.get(key), "");
+  }
+
+  /** Returns {@code namespace/name}. */
+  public String key() {
+    return key;
+  }
+
+  /** Returns the UID, or the key if the pod has none. */
+  public String uid() {
+    return uid;
+  }
+
+  /** Returns whether the pod is bound to or reserved on a node and has not ended. */
+  public boolean placed() {
+    return !node.isEmpty() && !ended;
+  }
+
+  /** Returns the effective requests, without GPUs from annotations and claims; {@link QueueAccounting#demand} adds those. */
+  public QueueAmounts requests() {
+    return requests;
+  }
+
+  /** Returns whether the pod requests GPU memory, so that its share of a GPU depends on the node. */
+  public boolean demandDependsOnNode() {
+    return gpus.memoryMiB() > 0;
+  }
+
+  /** Returns the spec's requests if their resize is infeasible. They are shown and never counted. */
+  @Nullable Resources infeasibleTarget() {
+    return infeasibleTarget;
+  }
+
+  boolean counts() {
+    return !ended && !(job.podGroup().isEmpty() && job.queue().isEmpty());
+  }
+
+  String name() {
+    return key.substring(job.namespace().length() + 1);
+  }
+
+  String node() {
+    return node;
+  }
+
+  Job job() {
+    return job;
+  }
+
+  GpuRequest gpus() {
+    return gpus;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof QueuePod that && key.equals(that.key) && uid.equals(that.uid) && node.equals(that.node)
+        && ended == that.ended && requests.equals(that.requests) && job.equals(that.job) && gpus.equals(that.gpus)
+        && Objects.equals(infeasibleTarget, that.infeasibleTarget);
+  }
+
+  @Override
+  public int hashCode() {
+    return uid.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return key;
+  }
+}
