@@ -1,0 +1,143 @@
+package io.berth.resize.admission;
+
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.PodResources;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueUsage;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The resize decision on an accounting that follows a cluster. Until {@link #podsSynced} is called, usage comes from the status of the
+ * queues.
+ *
+ * <p>Thread-safe. One lock guards accounting and ledger; pods are read outside of it.
+ */
+public final class LiveResizeAdmission {
+  private final Object lock = new Object();
+  private final QueueAccounting accounting;
+  private final EffectiveRequests requests;
+  private final @Nullable GrowthLedger ledger;
+  private volatile ResizeAdmission admission;
+  private volatile boolean podsSynced;
+
+  private LiveResizeAdmission(QueueAccounting accounting, EffectiveRequests requests, @Nullable GrowthLedger ledger) {
+    this.accounting = accounting;
+    this.requests = requests;
+    this.ledger = ledger;
+    this.admission = new ResizeAdmission(accounting, requests, ResizePolicy.defaults());
+  }
+
+  /** Returns an admission in which resizes that are reviewed at the same time may take the same room. */
+  public static LiveResizeAdmission bestEffort(EffectiveRequests requests) {
+    return new LiveResizeAdmission(new QueueAccounting(), requests, null);
+  }
+
+  /** Returns an admission that reserves admitted growth until it is observed, at most for {@code timeout}. It must see every review. */
+  public static LiveResizeAdmission withLedger(EffectiveRequests requests, Duration timeout, InstantSource clock) {
+    if (timeout.isNegative() || timeout.isZero()) {
+      throw new IllegalArgumentException("the ledger timeout is " + timeout + "; it must be positive");
+    }
+    var accounting = new QueueAccounting();
+    return new LiveResizeAdmission(accounting, requests, new GrowthLedger(accounting, timeout, clock));
+  }
+
+  /** Returns the policy in force, at first {@link ResizePolicy#defaults}. */
+  public ResizePolicy policy() {
+    return admission.policy();
+  }
+
+  /** Sets the policy for later reviews. */
+  public void setPolicy(ResizePolicy policy) {
+    admission = new ResizeAdmission(accounting, requests, policy);
+  }
+
+  /** Decides as {@link ResizeAdmission#review} does, counting reserved growth as allocated. A dry run reserves nothing. */
+  public ResizeDecision review(Pod old, Pod proposed, boolean dryRun) {
+    ResizeAdmission current = admission;
+    Resize resize = current.read(old, proposed);
+    synchronized (lock) {
+      if (ledger == null) {
+        return current.decide(resize, this::usage);
+      }
+      Function<QueueInfo, QueueUsage> reserved = ledger.reservedBeside(resize);
+      ResizeDecision decision = current.decide(resize, queue -> usage(queue).plus(reserved.apply(queue)));
+      if (decision.allowed() && !dryRun && takesRoom(resize)) {
+        ledger.reserve(resize);
+      }
+      return decision;
+    }
+  }
+
+  /** Adds or replaces a pod, queue, PodGroup or priority class. The object is not kept. */
+  public void put(HasMetadata object) {
+    if (object instanceof Pod pod && QueuePod.usesQueues(pod)) {
+      putPod(pod, QueuePod.of(pod, requests));
+    } else {
+      change(object, () -> accounting.put(object, requests));
+    }
+  }
+
+  /** Removes an object. */
+  public void remove(HasMetadata object) {
+    change(object, () -> accounting.remove(object));
+  }
+
+  /** Switches from the status of the queues to the live accounting. Call it when all existing pods and PodGroups have been put. */
+  public void podsSynced() {
+    podsSynced = true;
+  }
+
+  /** Returns the number of pods with reserved growth; 0 without a ledger. */
+  public int reservations() {
+    synchronized (lock) {
+      return ledger == null ? 0 : ledger.size();
+    }
+  }
+
+  /** Reads the accounting under the lock. Reviews wait meanwhile, so the function must be quick and must not keep its argument. */
+  public <T> T read(Function<QueueAccounting, T> reader) {
+    synchronized (lock) {
+      return reader.apply(accounting);
+    }
+  }
+
+  private void putPod(Pod object, QueuePod pod) {
+    synchronized (lock) {
+      accounting.putPod(pod);
+      if (ledger != null) {
+        ledger.observed(object, pod);
+      }
+    }
+  }
+
+  /** Applies a change that ends a pod's charge, or that concerns another kind. */
+  private void change(HasMetadata object, Runnable change) {
+    synchronized (lock) {
+      change.run();
+      if (ledger == null) {
+        return;
+      }
+      if (object instanceof Pod pod) {
+        ledger.release(QueuePod.of(pod, any -> PodResources.NONE).uid());
+      } else {
+        ledger.invalidatePaths();
+      }
+    }
+  }
+
+  private boolean takesRoom(Resize resize) {
+    return resize.pod().placed() && !resize.target().above(resize.held()).isZero()
+        && !accounting.membership(resize.pod()).queue().isEmpty();
+  }
+
+  private QueueUsage usage(QueueInfo queue) {
+    return podsSynced ? accounting.tree().usage(queue.name()) : queue.reportedUsage();
+  }
+}

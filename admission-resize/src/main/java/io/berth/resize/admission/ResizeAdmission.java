@@ -1,0 +1,124 @@
+package io.berth.resize.admission;
+
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.queues.Bound;
+import io.berth.resize.queues.Breach;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.QueueUsage;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** The decision on an update of {@code pods/resize}. It reads the accounting and changes nothing, so it is as thread-safe as that is. */
+public final class ResizeAdmission {
+  private final QueueAccounting accounting;
+  private final EffectiveRequests requests;
+  private final ResizePolicy policy;
+
+  /** Creates a decision on an accounting whose pods are counted by {@code requests}. */
+  public ResizeAdmission(QueueAccounting accounting, EffectiveRequests requests, ResizePolicy policy) {
+    this.accounting = accounting;
+    this.requests = requests;
+    this.policy = policy;
+  }
+
+  /**
+   * Decides on a resize in O(depth of the queue).
+   *
+   * @param old the stored pod
+   * @param proposed the pod with the new requests and, as the API server sends it, the old status
+   * @throws IllegalArgumentException if an amount in either pod is not a quantity
+   */
+  public ResizeDecision review(Pod old, Pod proposed) {
+    return decide(read(old, proposed), queue -> accounting.tree().usage(queue.name()));
+  }
+
+  Resize read(Pod old, Pod proposed) {
+    return Resize.of(old, proposed, requests, policy.deltaRule());
+  }
+
+  ResizePolicy policy() {
+    return policy;
+  }
+
+  ResizeDecision decide(Resize resize, Function<QueueInfo, QueueUsage> usage) {
+    if (!policy.validateQuota()) {
+      return allow("ValidationOff", resize, List.of());
+    }
+    if (!resize.pod().placed()) {
+      return unchecked("NotScheduled", resize, "it is not scheduled yet, or has ended; the scheduler checks a pod when it places it");
+    }
+    Membership member = accounting.membership(resize.pod());
+    if (member.podGroup().isEmpty()) {
+      return unchecked("NoPodGroup", resize, "it has no PodGroup; name one in the annotation " + KaiPodGroup.ANNOTATION);
+    }
+    if (member.podGroupMissing()) {
+      return unchecked("PodGroupUnknown", resize, "its PodGroup " + member.podGroup() + " was not found; create it in the pod's namespace");
+    }
+    if (member.queue().isEmpty()) {
+      return unchecked("QueueUnknown", resize, "its PodGroup " + member.podGroup() + " names no queue; set spec.queue");
+    }
+    return checkPath(resize, member, usage);
+  }
+
+  private ResizeDecision checkPath(Resize resize, Membership member, Function<QueueInfo, QueueUsage> usage) {
+    QueueAmounts delta = resize.delta().amounts();
+    boolean strict = policy.blockUpsizeOnBoundedQueues() && resize.grows();
+    List<Breach> breaches = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
+    for (QueueInfo queue : accounting.tree().path(member.queue())) {
+      QueueUsage used = usage.apply(queue);
+      List<Breach> bounds = finiteBounds(queue, used, delta, member.preemptible());
+      breaches.addAll(strict
+          ? bounds.stream().filter(bound -> bound.added().signum() > 0).toList()
+          : Breach.ofResize(queue, used, delta, member.preemptible()));
+      bounds.stream().filter(bound -> bound.used().compareTo(bound.max()) > 0).map(Messages::violation).forEach(warnings::add);
+    }
+    String defect = accounting.tree().defect(member.queue());
+    if (defect != null) {
+      warnings.add("only the known queues were checked: " + defect);
+    }
+    if (member.warning() != null) {
+      warnings.add(member.warning());
+    }
+    if (!resize.grows()) {
+      breaches.forEach(breach -> warnings.add("until the kubelet has resized all containers, " + breach.describe()));
+      return allow("NoGrowth", resize, warnings);
+    }
+    if (breaches.isEmpty()) {
+      return allow(defect == null ? "Fits" : "QueueUnknown", resize, warnings);
+    }
+    String exceeded = breaches.get(0).bound() == Bound.LIMIT ? "OverLimit" : "NonPreemptibleOverQuota";
+    String message = Messages.refusal(resize, member, breaches, strict);
+    return new ResizeDecision(strict ? "BoundedQueue" : exceeded, message, delta, breaches, warnings);
+  }
+
+  /** Returns every bound of the queue that applies to the pod, exceeded or not. */
+  private static List<Breach> finiteBounds(QueueInfo queue, QueueUsage usage, QueueAmounts delta, boolean preemptible) {
+    List<Breach> bounds = new ArrayList<>();
+    for (Bound bound : Bound.values()) {
+      for (QueueResource resource : Size.RESOURCES) {
+        BigDecimal max = queue.resizeBound(bound, resource);
+        if (max != null && bound.appliesTo(preemptible)) {
+          bounds.add(new Breach(queue, resource, bound, bound.used(usage).get(resource), delta.get(resource), max));
+        }
+      }
+    }
+    return bounds;
+  }
+
+  private static ResizeDecision unchecked(String reason, Resize resize, String why) {
+    return allow(reason, resize, List.of("the resize of pod " + resize.pod().key() + " was not checked against a queue: " + why));
+  }
+
+  private static ResizeDecision allow(String reason, Resize resize, List<String> warnings) {
+    return new ResizeDecision(reason, "", resize.delta().amounts(), List.of(), warnings);
+  }
+}

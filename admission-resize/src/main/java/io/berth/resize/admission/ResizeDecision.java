@@ -1,0 +1,69 @@
+package io.berth.resize.admission;
+
+import io.berth.resize.queues.Breach;
+import io.berth.resize.queues.QueueAmounts;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The answer to one resize. Immutable. */
+public final class ResizeDecision {
+  private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+  private final String reason;
+  private final String message;
+  private final QueueAmounts delta;
+  private final List<Breach> breaches;
+  private final List<String> warnings;
+
+  ResizeDecision(String reason, String message, QueueAmounts delta, List<Breach> breaches, List<String> warnings) {
+    this.reason = reason;
+    this.message = oneLine(message);
+    this.delta = delta;
+    this.breaches = List.copyOf(breaches);
+    this.warnings = warnings.stream().map(ResizeDecision::oneLine).toList();
+  }
+
+  /** Names come from annotations, which may hold any text; the API server drops warnings with control characters. */
+  private static String oneLine(String text) {
+    return text.isEmpty() ? text : UNPRINTABLE.matcher(text).replaceAll("?");
+  }
+
+  /** Returns whether the resize may proceed. */
+  public boolean allowed() {
+    return breaches.isEmpty();
+  }
+
+  /**
+   * Returns the cause in one word, for metrics. Allowed: {@code Fits}, {@code NoGrowth}, {@code ValidationOff}, {@code NotScheduled},
+   * {@code NoPodGroup}, {@code PodGroupUnknown}, {@code QueueUnknown}. Denied: {@code OverLimit}, {@code NonPreemptibleOverQuota},
+   * {@code BoundedQueue}.
+   */
+  public String reason() {
+    return reason;
+  }
+
+  /** Returns the refusal in one line, or the empty string if the resize is allowed. */
+  public String message() {
+    return message;
+  }
+
+  /** Returns the growth in CPU and memory. */
+  public QueueAmounts delta() {
+    return delta;
+  }
+
+  /** Returns the bounds that refuse the resize, from leaf to root. For {@code BoundedQueue} they need not be exceeded. */
+  public List<Breach> breaches() {
+    return breaches;
+  }
+
+  /** Returns the checks that could not be made, the assumptions, and the bounds that are exceeded regardless of this decision. */
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  @Override
+  public String toString() {
+    return (allowed() ? "allowed (" + reason + ")" : message) + (warnings.isEmpty() ? "" : " " + warnings);
+  }
+}
