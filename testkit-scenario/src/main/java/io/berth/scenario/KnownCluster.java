@@ -4,6 +4,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.testkit.BorrowedObjects;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
@@ -32,11 +33,13 @@ public final class KnownCluster {
   private final TreeMap<String, PodInfo> chosen = new TreeMap<>();
   private final TreeMap<String, PodInfo> leaving = new TreeMap<>();
   private final Timers time;
+  private final BorrowedObjects borrowed;
   private Instant leavingSince = Instant.EPOCH;
   private @Nullable Told told;
   private boolean announced;
 
-  KnownCluster(Timers time) {
+  KnownCluster(Timers time, BorrowedObjects borrowed) {
+    this.borrowed = borrowed;
     this.time = time;
   }
 
@@ -159,6 +162,11 @@ public final class KnownCluster {
     announced = true;
     boolean there = change.after() != null;
     HasMetadata object = change.object();
+    if (there) {
+      borrowed.lend(object);
+    } else {
+      borrowed.forget(object);
+    }
     if (object instanceof Node node) {
       set(nodes, node.getMetadata().getName(), node, there);
     } else if (object instanceof Namespace namespace) {

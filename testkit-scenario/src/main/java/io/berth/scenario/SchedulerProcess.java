@@ -31,7 +31,7 @@ final class SchedulerProcess implements Executor, Timers {
   SchedulerProcess(World world, WorldSettings settings, RandomGenerator chance) {
     this.world = world;
     this.time = world.time();
-    this.known = new KnownCluster(world.time());
+    this.known = new KnownCluster(world.time(), world.borrowed());
     this.executor = world.time().executor();
     Profile.Builder profile = settings.profile().toBuilder().enable(Witness.NAME, this::witness);
     this.scheduler =
@@ -41,6 +41,7 @@ final class SchedulerProcess implements Executor, Timers {
             .timers(this)
             .schedulingExecutor(this)
             .workExecutor(this)
+            .strict()
             .random(chance)
             .options(settings.options())
             .featureGates(settings.gates())

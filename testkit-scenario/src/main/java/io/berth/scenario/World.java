@@ -13,6 +13,7 @@ import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.WatchInterceptor.WatchedChange;
 import io.berth.simulator.faults.Faults;
+import io.berth.testkit.BorrowedObjects;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +55,7 @@ public final class World implements AutoCloseable {
   private final List<String> violations = new ArrayList<>();
   private final List<String> removed = new ArrayList<>();
   private final Set<String> unwritten = new HashSet<>();
+  private final BorrowedObjects borrowed = new BorrowedObjects();
   private @Nullable String brokenRule;
   private @Nullable SchedulerProcess process;
   private int starts;
@@ -218,6 +220,7 @@ public final class World implements AutoCloseable {
       // one event after the other
     }
     time.runUntil(limit);
+    checkBorrowed();
   }
 
   /**
@@ -236,6 +239,7 @@ public final class World implements AutoCloseable {
       // until it is quiet
     }
     check("rest", isQuiet(), () -> "the world does not come to rest; pods wait as " + waiting());
+    checkBorrowed();
     observe(observer -> observer.atRest(this));
     raise();
   }
@@ -319,6 +323,15 @@ public final class World implements AutoCloseable {
 
   void observe(Consumer<WorldObserver> call) {
     observers.forEach(call);
+  }
+
+  BorrowedObjects borrowed() {
+    return borrowed;
+  }
+
+  private void checkBorrowed() {
+    borrowed.takeChanges().forEach(change -> violated("borrowed", change));
+    raise();
   }
 
   private void afterEvent() {

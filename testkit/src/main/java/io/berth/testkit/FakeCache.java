@@ -24,6 +24,7 @@ public final class FakeCache {
   private final Map<String, NodeInfo> told = new LinkedHashMap<>();
   private final List<SnapshotListener> listeners = new ArrayList<>();
   private final List<Consumer<PodInfo>> podListeners = new ArrayList<>();
+  private Consumer<Node> nodeListener = node -> {};
   private View view = new View(List.of(), 0);
 
   private record View(List<NodeInfo> nodes, long version) implements Snapshot {
@@ -62,6 +63,7 @@ public final class FakeCache {
   /** Adds a node, or replaces its object. */
   public FakeCache put(Node node) {
     nodes.merge(node.getMetadata().getName(), NodeInfo.of(node), (before, same) -> before.withNode(node));
+    nodeListener.accept(node);
     return this;
   }
 
@@ -141,6 +143,12 @@ public final class FakeCache {
   void onPodChange(Consumer<PodInfo> listener) {
     podListeners.add(listener);
     nodes.values().forEach(node -> node.pods().forEach(listener));
+  }
+
+  /** Calls the listener with each node now, and later with each node that is put; replaces the earlier listener. */
+  void onNodeChange(Consumer<Node> listener) {
+    nodeListener = listener;
+    nodes.values().forEach(node -> listener.accept(node.node()));
   }
 
   private void podChanged(PodInfo pod) {

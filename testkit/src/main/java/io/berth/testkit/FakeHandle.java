@@ -31,7 +31,6 @@ import io.berth.framework.usage.UsageBooks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,10 +45,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A handle for one plugin under test. Everything is there and can be looked at: nodes and pods in {@link #cache()}, objects of other kinds
  * in {@link #objects}, requests in {@link #recordedWrites()}, time in {@link #time()}. Not thread-safe.
+ *
+ * <p>It throws when a plugin asks for a lister from an extension point, or calls a method of the scheduler's thread from another thread or
+ * from a task of {@link #timers()} or {@link #workExecutor()}. {@link #verify()} finds objects that a plugin has changed.
  */
 public final class FakeHandle implements Handle {
   private final FakeCache cache;
   private final Map<ResourceKind<?>, FakeInformer<?>> informers = new LinkedHashMap<>();
+  private final FakeChecks checks = new FakeChecks();
+  private final Map<ResourceKind<?>, Informer<?>> guardedInformers = new HashMap<>();
   private final NodeChanges changes = new NodeChanges();
   private final FakeNominator nominator = new FakeNominator(changes);
   private final RecordingWrites writes = new RecordingWrites();
@@ -79,6 +83,25 @@ public final class FakeHandle implements Handle {
   /** A handle to these nodes and pods. */
   public FakeHandle(FakeCache cache) {
     this.cache = cache;
+    cache.onNodeChange(checks.borrowed::lend);
+    cache.onPodChange(pod -> checks.borrowed.lend(pod.pod()));
+    time.aroundSteps(checks.thread::claim, checks::verify);
+  }
+
+  /** Returns the pod, and lets {@link #verify()} check it. For a pod that the test passes to the plugin itself. */
+  public PodInfo lend(PodInfo pod) {
+    checks.borrowed.lendIfNew(pod.pod());
+    return pod;
+  }
+
+  /**
+   * Checks that no object of {@link #cache()}, {@link #objects}, {@link #runner()} or {@link #lend} has been changed, and that no misuse
+   * was swallowed by a future or another thread. Runs by itself after each step of {@link #time()}.
+   *
+   * @throws IllegalStateException naming what has gone wrong since the last check
+   */
+  public void verify() {
+    checks.verify();
   }
 
   /** Sets the gates. */
@@ -119,6 +142,7 @@ public final class FakeHandle implements Handle {
 
   @Override
   public List<PodWait> podWaits() {
+    checks.guard.checkThread("Handle.podWaits");
     return podWaits;
   }
 
@@ -142,7 +166,7 @@ public final class FakeHandle implements Handle {
   /** The objects of a kind, for the test to change. */
   @SuppressWarnings("unchecked") // an informer is stored under the kind that it was made for
   public <T extends HasMetadata> FakeInformer<T> objects(ResourceKind<T> kind) {
-    return (FakeInformer<T>) informers.computeIfAbsent(kind, k -> new FakeInformer<T>());
+    return (FakeInformer<T>) informers.computeIfAbsent(kind, k -> checks.<T>newInformer());
   }
 
   /** What the plugin asked the cluster for. */
@@ -203,12 +227,14 @@ public final class FakeHandle implements Handle {
 
   @Override
   public Snapshot snapshot() {
+    checks.guard.checkThread("Handle.snapshot");
     return cache.lastSnapshot();
   }
 
   /** Reads it from {@code objects(ResourceKind.PODS)}. */
   @Override
   public @Nullable PodInfo pod(String key) {
+    checks.guard.checkThread("Handle.pod");
     int slash = key.indexOf('/');
     Pod pod = objects(ResourceKind.PODS).get(key.substring(0, slash), key.substring(slash + 1));
     return pod == null ? null : PodInfo.of(pod, requests);
@@ -217,63 +243,77 @@ public final class FakeHandle implements Handle {
   /** Counts the pods of {@link #cache()}, which stand for bound and reserved pods, and those of {@code objects(ResourceKind.PODS)}. */
   @Override
   public <K> Usage<K> usage(Function<PodInfo, @Nullable K> key, Function<PodInfo, Resources> amount) {
-    return FakeUsageFeed.feed(this, new UsageBooks<K>(key, amount));
+    return checks.guard.guard(FakeUsageFeed.feed(this, new UsageBooks<K>(key, amount)));
   }
 
   /** Plans on {@link #cache()}, with the plugins given to {@link #running}. */
   @Override
   public Planning planning() {
+    checks.guard.checkThread("Handle.planning");
     return new FakePlanning(this, plugins);
   }
 
   @Override
   public PluginsRunner runner() {
-    return new FakeRunner(List.copyOf(plugins), nominator);
+    checks.guard.checkThread("Handle.runner");
+    return new FakeRunner(List.copyOf(plugins), nominator, checks.borrowed);
   }
 
   @Override
   public PodNominator nominator() {
-    return nominator;
+    return checks.guard.guard(nominator);
   }
 
   @Override
   public NodeChanges nodeChanges() {
+    checks.guard.checkThread("Handle.nodeChanges");
     return changes;
   }
 
   @Override
   public PodActivator activator() {
-    return activated::addAll;
+    return pods -> {
+      checks.guard.checkThread("PodActivator.activate");
+      activated.addAll(pods);
+    };
   }
 
   @Override
   public QueueOrder queueOrder() {
-    return (Collection<String> podUids) -> changedKeys.addAll(podUids);
+    return podUids -> {
+      checks.guard.checkThread("QueueOrder.keysChanged");
+      changedKeys.addAll(podUids);
+    };
   }
 
   @Override
   public List<WaitingPod> waitingPods() {
+    checks.guard.checkThread("Handle.waitingPods");
     return List.copyOf(waiting);
   }
 
   @Override
   public @Nullable WaitingPod waitingPod(String uid) {
+    checks.guard.checkThread("Handle.waitingPod");
     return waiting.stream().filter(pod -> pod.pod().uid().equals(uid)).findFirst().orElse(null);
   }
 
   @Override
   public @Nullable PodInPreBind podInPreBind(String uid) {
+    checks.guard.checkThread("Handle.podInPreBind");
     return preBinding.get(uid);
   }
 
   @Override
   public <T extends HasMetadata> Lister<T> lister(ResourceKind<T> kind) {
-    return objects(kind);
+    return informer(kind);
   }
 
   @Override
+  @SuppressWarnings("unchecked") // an informer is stored under the kind that it was made for
   public <T extends HasMetadata> Informer<T> informer(ResourceKind<T> kind) {
-    return objects(kind);
+    checks.listerRequested(kind);
+    return (Informer<T>) guardedInformers.computeIfAbsent(kind, k -> checks.guard.guard(objects(kind)));
   }
 
   @Override
@@ -299,6 +339,7 @@ public final class FakeHandle implements Handle {
     return new EventPublisher() {
       @Override
       public <T> void publish(ClusterEvent<T> event, @Nullable T oldObject, @Nullable T newObject) {
+        checks.guard.checkThread("EventPublisher.publish");
         published.add(event);
         if (listener != null) {
           listener.publish(event, oldObject, newObject);
@@ -309,7 +350,7 @@ public final class FakeHandle implements Handle {
 
   @Override
   public Timers timers() {
-    return time;
+    return checks.thread.foreignTimers(time);
   }
 
   @Override
@@ -319,11 +360,12 @@ public final class FakeHandle implements Handle {
 
   @Override
   public Executor workExecutor() {
-    return time;
+    return checks.thread.foreign(time);
   }
 
   @Override
   public RandomGenerator random() {
+    checks.guard.checkThread("Handle.random");
     return random;
   }
 

@@ -28,14 +28,17 @@ import org.jspecify.annotations.Nullable;
 final class FakeRunner implements PluginsRunner {
   private final List<Plugin> plugins;
   private final PodNominator nominator;
+  private final BorrowedObjects borrowed;
 
-  FakeRunner(List<Plugin> plugins, PodNominator nominator) {
+  FakeRunner(List<Plugin> plugins, PodNominator nominator, BorrowedObjects borrowed) {
+    this.borrowed = borrowed;
     this.plugins = plugins;
     this.nominator = nominator;
   }
 
   @Override
   public Status runFilterPlugins(CycleState state, PodInfo pod, NodeInfo node) {
+    borrowed.lendIfNew(pod.pod());
     for (FilterPlugin plugin : of(FilterPlugin.class)) {
       if (!state.skipFilterPlugins().contains(plugin.name())) {
         Status status = plugin.filter(state, pod, node);
@@ -94,6 +97,7 @@ final class FakeRunner implements PluginsRunner {
 
   @Override
   public Status runPreScorePlugins(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
+    borrowed.lendIfNew(pod.pod());
     for (PreScorePlugin plugin : of(PreScorePlugin.class)) {
       Status status = plugin.preScore(state, pod, nodes);
       if (!status.isSuccess() && !status.isSkip()) {
@@ -105,6 +109,7 @@ final class FakeRunner implements PluginsRunner {
 
   @Override
   public long[] runScorePlugins(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
+    borrowed.lendIfNew(pod.pod());
     long[] total = new long[nodes.size()];
     for (ScorePlugin plugin : of(ScorePlugin.class)) {
       long[] scores = new long[nodes.size()];
@@ -126,6 +131,7 @@ final class FakeRunner implements PluginsRunner {
 
   @Override
   public Status runReservePluginsReserve(CycleState state, PodInfo pod, String nodeName) {
+    borrowed.lendIfNew(pod.pod());
     for (ReservePlugin plugin : of(ReservePlugin.class)) {
       Status status = plugin.reserve(state, pod, nodeName);
       if (!status.isSuccess()) {

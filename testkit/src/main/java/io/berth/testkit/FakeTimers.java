@@ -30,6 +30,8 @@ public final class FakeTimers implements Timers, Executor {
   private Instant now = START;
   private long sequence;
   private int fired;
+  private Runnable beforeStep = () -> {};
+  private Runnable afterStep = () -> {};
 
   @Override
   public Instant now() {
@@ -55,9 +57,17 @@ public final class FakeTimers implements Timers, Executor {
 
   /** Runs all tasks, and those that they post. */
   public void run() {
+    beforeStep.run();
     while (!tasks.isEmpty()) {
       tasks.remove().run();
     }
+    afterStep.run();
+  }
+
+  /** Sets what is done around each {@link #run}. */
+  void aroundSteps(Runnable before, Runnable after) {
+    beforeStep = before;
+    afterStep = after;
   }
 
   /** Runs all tasks, then the timers that are due within the time, and lets it pass. */

@@ -1,0 +1,49 @@
+package io.berth.scheduler.internal.runtime;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.Plugin;
+import io.berth.testkit.FakeTimers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Fake time passes inside the plugin's call, so the watchdog samples a real stack without a second thread. */
+class BlockedThreadWatchdogTest {
+  private final FakeTimers time = new FakeTimers();
+  private final SchedulingThread thread = new SchedulingThread(Runnable::run);
+  private final List<String> log = new ArrayList<>();
+  private final Slow plugin = new Slow("Inventory", time);
+  private final BlockedThreadWatchdog watchdog = new BlockedThreadWatchdog(thread, time, List.of(plugin), log::add);
+
+  private record Slow(String name, FakeTimers time) implements Plugin {
+    void callService(Duration duration) {
+      time.advance(duration);
+    }
+  }
+
+  @Test
+  void blockingPluginIsNamedWithItsStackOnceAMinute() {
+    watchdog.start();
+    thread.execute(() -> plugin.callService(ofSeconds(1)));
+    assertThat(log).singleElement().asString().contains("plugin Inventory is blocking", "about 1s", "handle.blocking", "Slow.callService");
+
+    thread.execute(() -> plugin.callService(ofSeconds(90)));
+    assertThat(log).hasSize(2);
+  }
+
+  @Test
+  void shortTasksAndIdleTimeAreNotReported() {
+    watchdog.start();
+    for (int i = 0; i < 20; i++) {
+      thread.execute(() -> plugin.callService(ofMillis(700)));
+    }
+    time.advance(ofSeconds(10));
+    watchdog.close();
+    assertThat(log).isEmpty();
+    assertThat(time.waitingTimers()).isZero();
+  }
+}

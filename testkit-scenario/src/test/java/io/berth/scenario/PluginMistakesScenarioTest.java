@@ -1,0 +1,81 @@
+package io.berth.scenario;
+
+import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.Handle;
+import io.berth.framework.PluginFactory;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+
+/** A scenario fails for a plugin's mistake, even though the engine catches the plugin's exceptions. */
+class PluginMistakesScenarioTest {
+  private record Careless(Handle handle, BiConsumer<Handle, PodInfo> mistake) implements FilterPlugin {
+    @Override
+    public String name() {
+      return "Careless";
+    }
+
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      mistake.accept(handle, pod);
+      return Status.SUCCESS;
+    }
+  }
+
+  private static Outcome schedule(BiConsumer<Handle, PodInfo> mistake) {
+    return Scenario.withNodes(node("n1").cpu("1")).using("Careless", handle -> new Careless(handle, mistake)).schedule(pod("p"));
+  }
+
+  @Test
+  void lateListerFails() {
+    assertThatThrownBy(() -> schedule((handle, pod) -> handle.lister(ResourceKind.PODS)))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContainingAll("plugin Careless asked for a lister of pods.v1 after the start", "PluginMistakesScenarioTest.java:");
+  }
+
+  @Test
+  void callFromTheWorkExecutorFails() {
+    assertThatThrownBy(() -> schedule((handle, pod) -> handle.blocking(() -> handle.pod(pod.key()))))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("plugin Careless called Handle.pod from a task of workExecutor()");
+  }
+
+  @Test
+  void callAfterABlockingCallIsOnTheRightThread() {
+    assertThat(schedule((handle, pod) -> handle.blocking(pod::key).thenAccept(handle::pod))).isOn("n1");
+  }
+
+  @Test
+  void setterOnABorrowedPodFails() {
+    assertThatThrownBy(() -> schedule((handle, pod) -> pod.pod().getMetadata().setLabels(Map.of("hacked", "1"))))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("the borrowed Pod default/p was changed at .metadata.labels");
+  }
+
+  @Test
+  void writeToABorrowedMapExplainsBorrowing() {
+    assertThat(schedule((handle, pod) -> pod.pod().getMetadata().getLabels().put("hacked", "1")))
+        .isPendingBecause("\"Careless\" filter plugin: UnsupportedOperationException", "borrowed object", "change a copy");
+  }
+
+  @Test
+  void factoryThatThrowsIsNamed() {
+    PluginFactory broken =
+        handle -> {
+          throw new IllegalStateException("no token");
+        };
+    assertThatThrownBy(Scenario.withNodes().using("Approval", broken)::run)
+        .hasMessageStartingWith("the factory of plugin Approval failed")
+        .hasRootCauseMessage("no token");
+  }
+}

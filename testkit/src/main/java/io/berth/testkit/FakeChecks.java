@@ -1,0 +1,103 @@
+package io.berth.testkit;
+
+import io.berth.framework.ExtensionPoint;
+import io.berth.framework.NominationExtensions;
+import io.berth.framework.Plugin;
+import io.berth.framework.PreFilterExtensions;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.ScoreExtensions;
+import io.berth.framework.SnapshotListener;
+import io.berth.framework.cluster.ResourceEventHandler;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.guard.HandleGuard;
+import io.berth.framework.guard.ThreadConfinement;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.lang.StackWalker.StackFrame;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+
+/** The misuse checks of a {@link FakeHandle}. The thread that created the handle, or last ran its tasks, is the scheduler's thread. */
+final class FakeChecks {
+  private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  /** The interfaces whose methods a scheduler calls only after its start. */
+  private static final List<Class<?>> CALLBACKS =
+      Stream.<Class<?>>concat(
+              Stream.of(ExtensionPoint.values()).map(ExtensionPoint::type),
+              Stream.of(
+                  PreFilterExtensions.class,
+                  ScoreExtensions.class,
+                  NominationExtensions.class,
+                  PreemptionExtensions.class,
+                  SnapshotListener.class,
+                  ResourceEventHandler.class))
+          .toList();
+
+  private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
+  final ThreadConfinement thread = new ThreadConfinement();
+  final HandleGuard guard = HandleGuard.failing("a plugin", thread, failure -> failures.add(String.valueOf(failure.getMessage())));
+  final BorrowedObjects borrowed = new BorrowedObjects();
+
+  FakeChecks() {
+    thread.claim();
+  }
+
+  /** A unit test calls its plugin directly and has no start, so the call stack shows whether the plugin is already at work. */
+  void listerRequested(ResourceKind<?> kind) {
+    if (STACK.walk(frames -> frames.takeWhile(frame -> !createsPlugin(frame)).anyMatch(FakeChecks::runsAfterStart))) {
+      guard.lateLister(kind);
+    }
+  }
+
+  private static boolean createsPlugin(StackFrame frame) {
+    return frame.getMethodName().equals("<init>") && Plugin.class.isAssignableFrom(frame.getDeclaringClass());
+  }
+
+  private static boolean runsAfterStart(StackFrame frame) {
+    Class<?> type = frame.getDeclaringClass();
+    String method = frame.getMethodName();
+    return type == FakeTimers.class
+        || method.startsWith("lambda$eventsToRegister$")
+        || CALLBACKS.stream()
+            .filter(callback -> callback.isAssignableFrom(type))
+            .flatMap(callback -> Stream.of(callback.getDeclaredMethods()))
+            .anyMatch(declared -> declared.getName().equals(method));
+  }
+
+  /** Throws what has gone wrong since the last call. */
+  void verify() {
+    Set<String> found = new LinkedHashSet<>(borrowed.takeChanges());
+    for (String failure = failures.poll(); failure != null; failure = failures.poll()) {
+      found.add(failure);
+    }
+    if (!found.isEmpty()) {
+      throw new IllegalStateException(String.join("\n", found));
+    }
+  }
+
+  /** Returns a new informer whose objects are tracked before any plugin sees them. */
+  <T extends HasMetadata> FakeInformer<T> newInformer() {
+    FakeInformer<T> informer = new FakeInformer<>();
+    informer.addHandler(
+        new ResourceEventHandler<>() {
+          @Override
+          public void onAdd(T object) {
+            borrowed.lend(object);
+          }
+
+          @Override
+          public void onUpdate(T oldObject, T newObject) {
+            borrowed.lend(newObject);
+          }
+
+          @Override
+          public void onDelete(T object, boolean finalStateUnknown) {
+            borrowed.forget(object);
+          }
+        });
+    return informer;
+  }
+}
