@@ -1,5 +1,6 @@
 package io.berth.framework.cluster;
 
+import io.berth.framework.config.LibraryVersions;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -33,6 +34,10 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
  */
 public record ResourceKind<T extends HasMetadata>(
     String group, String version, String plural, String kind, boolean namespaced, Class<T> type) {
+  static {
+    LibraryVersions.check();
+  }
+
   public static final ResourceKind<Pod> PODS = core("pods", "Pod", true, Pod.class);
   public static final ResourceKind<Node> NODES = core("nodes", "Node", false, Node.class);
   public static final ResourceKind<Namespace> NAMESPACES = core("namespaces", "Namespace", false, Namespace.class);

@@ -1,5 +1,6 @@
 package io.berth.framework.model;
 
+import io.berth.framework.config.LibraryVersions;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.PodResources;
 import io.berth.framework.selector.PreferredNodeAffinity;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/types.go PodInfo, v1.37.2.
  */
 public final class PodInfo {
+  static {
+    LibraryVersions.check();
+  }
+
 
   /** The scheduler of pods that name none. */
   public static final String DEFAULT_SCHEDULER_NAME = "default-scheduler";

@@ -1,0 +1,122 @@
+package io.berth.framework.config;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
+
+/**
+ * A check that the class path has no library that is too old for Berth. A build resolves such versions without an error, and the program
+ * would fail later with a missing class or method. Berth runs the check when it is first used.
+ *
+ * <p>A library passes if it is absent or its jar does not state a version. {@code -Dberth.skipLibraryCheck=true} turns the check off.
+ */
+public final class LibraryVersions {
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
+
+  /** A Maven artifact, and one class that all its versions have. */
+  private record Library(String group, String artifact, String className) {}
+
+  private static final Library MODEL = new Library("io.fabric8", "kubernetes-model-core", "io.fabric8.kubernetes.api.model.Pod");
+  private static final Library CLIENT = new Library("io.fabric8", "kubernetes-client-api", "io.fabric8.kubernetes.client.KubernetesClient");
+  private static final Library DATABIND = new Library("tools.jackson.core", "jackson-databind", "tools.jackson.databind.ObjectMapper");
+  private static final Library ANNOTATIONS =
+      new Library("com.fasterxml.jackson.core", "jackson-annotations", "com.fasterxml.jackson.annotation.JsonProperty");
+  private static final Library GUAVA = new Library("com.google.guava", "guava", "com.google.common.collect.ImmutableMap");
+  private static final Library PROTOBUF = new Library("com.google.protobuf", "protobuf-java", "com.google.protobuf.ByteString");
+  private static final Library NETTY = new Library("io.netty", "netty-transport", "io.netty.channel.Channel");
+
+  private static final Optional<String> REFUSAL =
+      Boolean.getBoolean("berth.skipLibraryCheck") ? Optional.empty() : refusal(LibraryVersions.class.getClassLoader());
+
+  private final ClassLoader loader;
+  private final List<String> tooOld = new ArrayList<>();
+
+  private LibraryVersions(ClassLoader loader) {
+    this.loader = loader;
+  }
+
+  /**
+   * Checks the libraries. The class path is read once; later calls repeat the result.
+   *
+   * @throws LinkageError with one line that names each library, the version found and the version needed
+   */
+  public static void check() {
+    if (REFUSAL.isPresent()) {
+      // An Error leaves a static initialiser unwrapped, and the place of the first use explains nothing.
+      var error = new LinkageError(REFUSAL.get());
+      error.setStackTrace(new StackTraceElement[0]);
+      throw error;
+    }
+  }
+
+  static Optional<String> refusal(ClassLoader loader) {
+    List<String> tooOld = new LibraryVersions(loader).findTooOld();
+    return tooOld.isEmpty()
+        ? Optional.empty()
+        : Optional.of("Berth needs " + String.join(", ", tooOld) + "; import berth-bom before other BOMs, and do not pin older versions");
+  }
+
+  private List<String> findTooOld() {
+    require(MODEL, "8.0");
+    require(CLIENT, "8.0");
+    // Jackson 3.N is released with the annotations 2.(20+N).
+    version(DATABIND).ifPresent(databind -> require(ANNOTATIONS, "2." + (20 + numbers(databind)[1])));
+    if (has("io.berth.dynamicresources.DynamicResources")) {
+      require(GUAVA, "31.0");
+      require(PROTOBUF, "4.35.1"); // the version that generated CEL's classes
+    }
+    if (has("io.vertx.core.VerticleBase")) { // a class that is new in Vert.x 5
+      require(NETTY, "4.2");
+    }
+    return tooOld;
+  }
+
+  private void require(Library library, String minimum) {
+    Optional<String> found = version(library);
+    if (found.isPresent() && Arrays.compare(numbers(found.get()), numbers(minimum)) < 0) {
+      tooOld.add(library.group() + ":" + library.artifact() + " " + minimum + " or newer (found " + found.get() + ")");
+    }
+  }
+
+  /** Reads the version from the jar that has the library's class; another jar may carry the metadata of a relocated copy. */
+  private Optional<String> version(Library library) {
+    String classFile = classFile(library.className());
+    URL location = loader.getResource(classFile);
+    if (location == null) {
+      return Optional.empty();
+    }
+    String jar = location.toString().replace(classFile, "");
+    return library.equals(PROTOBUF)
+        ? property(jar + "META-INF/MANIFEST.MF", "Bundle-Version") // not built by Maven
+        : property(jar + "META-INF/maven/" + library.group() + "/" + library.artifact() + "/pom.properties", "version");
+  }
+
+  private static Optional<String> property(String url, String name) {
+    try (InputStream in = URI.create(url).toURL().openStream()) {
+      var properties = new Properties();
+      properties.load(in);
+      return Optional.ofNullable(properties.getProperty(name));
+    } catch (IOException | IllegalArgumentException repackaged) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean has(String className) {
+    return loader.getResource(classFile(className)) != null;
+  }
+
+  private static String classFile(String className) {
+    return className.replace('.', '/') + ".class";
+  }
+
+  private static int[] numbers(String version) {
+    return Arrays.copyOf(NUMBER.matcher(version).results().mapToInt(number -> Integer.parseInt(number.group())).toArray(), 3);
+  }
+}
