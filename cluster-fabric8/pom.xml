@@ -22,6 +22,14 @@
       <artifactId>kubernetes-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>mockwebserver</artifactId>
       <scope>test</scope>
@@ -74,6 +82,8 @@
                     <include>io.berth:berth-framework-api</include>
                     <include>io.fabric8:kubernetes-model-*</include>
                     <include>io.fabric8:kubernetes-client*</include>
+                    <include>tools.jackson.core:jackson-databind</include>
+                    <include>com.google.protobuf:protobuf-java</include>
                     <include>org.jspecify:jspecify</include>
                     <include>org.slf4j:slf4j-api</include>
                     <include>io.fabric8:mockwebserver:*:*:test</include>

@@ -1,6 +1,5 @@
 package io.berth.cluster;
 
-import io.berth.cluster.RestCalls.Answer;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusCause;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;

@@ -7,20 +7,27 @@ import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Clock;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real cluster. Reads through one informer a kind, writes through the client's asynchronous HTTP, so that no thread ever waits for
+ * A real cluster. Lists, watches and writes through the client's asynchronous HTTP, so that no thread ever waits for
  * the API server. Writes to one object are made in the order in which they were asked for, each after the one before it has its
- * answer.
+ * answer. Every request has a time limit, and a watch that fails {@linkplain EventSink#interrupted notifies} its sink.
  *
  * <p>Does not close the client, which belongs to the caller. Thread-safe.
  */
@@ -29,6 +36,8 @@ public final class Fabric8Cluster implements Cluster {
   private static final int EVENTS_SHARE = 4;
 
   private final KubernetesClient client;
+  private final Transport transport;
+  private final ServerProbe probe;
   private final RestWrites writes;
   private final RestEvents events;
 
@@ -42,17 +51,65 @@ public final class Fabric8Cluster implements Cluster {
    * @param instance names this scheduler process in events, by custom the host's name
    */
   public Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance) {
+    this(client, clock, answers, instance, Watchdog.Delays.REAL);
+  }
+
+  Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance, Watchdog.Delays delays) {
     this.client = client;
+    this.transport = new Transport(client, delays);
+    this.probe = new ServerProbe(transport);
     int most = client.getConfiguration().getMaxConcurrentRequests();
-    this.writes = new RestWrites(new RestCalls(client, answers, most), client.getKubernetesSerialization());
+    this.writes = new RestWrites(new RestCalls(transport, answers, most), client.getKubernetesSerialization());
     // Events have a way of their own, so that no write waits behind them.
-    RestCalls calls = new RestCalls(client, answers, Math.max(1, most / EVENTS_SHARE));
+    RestCalls calls = new RestCalls(transport, answers, Math.max(1, most / EVENTS_SHARE));
     this.events = new RestEvents(calls, client.getKubernetesSerialization(), clock, instance);
+  }
+
+  /**
+   * Returns the cluster that the client is connected to. Events carry the system's time and this host's name. Writes complete on daemon
+   * threads that end when idle, so only the client has to be closed.
+   */
+  public static Fabric8Cluster of(KubernetesClient client) {
+    var answers = new ThreadPoolExecutor(2, 2, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Fabric8Cluster::answerThread);
+    answers.allowCoreThreadTimeOut(true);
+    return new Fabric8Cluster(client, Clock.systemUTC(), answers, hostName());
+  }
+
+  private static Thread answerThread(Runnable task) {
+    Thread thread = new Thread(task, "berth-answers");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private static String hostName() {
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException e) {
+      return "unknown-host";
+    }
   }
 
   @Override
   public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
-    return InformerWatch.start(client, kind, sink);
+    return watch(kind.all(), sink);
+  }
+
+  @Override
+  public <T extends HasMetadata> Watch watch(WatchScope<T> scope, EventSink<T> sink) {
+    return watch(scope, UnaryOperator.identity(), sink);
+  }
+
+  /**
+   * Watches a scope and keeps only a reduced form of each object, to save memory (client-go's {@code SetTransform}).
+   *
+   * @param transform called with each new version before it is stored or passed to the sink. It may modify its argument; the result must
+   *     keep the UID and the resource version, and must not be written back
+   */
+  public <T extends HasMetadata> Watch watch(WatchScope<T> scope, UnaryOperator<T> transform, EventSink<T> sink) {
+    KindResources.requireSameKind(scope.kind());
+    var reflector = new Reflector<>(client, transport, probe, scope, transform, sink);
+    reflector.start();
+    return reflector;
   }
 
   @Override

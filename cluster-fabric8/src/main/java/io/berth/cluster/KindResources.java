@@ -1,37 +1,65 @@
 package io.berth.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.Informable;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import java.net.URLEncoder;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
-/** Where the client finds the objects of a kind. */
+/** The paths of kinds and objects on the API server. */
 final class KindResources {
   private KindResources() {}
 
-  /**
-   * All objects of the kind, in every namespace.
-   *
-   * @throws IllegalArgumentException when the kind's class says that it is another kind
-   */
-  static <T extends HasMetadata> Informable<T> of(KubernetesClient client, ResourceKind<T> kind) {
-    if (kind.type() == GenericKubernetesResource.class) {
-      @SuppressWarnings("unchecked") // T is GenericKubernetesResource
-      Informable<T> generic =
-          (Informable<T>)
-              (kind.namespaced()
-                  ? client.genericKubernetesResources(context(kind)).inAnyNamespace()
-                  : client.genericKubernetesResources(context(kind)));
-      return generic;
-    }
-    requireSameKind(kind);
-    var typed = client.resources(kind.type());
-    return kind.namespaced() ? typed.inAnyNamespace() : typed;
+  /** Returns the path of one page of a list; a limit of 0 asks for all objects. */
+  static String list(WatchScope<?> scope, int limit, String token) {
+    StringJoiner path = select(scope).add("limit=" + limit);
+    return (token.isEmpty() ? path : path.add("continue=" + encode(token))).toString();
   }
 
-  private static void requireSameKind(ResourceKind<?> kind) {
+  static String watch(WatchScope<?> scope, String version) {
+    return select(scope)
+        .add("allowWatchBookmarks=true")
+        .add("resourceVersion=" + encode(version))
+        .add("timeoutSeconds=" + WatchConnection.LIFETIME.toSeconds())
+        .add("watch=true")
+        .toString();
+  }
+
+  private static StringJoiner select(WatchScope<?> scope) {
+    var path = new StringJoiner("&", collection(scope.kind(), scope.namespace()) + "?", "");
+    String name = scope.name();
+    if (name != null) {
+      path.add("fieldSelector=" + encode("metadata.name=" + name.replaceAll("[\\\\,=]", "\\\\$0")));
+    }
+    return scope.selector().isEverything() ? path : path.add("labelSelector=" + encode(scope.selector().toString()));
+  }
+
+  /** Returns the path of the objects in a namespace, or in all namespaces for {@code null}. */
+  static String collection(ResourceKind<?> kind, @Nullable String namespace) {
+    String root = kind.group().isEmpty() ? "/api/" : "/apis/";
+    String scope = kind.namespaced() && namespace != null ? "/namespaces/" + encode(namespace) : "";
+    return root + kind.apiVersion() + scope + "/" + kind.plural();
+  }
+
+  static String object(ObjectRef<?> object) {
+    return collection(object.kind(), object.namespace()) + "/" + encode(object.name());
+  }
+
+  private static String encode(String text) {
+    return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+  }
+
+  /** Throws an {@link IllegalArgumentException} if the annotations of the kind's class name another kind. */
+  static void requireSameKind(ResourceKind<?> kind) {
+    if (kind.type() == GenericKubernetesResource.class || HasMetadata.getVersion(kind.type()) == null) {
+      return;
+    }
     ResourceDefinitionContext said = ResourceDefinitionContext.fromResourceType(kind.type());
     String says = name(said.getGroup(), said.getVersion(), said.getPlural(), said.isNamespaceScoped());
     String asked = name(kind.group(), kind.version(), kind.plural(), kind.namespaced());
@@ -44,15 +72,5 @@ final class KindResources {
 
   private static String name(String group, String version, String plural, boolean namespaced) {
     return (namespaced ? "namespaced " : "cluster-wide ") + plural + "." + (group.isEmpty() ? version : group + "/" + version);
-  }
-
-  private static ResourceDefinitionContext context(ResourceKind<?> kind) {
-    return new ResourceDefinitionContext.Builder()
-        .withGroup(kind.group())
-        .withVersion(kind.version())
-        .withPlural(kind.plural())
-        .withKind(kind.kind())
-        .withNamespaced(kind.namespaced())
-        .build();
   }
 }

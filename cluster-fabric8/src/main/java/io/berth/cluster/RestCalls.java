@@ -1,23 +1,11 @@
 package io.berth.cluster;
 
-import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.cluster.ResourceKind;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.RequestConfig;
-import io.fabric8.kubernetes.client.RequestConfigBuilder;
-import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
-import io.fabric8.kubernetes.client.http.HttpResponse;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +14,7 @@ import org.jspecify.annotations.Nullable;
  * about that, and a second try would hide what became of the first. Thread-safe.
  */
 final class RestCalls {
-  /** Longer than the API server's own limit for a write, which is 60 s. */
-  private static final long TIMEOUT_SECONDS = 75;
-
-  private final HttpClient http;
-  private final String server;
+  private final Transport transport;
   private final Executor answers;
   private final int most;
   private final Object lock = new Object();
@@ -44,38 +28,29 @@ final class RestCalls {
    * @param answers runs what follows an answer, so that the client's own threads are free for the next one
    * @param most how many calls may be under way at once
    */
-  RestCalls(KubernetesClient client, Executor answers, int most) {
-    RequestConfig once =
-        new RequestConfigBuilder(client.getConfiguration().getRequestConfig()).withRequestRetryBackoffLimit(0).build();
-    this.http = client.getHttpClient().newBuilder().tag(once).build();
-    String url = client.getMasterUrl().toString();
-    this.server = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
+  RestCalls(Transport transport, Executor answers, int most) {
+    this.transport = transport;
     this.answers = answers;
     this.most = most;
   }
 
-  /**
-   * What came back.
-   *
-   * @param code the HTTP status; 0 when there was no answer
-   * @param body the body, or what went wrong
-   * @param retryAfterSeconds from the header, else 0
-   * @param failure says that there was no answer, and why
-   */
-  record Answer(int code, String body, long retryAfterSeconds, @Nullable Throwable failure) {
-    boolean isSuccess() {
-      return code >= 200 && code < 300;
-    }
+  /** Sends text. The stage never completes exceptionally. */
+  CompletionStage<Answer> call(String method, String path, String contentType, @Nullable String body) {
+    return enqueue(transport.request(path).method(method, contentType, body));
   }
 
-  /** Completes never exceptionally. */
-  CompletionStage<Answer> call(String method, String path, String contentType, @Nullable String body) {
-    HttpRequest request =
-        http.newHttpRequestBuilder()
-            .uri(URI.create(server + path))
-            .method(method, contentType, body)
-            .timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-            .build();
+  /** Reads an object in one of the accepted media types. */
+  CompletionStage<Answer> get(String path, String accept) {
+    return enqueue(transport.request(path).header("Accept", accept));
+  }
+
+  /** Replaces an object by a binary body; the response is JSON. */
+  CompletionStage<Answer> put(String path, String contentType, byte[] body) {
+    // fabric8 takes bytes only for POST, and a stream could not be sent again after a token refresh. A null text keeps the bytes.
+    return enqueue(transport.request(path).post(contentType, body).method("PUT", contentType, null).header("Accept", "application/json"));
+  }
+
+  private CompletionStage<Answer> enqueue(HttpRequest.Builder request) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     synchronized (lock) {
       waiting.add(() -> send(request, answer));
@@ -84,20 +59,13 @@ final class RestCalls {
     return answer;
   }
 
-  private void send(HttpRequest request, CompletableFuture<Answer> answer) {
-    CompletableFuture<HttpResponse<String>> sent;
-    try {
-      sent = http.sendAsync(request, String.class);
-    } catch (RuntimeException refused) { // such as a client that has been closed
-      sent = CompletableFuture.failedFuture(refused);
-    }
-    sent.whenComplete(
-        (response, failure) -> {
+  private void send(HttpRequest.Builder request, CompletableFuture<Answer> answer) {
+    transport.send(request, Transport.REQUEST_LIMIT).thenAccept(
+        result -> {
           synchronized (lock) {
             underWay--;
           }
           sendWhatMay();
-          Answer result = failure != null ? failed(request, failure) : answered(response);
           try {
             answers.execute(() -> answer.complete(result));
           } catch (RejectedExecutionException shutDown) { // nobody gets lost
@@ -126,38 +94,5 @@ final class RestCalls {
       }
       next.run();
     }
-  }
-
-  private static Answer answered(HttpResponse<String> response) {
-    String text = response.body();
-    return new Answer(response.code(), text == null ? "" : text, seconds(response.header("Retry-After")), null);
-  }
-
-  private static Answer failed(HttpRequest request, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    String why = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
-    String message = request.method() + " " + request.uri().getPath() + ": no answer: " + why;
-    return new Answer(0, message, 0, new NoAnswerException(message));
-  }
-
-  static String collection(ResourceKind<?> kind, String namespace) {
-    String root = kind.group().isEmpty() ? "/api/" : "/apis/";
-    String scope = kind.namespaced() ? "/namespaces/" + encode(namespace) : "";
-    return root + kind.apiVersion() + scope + "/" + kind.plural();
-  }
-
-  static String object(ObjectRef<?> object) {
-    return collection(object.kind(), object.namespace()) + "/" + encode(object.name());
-  }
-
-  private static String encode(String segment) {
-    return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
-  }
-
-  private static long seconds(@Nullable String header) {
-    if (header == null || !header.chars().allMatch(Character::isDigit) || header.isEmpty() || header.length() > 9) {
-      return 0;
-    }
-    return Long.parseLong(header);
   }
 }

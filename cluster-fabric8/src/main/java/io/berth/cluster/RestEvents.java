@@ -12,6 +12,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class RestEvents implements EventRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(RestEvents.class);
   private static final int MOST_UNDER_WAY = 5000;
+  private static final int MAX_NAME = 253;
 
   /** The API's MicroTime has exactly six digits. */
   private static final DateTimeFormatter MICRO_TIME =
@@ -81,11 +83,9 @@ final class RestEvents implements EventRecorder {
       return;
     }
     Instant now = clock.instant();
-    event.put(
-        "metadata",
-        Map.of(
-            "name", name + "." + Long.toHexString(now.toEpochMilli()) + "." + serial.incrementAndGet(),
-            "namespace", namespace));
+    String unique = name + "." + Long.toHexString(now.toEpochMilli()) + "." + serial.incrementAndGet();
+    // As client-go does for a name that the API server would refuse.
+    event.put("metadata", Map.of("name", unique.length() > MAX_NAME ? UUID.randomUUID().toString() : unique, "namespace", namespace));
     event.put("eventTime", MICRO_TIME.format(now));
     calls
         .call(

@@ -1,6 +1,5 @@
 package io.berth.cluster;
 
-import io.berth.cluster.RestCalls.Answer;
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
@@ -114,12 +113,12 @@ final class RestWrites {
         "",
         JSON,
         deleteOptions(object, gracePeriodSeconds),
-        body -> AnswerStatuses.isStatus(body) ? named(object) : json.unmarshal(body, object.kind().type()));
+        body -> AnswerStatuses.isStatus(body) ? named(object) : Beans.read(json, body, object.kind().type()));
   }
 
   <T extends HasMetadata> CompletionStage<WriteOutcome<T>> get(ObjectRef<T> object) {
     return calls
-        .call("GET", RestCalls.object(object), JSON, null)
+        .call("GET", KindResources.object(object), JSON, null)
         .thenApply(
             answer -> {
               WriteOutcome<T> outcome = outcome(answer, parse(object.kind().type()));
@@ -136,16 +135,21 @@ final class RestWrites {
   <T extends HasMetadata> CompletionStage<WriteOutcome<T>> create(ResourceKind<T> kind, T object) {
     String namespace = object.getMetadata().getNamespace();
     return calls
-        .call("POST", RestCalls.collection(kind, namespace == null ? "default" : namespace), JSON, json.asJson(object))
+        .call("POST", KindResources.collection(kind, namespace == null ? "default" : namespace), JSON, json.asJson(object))
         .thenApply(answer -> outcome(answer, parse(kind.type())));
   }
 
   <T extends HasMetadata> CompletionStage<WriteOutcome<T>> update(ResourceKind<T> kind, T object) {
-    return write("PUT", ObjectRef.of(kind, object), "", JSON, object, parse(kind.type()));
+    return replace(kind, object, "");
   }
 
   <T extends HasMetadata> CompletionStage<WriteOutcome<T>> updateStatus(ResourceKind<T> kind, T object) {
-    return write("PUT", ObjectRef.of(kind, object), "/status", JSON, object, parse(kind.type()));
+    return replace(kind, object, "/status");
+  }
+
+  private <T extends HasMetadata> CompletionStage<WriteOutcome<T>> replace(ResourceKind<T> kind, T object, String subresource) {
+    var write = new WriteBack(calls, json, kind, object, subresource);
+    return order.after(write.path(), write::send).thenApply(answer -> outcome(answer, parse(kind.type())));
   }
 
   private <T> CompletionStage<WriteOutcome<T>> write(
@@ -154,13 +158,13 @@ final class RestWrites {
   }
 
   private CompletionStage<Answer> call(String method, ObjectRef<?> object, String subresource, String contentType, Object body) {
-    String path = RestCalls.object(object);
+    String path = KindResources.object(object);
     String content = json.asJson(body);
     return order.after(path, () -> calls.call(method, path + subresource, contentType, content));
   }
 
   private <T> Function<String, T> parse(Class<T> type) {
-    return body -> json.unmarshal(body, type);
+    return body -> Beans.read(json, body, type);
   }
 
   private <T> WriteOutcome<T> outcome(Answer answer, Function<String, T> parse) {
@@ -190,9 +194,10 @@ final class RestWrites {
       case 404 -> new EvictionOutcome.AlreadyGone();
       case 429 -> {
         List<String> budgets = statuses.budgets(answer);
+        String retry = answer.retryAfterSeconds() == 0 ? "" : " (retry after " + answer.retryAfterSeconds() + " s)";
         yield budgets.isEmpty()
             ? new EvictionOutcome.Throttled(Duration.ofSeconds(answer.retryAfterSeconds()))
-            : new EvictionOutcome.BlockedByBudget(statuses.message(answer) + " " + String.join(" ", budgets));
+            : new EvictionOutcome.BlockedByBudget(statuses.message(answer) + " " + String.join(" ", budgets) + retry);
       }
       default -> new EvictionOutcome.Failed(statuses.message(answer), answer.failure());
     };

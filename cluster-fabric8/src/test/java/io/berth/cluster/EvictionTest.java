@@ -54,12 +54,15 @@ final class EvictionTest {
             429,
             "TooManyRequests",
             "Cannot evict pod as it would violate the pod's disruption budget.",
-            "\"causes\":[{\"reason\":\"DisruptionBudget\",\"message\":\"The disruption budget b needs 1 healthy pods and has 1 currently\"}]"));
+            "\"causes\":[{\"reason\":\"DisruptionBudget\",\"message\":\"The disruption budget b needs 1 healthy pods and has 1 currently\"}]"),
+        "Retry-After",
+        "10");
 
     var outcome = Answers.is(evict(null), EvictionOutcome.BlockedByBudget.class);
 
     assertThat(outcome.message())
-        .contains("would violate the pod's disruption budget", "The disruption budget b needs 1 healthy pods and has 1 currently");
+        .contains("would violate the pod's disruption budget", "The disruption budget b needs 1 healthy pods and has 1 currently")
+        .endsWith("(retry after 10 s)");
   }
 
   @Test

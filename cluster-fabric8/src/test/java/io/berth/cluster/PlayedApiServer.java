@@ -113,12 +113,16 @@ final class PlayedApiServer implements AutoCloseable {
   }
 
   private MockResponse answer(RecordedRequest request) {
+    if (request.getPath().equals(ServerProbe.PATH)) {
+      return response(200, "ok");
+    }
     requests.add(request);
     String path = request.getPath().replaceFirst("\\?.*", "");
     String call = request.getMethod() + " " + path;
     if (request.getPath().contains("watch=true")) {
       Queue<MockResponse> refusals = once.get("WATCH " + path);
-      MockResponse refusal = refusals == null ? null : refusals.poll();
+      boolean upgrade = request.getHeader("Upgrade") != null; // a refused upgrade is repeated over HTTP, and gets the same answer
+      MockResponse refusal = refusals == null ? null : upgrade ? refusals.peek() : refusals.poll();
       return refusal != null ? refusal : new MockResponse().setResponseCode(101).withWebSocketUpgrade(new Opening());
     }
     Queue<MockResponse> next = once.get(call);

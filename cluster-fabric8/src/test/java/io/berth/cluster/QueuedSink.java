@@ -1,6 +1,7 @@
 package io.berth.cluster;
 
 import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.WatchFailure;
 import io.berth.testkit.RecordingSink;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ final class QueuedSink<T extends HasMetadata> implements EventSink<T> {
 
   private final RecordingSink<T> recording = new RecordingSink<>();
   private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> states = new LinkedBlockingQueue<>();
   private volatile List<T> objects = List.of();
   private volatile @Nullable Throwable cause;
 
@@ -43,6 +45,21 @@ final class QueuedSink<T extends HasMetadata> implements EventSink<T> {
   public void stopped(@Nullable Throwable why) {
     cause = why;
     record(() -> recording.stopped(why));
+  }
+
+  @Override
+  public void interrupted(WatchFailure failure) {
+    states.add(failure.reason() + " " + failure.detail());
+  }
+
+  @Override
+  public void resumed() {
+    states.add("resumed");
+  }
+
+  /** Waits for the next interruption or resumption. */
+  String nextState() throws InterruptedException {
+    return PlayedApiServer.given(states.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "an interruption or a resumption");
   }
 
   private void record(Runnable call) {

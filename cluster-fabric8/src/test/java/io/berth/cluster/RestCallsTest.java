@@ -2,7 +2,6 @@ package io.berth.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.cluster.RestCalls.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +20,7 @@ final class RestCallsTest {
 
   @Test
   void sendsNoMoreAtOnceThanItMayAndTheRestInOrder() throws InterruptedException {
-    RestCalls calls = new RestCalls(server.client(), Runnable::run, 1);
+    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, 1);
     server.answer("GET /x", request -> PlayedApiServer.response(200, request.getPath()));
 
     List<CompletionStage<Answer>> answers =
@@ -35,7 +34,7 @@ final class RestCallsTest {
 
   @Test
   void thousandsOfCallsThatFailAtOnceAllEnd() {
-    RestCalls calls = new RestCalls(server.client(), Runnable::run, 2);
+    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, 2);
     server.client().close();
 
     List<CompletionStage<Answer>> answers = new ArrayList<>();
@@ -50,7 +49,7 @@ final class RestCallsTest {
   void anExecutorThatHasShutDownLosesNoAnswer() {
     RestCalls calls =
         new RestCalls(
-            server.client(),
+            new Transport(server.client(), Watchdog.Delays.REAL),
             task -> {
               throw new RejectedExecutionException();
             },

@@ -92,4 +92,11 @@ final class RestEventsTest {
   private String name(String body) {
     return server.client().getKubernetesSerialization().unmarshal(body, Event.class).getMetadata().getName();
   }
+
+  @Test
+  void anEventAboutAnObjectWithTheLongestNameIsNamedByAUuid() throws InterruptedException {
+    cluster.event(new ObjectRef<>(ResourceKind.PODS, "team", "p".repeat(253), ""), EventNote.warning("Why", "What", "note", "berth"));
+
+    assertThat(server.nextRequest().getUtf8Body()).containsPattern("\"name\":\"[0-9a-f-]{36}\"");
+  }
 }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changed copies of claims. What does not change is shared with the original, which nobody changes. */
+/** Changed copies of claims. Unchanged parts, including the unknown fields of a newer server, are shared with the original. */
 final class ClaimCopies {
   /** Keeps an allocated claim from being deleted. */
   static final String FINALIZER = "resource.kubernetes.io/delete-protection";
@@ -27,6 +27,12 @@ final class ClaimCopies {
   static ResourceClaim protect(ResourceClaim claim) {
     ResourceClaim copy = withStatus(claim, claim.getStatus());
     copy.setMetadata(new ObjectMetaBuilder(claim.getMetadata()).addToFinalizers(FINALIZER).build());
+    return copy;
+  }
+
+  static ResourceClaim unprotect(ResourceClaim claim) {
+    ResourceClaim copy = withStatus(claim, claim.getStatus());
+    copy.setMetadata(new ObjectMetaBuilder(claim.getMetadata()).removeFromFinalizers(FINALIZER).build());
     return copy;
   }
 
@@ -47,6 +53,7 @@ final class ClaimCopies {
     AllocationResult given = allocation;
     if (given != null && now != null && given.getAllocationTimestamp() == null) {
       given = new AllocationResult(now.truncatedTo(ChronoUnit.SECONDS).toString(), given.getDevices(), given.getNodeSelector());
+      given.setAdditionalProperties(allocation.getAdditionalProperties());
     }
     return withStatus(claim, status(claim, given, consumers));
   }
@@ -60,7 +67,9 @@ final class ClaimCopies {
 
   /** The claim with nothing and for nobody. */
   static ResourceClaim deallocate(ResourceClaim claim) {
-    return withStatus(claim, new ResourceClaimStatus());
+    ResourceClaimStatus status = status(claim, null, List.of());
+    status.setDevices(List.of());
+    return withStatus(claim, status);
   }
 
   static @Nullable AllocationResult allocation(ResourceClaim claim) {
@@ -76,10 +85,16 @@ final class ClaimCopies {
   private static ResourceClaimStatus status(
       ResourceClaim claim, @Nullable AllocationResult allocation, List<ResourceClaimConsumerReference> consumers) {
     ResourceClaimStatus before = claim.getStatus();
-    return new ResourceClaimStatus(allocation, before == null ? List.of() : before.getDevices(), consumers);
+    var status = new ResourceClaimStatus(allocation, before == null ? List.of() : before.getDevices(), consumers);
+    if (before != null) {
+      status.setAdditionalProperties(before.getAdditionalProperties());
+    }
+    return status;
   }
 
   private static ResourceClaim withStatus(ResourceClaim claim, @Nullable ResourceClaimStatus status) {
-    return new ResourceClaim(claim.getApiVersion(), claim.getKind(), claim.getMetadata(), claim.getSpec(), status);
+    var copy = new ResourceClaim(claim.getApiVersion(), claim.getKind(), claim.getMetadata(), claim.getSpec(), status);
+    copy.setAdditionalProperties(claim.getAdditionalProperties());
+    return copy;
   }
 }

@@ -11,7 +11,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ContainerExtendedResourceRequest;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
@@ -128,15 +127,8 @@ final class SpecialClaimWrites {
 
   /** Writes in any case: if the claim has been protected since this version of it, the conflict tells. */
   private CompletionStage<Attempt> unprotect(ResourceClaim claim) {
-    ResourceClaim free =
-        new ResourceClaim(
-            claim.getApiVersion(),
-            claim.getKind(),
-            new ObjectMetaBuilder(claim.getMetadata()).removeFromFinalizers(ClaimCopies.FINALIZER).build(),
-            claim.getSpec(),
-            claim.getStatus());
     return writes
-        .update(free)
+        .update(ClaimCopies.unprotect(claim))
         .thenApply(
             outcome -> {
               if (outcome instanceof WriteOutcome.Done<ResourceClaim> done) {

@@ -14,8 +14,10 @@ import java.time.Clock;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-final class InformerWatchTest {
+final class ReflectorTest {
   private static final String PODS = "/api/v1/pods";
 
   private final PlayedApiServer server = new PlayedApiServer();
@@ -225,6 +227,76 @@ final class InformerWatchTest {
 
     assertThat(sink.next(1)).containsExactly("stopped");
     assertThat(sink.cause()).isNotNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"404, NOT_SERVED", "403, FORBIDDEN", "401, ERROR", "500, ERROR"})
+  void aFailingListIsReportedOnceAndSoIsItsRecovery(int code, String reason) throws InterruptedException {
+    for (int i = 0; i < 3; i++) {
+      server.answerOnce("GET " + PODS, code, PlayedApiServer.status(code, "", "no", ""));
+    }
+    server.serve(PODS, "7");
+
+    server.follow(cluster, ResourceKind.PODS, sink);
+
+    assertThat(List.of(sink.nextState(), sink.nextState())).containsExactly(reason + " no", "resumed");
+  }
+
+  @Test
+  void aWithdrawnRightToWatchIsReported() throws InterruptedException {
+    OpenWatch watch = watchThatMissesPodB();
+    server.answerOnce("WATCH " + PODS, 403, PlayedApiServer.status(403, "Forbidden", "cannot watch pods", ""));
+
+    watch.ends();
+
+    assertThat(List.of(sink.nextState(), sink.nextState())).containsExactly("FORBIDDEN cannot watch pods", "resumed");
+  }
+
+  @Test
+  void status410ForAReopenedWatchLeadsToAList() throws InterruptedException {
+    OpenWatch watch = watchThatMissesPodB();
+    server.answerOnce("WATCH " + PODS, 410, "");
+
+    watch.ends();
+
+    assertThat(sink.next(1)).containsExactly("added(default/b)");
+  }
+
+  @Test
+  void anyErrorEventLeadsToAList() throws InterruptedException {
+    watchThatMissesPodB().sends("ERROR", PlayedApiServer.status(500, "InternalError", "no leader", ""));
+
+    assertThat(sink.next(1)).containsExactly("added(default/b)");
+  }
+
+  @Test
+  void aBookmarkAdvancesTheVersionToResumeFrom() throws InterruptedException {
+    OpenWatch watch = watchThatMissesPodB();
+
+    watch.sends("BOOKMARK", "{\"metadata\":{\"resourceVersion\":\"8\"}}");
+    watch.ends();
+
+    assertThat(server.nextWatch().path()).contains("resourceVersion=8");
+  }
+
+  @Test
+  void anExpiredContinueTokenLeadsToOneFullList() throws InterruptedException {
+    server.answerOnce("GET " + PODS, 200, server.list("7", "more", List.of(version(5, "a"))));
+    server.answerOnce("GET " + PODS, 410, "");
+    server.serve(PODS, "9", version(9, "b"));
+
+    server.follow(cluster, ResourceKind.PODS, sink);
+
+    assertThat(sink.next(4)).containsExactly("added(default/a)", "added(default/b)", "deleted(default/a, unknown)", "synced");
+    assertThat(server.requestsSoFar()).contains("GET " + PODS + "?limit=0");
+  }
+
+  private OpenWatch watchThatMissesPodB() throws InterruptedException {
+    server.serve(PODS, "7");
+    server.follow(cluster, ResourceKind.PODS, sink);
+    sink.next(1);
+    server.serve(PODS, "9", version(9, "b"));
+    return server.nextWatch();
   }
 
   private static Pod version(int version, String name) {

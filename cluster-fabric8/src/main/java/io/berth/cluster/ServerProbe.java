@@ -1,0 +1,63 @@
+package io.berth.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * Detects an API server that has gone silent, which a quiet watch cannot distinguish from a cluster without changes. It takes the place of
+ * client-go's HTTP/2 pings, and runs only while it has listeners. Thread-safe.
+ */
+final class ServerProbe {
+  /** Open to every user, and exempt from API priority and fairness. */
+  static final String PATH = "/livez";
+
+  static final Duration PERIOD = Duration.ofSeconds(2);
+  static final Duration LIMIT = Duration.ofSeconds(5);
+
+  private final Transport transport;
+  private final Watchdog next;
+  private final List<Consumer<Answer>> listeners = new CopyOnWriteArrayList<>();
+  private boolean running;
+  private volatile boolean down;
+
+  ServerProbe(Transport transport) {
+    this.transport = transport;
+    this.next = transport.watchdog();
+  }
+
+  /** Adds a listener that is called with the first failed probe of each outage. */
+  synchronized void add(Consumer<Answer> listener) {
+    listeners.add(listener);
+    if (!running) {
+      scheduleNext();
+    }
+  }
+
+  void remove(Consumer<Answer> listener) {
+    listeners.remove(listener);
+  }
+
+  /** Returns whether the last probe failed. */
+  boolean isDown() {
+    return down;
+  }
+
+  private synchronized void scheduleNext() {
+    running = !listeners.isEmpty();
+    if (running) {
+      next.restart(PERIOD, () -> transport.send(transport.request(PATH), LIMIT).thenAccept(this::onAnswer));
+    }
+  }
+
+  private void onAnswer(Answer answer) {
+    boolean wasDown = down;
+    // A load balancer without a backend answers 502 to 504. Any other status comes from a server that is running.
+    down = answer.code() == 0 || (answer.code() >= 502 && answer.code() <= 504);
+    if (down && !wasDown) {
+      listeners.forEach(listener -> listener.accept(answer));
+    }
+    scheduleNext();
+  }
+}

@@ -1,0 +1,140 @@
+package io.berth.cluster;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.RequestConfig;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.http.AsyncBody;
+import io.fabric8.kubernetes.client.http.BufferUtil;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.WebSocket;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+
+/**
+ * HTTP requests that always end. Nothing is retried here. Thread-safe.
+ *
+ * <p>The timeout of fabric8's HTTP client covers only the head of a response (eclipse-vertx/vert.x#1236), so a stalled body would be
+ * awaited forever. This class limits the whole exchange and each pause in the body, and closes the connection when a limit is exceeded.
+ */
+final class Transport {
+  /** Longer than the API server's own limit for a request, which is 60 s. */
+  static final Duration REQUEST_LIMIT = Duration.ofSeconds(75);
+
+  static final Duration STALL_LIMIT = Duration.ofSeconds(15);
+
+  private final HttpClient http;
+  private final String server;
+  private final Watchdog.Delays delays;
+  private final Duration stallLimit;
+
+  Transport(KubernetesClient client, Watchdog.Delays delays) {
+    RequestConfig once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig()).withRequestRetryBackoffLimit(0).build();
+    this.http = client.getHttpClient().newBuilder().tag(once).build();
+    this.server = client.getMasterUrl().toString().replaceFirst("/$", "");
+    this.delays = delays;
+    long configured = once.getRequestTimeout();
+    this.stallLimit = configured > 0 && configured < STALL_LIMIT.toMillis() ? Duration.ofMillis(configured) : STALL_LIMIT;
+  }
+
+  HttpRequest.Builder request(String path) {
+    return http.newHttpRequestBuilder().uri(URI.create(server + path));
+  }
+
+  WebSocket.Builder webSocket(String path) {
+    return http.newWebSocketBuilder().uri(URI.create(server + path));
+  }
+
+  Watchdog watchdog() {
+    return new Watchdog(delays);
+  }
+
+  boolean isClosed() {
+    return http.isClosed();
+  }
+
+  /** Sends a request and reads the whole response within the limit. The stage never completes exceptionally. */
+  CompletionStage<Answer> send(HttpRequest.Builder builder, Duration limit) {
+    HttpRequest request = builder.timeout(limit.toMillis(), TimeUnit.MILLISECONDS).build();
+    var end = new CompletableFuture<HttpResponse<?>>();
+    var body = new ByteArrayOutputStream();
+    Watchdog total = watchdog();
+    Watchdog stall = watchdog();
+    Runnable progress = () -> stall.restart(stallLimit, () -> end.completeExceptionally(timeout("the response stalled for", stallLimit)));
+    total.restart(limit, () -> end.completeExceptionally(timeout("timed out after", limit)));
+    Consumer<byte[]> collect =
+        chunk -> {
+          body.writeBytes(chunk);
+          progress.run();
+        };
+    stream(request, code -> progress.run(), collect, end);
+    return end.handle(
+        (response, failure) -> {
+          total.stop();
+          stall.stop();
+          return failure == null
+              ? Answer.of(response, body.toByteArray())
+              : Answer.none(request.method() + " " + request.uri().getPath(), failure);
+        });
+  }
+
+  /**
+   * Sends a request and passes on the response as it arrives, on the client's network threads.
+   *
+   * @param end completed when the response has ended; the caller aborts the exchange by completing it exceptionally
+   */
+  void stream(HttpRequest request, IntConsumer onHead, Consumer<byte[]> onChunk, CompletableFuture<HttpResponse<?>> end) {
+    AsyncBody.Consumer<List<ByteBuffer>> chunks =
+        (buffers, body) -> {
+          onChunk.accept(BufferUtil.toArray(buffers));
+          body.consume();
+        };
+    CompletionStage<HttpResponse<AsyncBody>> head = attempt(() -> http.consumeBytes(request, chunks));
+    head.thenCompose(
+            response -> {
+              onFailure(end, failure -> response.body().cancel());
+              onHead.accept(response.code());
+              response.body().consume();
+              return response.body().done().thenApply(nothing -> end.complete(response));
+            })
+        .exceptionally(end::completeExceptionally);
+  }
+
+  /** Turns an exception of the call itself, such as that of a closed client, into a failed stage. */
+  static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+  }
+
+  static void onFailure(CompletionStage<?> stage, Consumer<Throwable> action) {
+    stage.whenComplete(
+        (result, failure) -> {
+          if (failure != null) {
+            action.accept(failure);
+          }
+        });
+  }
+
+  static Throwable unwrap(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+  }
+
+  static TimeoutException timeout(String what, Duration limit) {
+    return new TimeoutException(what + " " + limit.toSeconds() + " s");
+  }
+}
