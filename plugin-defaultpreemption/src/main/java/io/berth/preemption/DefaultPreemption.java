@@ -90,6 +90,12 @@ public final class DefaultPreemption implements PostFilterPlugin, PreEnqueuePlug
     return Set.of(ResourceKind.POD_DISRUPTION_BUDGETS);
   }
 
+  /** Budgets only rank victims, so preemption works without them. */
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return reads();
+  }
+
   @Override
   public Status preEnqueue(PodInfo pod) {
     return executor.preEnqueue(pod);

@@ -29,6 +29,7 @@ import io.berth.framework.ScoreExtensions;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceTotals;
 import io.berth.framework.event.ActionType;
@@ -38,6 +39,7 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,6 +76,7 @@ public final class DynamicResources
 
   private final FeatureGates gates;
   private final @Nullable Parts parts;
+  private final @Nullable Lister<ResourceClaim> claimLister;
 
   /** What the plugin is made of while its gate is on. */
   private record Parts(
@@ -144,6 +147,7 @@ public final class DynamicResources
         gates.enabled(FeatureGates.DYNAMIC_RESOURCE_ALLOCATION)
             ? Parts.of(handle, args.checked(gates))
             : null;
+    claimLister = parts == null ? null : handle.lister(ResourceKind.RESOURCE_CLAIMS);
   }
 
   /**
@@ -173,6 +177,12 @@ public final class DynamicResources
       kinds.add(ResourceKind.DEVICE_TAINT_RULES);
     }
     return kinds;
+  }
+
+  /** Pods without devices need none of these kinds, and servers before 1.37 have no DeviceTaintRules. */
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return reads();
   }
 
   @Override
@@ -221,6 +231,9 @@ public final class DynamicResources
     }
     if (outcome.rejection() != null) {
       return PreFilterDecision.reject(outcome.rejection());
+    }
+    if (!outcome.state().isEmpty() && claimLister != null && !claimLister.isAvailable()) {
+      return PreFilterDecision.reject(Status.unresolvable("ResourceClaims cannot be listed, so it is unknown which devices are free"));
     }
     return outcome.state().isEmpty() ? PreFilterDecision.SKIP : PreFilterDecision.ALL_NODES;
   }

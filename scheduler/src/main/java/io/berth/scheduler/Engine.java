@@ -22,10 +22,12 @@ import io.berth.scheduler.internal.events.NodeHandler;
 import io.berth.scheduler.internal.events.PodChanges;
 import io.berth.scheduler.internal.events.PodHandler;
 import io.berth.scheduler.internal.events.PodReactions;
+import io.berth.scheduler.internal.events.RequiredKinds;
 import io.berth.scheduler.internal.events.Watches;
 import io.berth.scheduler.internal.explain.Explainer;
 import io.berth.scheduler.internal.planning.PlanningService;
 import io.berth.scheduler.internal.queue.HintMap;
+import io.berth.scheduler.internal.queue.QueueEvents;
 import io.berth.scheduler.internal.queue.QueueSettings;
 import io.berth.scheduler.internal.queue.QueuedPod;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
@@ -49,6 +51,7 @@ final class Engine {
   private final EngineParts parts;
   private final SchedulerOptions options;
   private final Map<String, ProfileRunner> profiles = new LinkedHashMap<>();
+  private final Map<String, RequiredKinds> requiredKinds = new LinkedHashMap<>();
   private final SchedulingQueue queue;
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
@@ -81,7 +84,7 @@ final class Engine {
     nodeHandler =
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
     podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, parts.stores(), meter);
-    watches = new Watches(parts.cluster(), parts.thread(), parts.health(), () -> {});
+    watches = new Watches(parts.cluster(), parts.thread(), parts.timers(), parts.health(), requiredKinds.values(), this::retryAll);
     snapshots = new SnapshotFeed(parts.cache(), profiles.values());
     cycle =
         new SchedulingCycle(
@@ -89,7 +92,7 @@ final class Engine {
     planning =
         new PlanningService(
             new PlanningService.Parts(parts.cache(), snapshots, parts.usage(), profiles, parts.runnerServices(SchedulerMetrics.NONE)),
-            () -> isSynced() && !closed,
+            () -> watches.allSynced() && !closed,
             cycle::pinsSnapshot);
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
@@ -108,7 +111,12 @@ final class Engine {
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices(parts.metrics())));
+    requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), plugins.preEnqueue()));
     return handles.values();
+  }
+
+  private void retryAll() {
+    queue.moveAllToActiveOrBackoffQueue(QueueEvents.FORCE_ACTIVATE, null, null, null);
   }
 
   private void openStore(WatchScope<?> scope) {
@@ -124,7 +132,7 @@ final class Engine {
     profiles.forEach(
         (name, runner) -> {
           hints.profile(name, runner.plugins().all());
-          preEnqueue.put(name, runner.plugins().preEnqueue());
+          preEnqueue.put(name, requiredKinds.get(name).preEnqueuePlugins());
           sorters.add(runner.plugins().queueSort().name());
         });
     if (sorters.size() > 1) {
@@ -203,13 +211,18 @@ final class Engine {
     if (pod == null) {
       return false;
     }
+    if (requiredKinds.get(pod.pod().schedulerName()).isHolding()) { // queued before a kind turned out to be unavailable
+      queue.done(pod.uid());
+      queue.add(pod.pod());
+      return true;
+    }
     parts.observer().cycleBegins(pod.pod(), pod.attempts());
     cycle.run(pod);
     return true;
   }
 
   private boolean mayBegin() {
-    return watches.allSynced() && !closed && parts.health().isHealthy() && !cycle.isOccupied();
+    return watches.isSettled() && !closed && parts.health().isHealthy() && !cycle.isOccupied();
   }
 
   boolean canScheduleOne() {
@@ -254,8 +267,8 @@ final class Engine {
     }
   }
 
-  boolean isSynced() {
-    return watches.allSynced();
+  Watches watches() {
+    return watches;
   }
 
   Set<WatchScope<?>> watchedScopes() {

@@ -1,7 +1,9 @@
 package io.berth.scheduler;
 
 import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -34,9 +36,23 @@ public final class Scheduler implements AutoCloseable {
     engine.start();
   }
 
-  /** Whether all watches have delivered what was there. */
+  /** Returns whether all watches have delivered their first lists, except those of optional kinds that are unavailable. */
   public boolean isSynced() {
-    return engine.isSynced();
+    return engine.watches().allSynced();
+  }
+
+  /**
+   * Returns why the scheduler's view of the cluster is incomplete or out of date: the kinds that are not listed yet, a kind that is missing
+   * or forbidden, an unreachable API server. Meant for a readiness probe; unlike a {@link #problem()}, it ends without a restart. Any
+   * thread.
+   */
+  public Optional<String> notReadyReason() {
+    return engine.watches().notReadyReason();
+  }
+
+  /** Returns the failures of the watches that are interrupted now, including those of optional kinds. Any thread. */
+  public List<WatchFailure> watchFailures() {
+    return engine.watches().failures();
   }
 
   /**

@@ -40,7 +40,7 @@ public final class SchedulerInvariants {
     found.addAll(engine.queue().view().violations());
     assumedPodsAreBeingBound(engine, found);
     holdsHaveAnOwner(engine, found);
-    if (engine.isSynced()) {
+    if (engine.watches().isSettled()) {
       nothingIsLost(engine, found);
     }
     return found;

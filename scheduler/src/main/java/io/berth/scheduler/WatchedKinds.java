@@ -76,6 +76,16 @@ final class WatchedKinds {
     return scopes.get(plugin.name());
   }
 
+  /** Returns the scopes that at least one of the plugins cannot work without. */
+  Set<WatchScope<?>> requiredBy(Collection<Plugin> plugins) {
+    Set<WatchScope<?>> required = new LinkedHashSet<>();
+    for (Plugin plugin : plugins) {
+      var optional = Objects.requireNonNull(plugin.optionalKinds(), () -> "optionalKinds() of plugin " + plugin.name());
+      scopesOf(plugin).stream().filter(scope -> !optional.contains(scope.kind())).forEach(required::add);
+    }
+    return required;
+  }
+
   private @Nullable ResourceKind<?> kind(EventResource<?> resource) {
     if (resource.isPod() || resource.equals(EventResource.NODE) || resource.equals(EventResource.WILDCARD)) {
       return null;

@@ -13,17 +13,12 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A scheduler at work on a real cluster, with all that it needs; closing it ends everything in the opposite order. */
 final class RunningScheduler implements AutoCloseable {
-  private static final int ANSWER_THREADS = 2;
-
   /** A scheduler that does not come to a task of ours for so long is stuck. */
   private static final long PATIENCE_SECONDS = 10;
 
@@ -45,11 +38,10 @@ final class RunningScheduler implements AutoCloseable {
   private RunningScheduler(SchedulerConfiguration configuration, KubernetesClient client, @Nullable Endpoint endpoint)
       throws UnusableException {
     closing.push(client::close);
-    ExecutorService answers = Executors.newFixedThreadPool(ANSWER_THREADS, RunningScheduler::answerThread);
-    closing.push(answers::shutdown);
     bindMachineMetrics();
-    this.scheduler = scheduler(configuration, new Fabric8Cluster(client, Clock.systemUTC(), answers, hostName()));
+    this.scheduler = scheduler(configuration, Fabric8Cluster.of(client));
     closing.push(this::closeScheduler);
+    WatchMetrics.register(scheduler, registry);
     String server = client.getMasterUrl().toString();
     this.where = endpoint == null ? server : server + "; " + listen(endpoint) + "/metrics";
   }
@@ -90,7 +82,7 @@ final class RunningScheduler implements AutoCloseable {
     try {
       Endpoints endpoints =
           Endpoints.listen(
-              endpoint.address(), endpoint.port(), new Endpoints.Answers(this::problem, this::waitsFor, registry::scrape));
+              endpoint.address(), endpoint.port(), new Endpoints.Answers(this::problem, scheduler::notReadyReason, registry::scrape));
       closing.push(endpoints::close);
       return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + endpoints.port();
     } catch (IOException e) {
@@ -103,20 +95,6 @@ final class RunningScheduler implements AutoCloseable {
   private void bindMachineMetrics() {
     new JvmMemoryMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
-  }
-
-  private static Thread answerThread(Runnable task) {
-    Thread thread = new Thread(task, "berth-answers");
-    thread.setDaemon(true);
-    return thread;
-  }
-
-  private static String hostName() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException e) {
-      return "unknown-host"; // as the machine does not know it either
-    }
   }
 
   /** The API server, and where the metrics are. */
@@ -138,11 +116,6 @@ final class RunningScheduler implements AutoCloseable {
   private void closeScheduler() {
     scheduler.close();
     onItsThread(Optional::empty);
-  }
-
-  /** What keeps it from scheduling for the moment, if anything. */
-  private Optional<String> waitsFor() {
-    return onItsThread(() -> scheduler.isSynced() ? Optional.empty() : Optional.of("waiting for the first lists of the cluster's objects"));
   }
 
   private Optional<String> onItsThread(Supplier<Optional<String>> question) {

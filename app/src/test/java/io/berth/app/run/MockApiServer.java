@@ -26,6 +26,7 @@ final class MockApiServer implements AutoCloseable {
   private final MockWebServer server = new MockWebServer();
   private final KubernetesSerialization json = new KubernetesSerialization();
   private final Map<String, String> lists = new ConcurrentHashMap<>();
+  private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
   private final BlockingQueue<RecordedRequest> writes = new LinkedBlockingQueue<>();
 
   MockApiServer() {
@@ -45,6 +46,11 @@ final class MockApiServer implements AutoCloseable {
     lists.put(path, String.join(",", List.of(objects).stream().map(json::asJson).toList()));
   }
 
+  /** Answers the lists whose path matches the regular expression with this status. */
+  void refuse(String paths, int status) {
+    refusals.put(paths + "\\?.*", status);
+  }
+
   private MockResponse answer(RecordedRequest request) {
     MockResponse response = new MockResponse().setHeader("Content-Type", "application/json");
     if (!request.getMethod().equals("GET")) {
@@ -56,6 +62,11 @@ final class MockApiServer implements AutoCloseable {
     }
     if (request.getPath().equals("/version")) {
       return response.setResponseCode(200).setBody("{\"major\":\"1\",\"minor\":\"37\"}");
+    }
+    for (var refusal : refusals.entrySet()) {
+      if (request.getPath().matches(refusal.getKey())) {
+        return response.setResponseCode(refusal.getValue()).setBody("refused");
+      }
     }
     String items = lists.getOrDefault(request.getPath().replaceFirst("\\?.*", ""), "");
     return response

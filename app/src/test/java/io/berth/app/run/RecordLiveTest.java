@@ -44,6 +44,23 @@ final class RecordLiveTest {
   }
 
   @Test
+  void missingKindsAreLeftOutButPodsAreRequired() throws Exception {
+    try (MockApiServer server = new MockApiServer()) {
+      server.refuse(".*/devicetaintrules", 404);
+      server.refuse(".*/services", 403);
+      server.serve("/api/v1/pods", pod("waits").obj());
+      Path file = folder.resolve("live.berth");
+      String[] record = {"record", "--kubeconfig", server.kubeconfig(folder).toString(), "--for", "1s", "--out", file.toString()};
+
+      assertThat(berth(record)).as(err.toString()).isZero();
+      assertThat(RecordingReader.read(file).initial()).hasSize(1);
+      server.refuse(".*/pods", 403);
+      assertThat(berth(record)).isEqualTo(1);
+      assertThat(err.toString()).contains("access to pods.v1 is forbidden (grant list and watch)");
+    }
+  }
+
+  @Test
   void whatDoesNotGoTogetherIsRefused() {
     String file = folder.resolve("live.berth").toString();
     assertThat(berth("record", "pods.yaml", "--kubeconfig", "x", "--out", file)).isEqualTo(2);

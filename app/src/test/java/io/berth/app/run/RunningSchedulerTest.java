@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.run.RunCommand.Endpoint;
+import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,6 +23,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RunningSchedulerTest {
   private static final SchedulerConfiguration BERTH = SchedulerConfiguration.ofDefaults(List.of("berth"));
@@ -42,6 +48,56 @@ final class RunningSchedulerTest {
         assertThat(get(base + "/healthz")).isEqualTo("200 ok");
         assertThat(get(base + "/metrics")).startsWith("200 ").contains("scheduler_pending_pods", "jvm_memory_used_bytes");
         assertThat(running.end()).isEmpty();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({".*/devicetaintrules, 404", ".*/(?!pods|nodes)[a-z]+, 403"})
+  void theDefaultProfileNeedsOnlyPodsAndNodes(String refused, int status) throws Exception {
+    try (MockApiServer server = new MockApiServer()) {
+      server.refuse(refused, status);
+      server.serve("/api/v1/nodes", node("n1").capacity("pods", "10").obj());
+      server.serve("/api/v1/pods", pod("ours").schedulerName("berth").obj());
+      Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
+
+      try (RunningScheduler running = RunningScheduler.start(BERTH, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+        server.nextWrite("/ours/binding");
+        String base = running.describe().replaceFirst(".*; ", "").replaceFirst("/metrics$", "");
+        assertThat(get(base + "/readyz")).isEqualTo("200 ok");
+        assertThat(get(base + "/metrics"))
+            .contains("berth_apiserver_up 1.0", "berth_watch_up{resource=\"pods.v1\"} 1")
+            .contains("berth_watch_up{resource=\"devicetaintrules.resource.k8s.io/v1\"} 0");
+      }
+    }
+  }
+
+  @Test
+  void podsWhosePlacementDependsOnARefusedKindWaitWithTheReason() throws Exception {
+    Pod apart = pod("apart").schedulerName("berth").obj();
+    apart.getSpec().setAffinity(new KubernetesSerialization().unmarshal("""
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+          - {topologyKey: zone, labelSelector: {}, namespaceSelector: {matchLabels: {team: a}}}""", Affinity.class));
+    Pod repelling = pod("repelling").node("n1").obj();
+    repelling.getSpec().setAffinity(apart.getSpec().getAffinity());
+
+    assertThat(statusWithout("namespaces", apart)).contains("namespaces cannot be listed");
+    assertThat(statusWithout("namespaces", repelling, pod("plain").schedulerName("berth").obj())).contains("namespaces cannot be listed");
+    assertThat(statusWithout("resourceclaims", pod("gpu").schedulerName("berth").req("deviceclass.resource.kubernetes.io/gpu", "1").obj()))
+        .contains("ResourceClaims cannot be listed");
+  }
+
+  private String statusWithout(String plural, Pod... pods) throws Exception {
+    try (MockApiServer server = new MockApiServer()) {
+      server.refuse(".*/" + plural, 403);
+      server.serve("/api/v1/nodes", node("n1").capacity("pods", "10").obj());
+      server.serve("/api/v1/pods", pods);
+      var gpu = new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build();
+      server.serve("/apis/resource.k8s.io/v1/deviceclasses", gpu);
+      try (RunningScheduler running = RunningScheduler.start(BERTH, server.kubeconfig(folder), ProcessSettings.DEFAULT, null)) {
+        assertThat(running.end()).isEmpty();
+        return server.nextWrite("/status").getUtf8Body();
       }
     }
   }

@@ -21,4 +21,12 @@ public interface Lister<T> {
 
   /** Those of a namespace, found by an index. */
   List<T> list(String namespace);
+
+  /**
+   * Returns false while the scheduler runs without this {@linkplain io.berth.framework.Plugin#optionalKinds() optional kind}: objects may
+   * then exist that the lister does not show. All waiting pods are retried when the kind becomes available.
+   */
+  default boolean isAvailable() {
+    return true;
+  }
 }

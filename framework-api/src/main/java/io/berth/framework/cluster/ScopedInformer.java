@@ -51,4 +51,9 @@ record ScopedInformer<T extends HasMetadata>(WatchScope<T> scope, Informer<T> al
           }
         });
   }
+
+  @Override
+  public boolean isAvailable() {
+    return all.isAvailable();
+  }
 }

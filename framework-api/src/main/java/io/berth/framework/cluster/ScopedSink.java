@@ -30,6 +30,16 @@ record ScopedSink<T extends HasMetadata>(WatchScope<T> scope, EventSink<T> sink)
   }
 
   @Override
+  public void interrupted(WatchFailure failure) {
+    sink.interrupted(failure);
+  }
+
+  @Override
+  public void resumed() {
+    sink.resumed();
+  }
+
+  @Override
   public void stopped(@Nullable Throwable cause) {
     sink.stopped(cause);
   }

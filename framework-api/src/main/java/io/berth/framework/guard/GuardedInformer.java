@@ -30,4 +30,9 @@ record GuardedInformer<T>(Informer<T> target, HandleGuard guard) implements Info
     guard.checkThread("Informer.addHandler");
     target.addHandler(handler);
   }
+
+  @Override
+  public boolean isAvailable() {
+    return target.isAvailable();
+  }
 }

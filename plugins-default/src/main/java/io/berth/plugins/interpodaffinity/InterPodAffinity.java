@@ -29,6 +29,7 @@ import io.berth.plugins.internal.index.Clause;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Turns down nodes where required affinity or anti-affinity between pods would be violated, the incoming pod's or that of pods on
@@ -91,6 +92,12 @@ public final class InterPodAffinity
     return Set.of(ResourceKind.NAMESPACES);
   }
 
+  /** Without namespaces, only pods that depend on the labels of namespaces wait. */
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return reads();
+  }
+
   @Override
   public void changed(SnapshotDelta delta) {
     index.changed(delta);
@@ -102,6 +109,9 @@ public final class InterPodAffinity
       return PreFilterDecision.reject(Status.unresolvable("parsing pod: " + pod.parseError()));
     }
     index.prepare(snapshot);
+    if (!namespaces.isAvailable() && dependsOnNamespaceLabels(pod)) {
+      return PreFilterDecision.reject(Status.unresolvable("namespaces cannot be listed, so a namespaceSelector cannot be evaluated"));
+    }
     Map<String, String> namespaceLabels = namespaces.labelsOf(pod.namespace());
     List<TermCounts> repellingTerms = index.repelling().matching(pod, namespaceLabels);
     List<AffinityTerm> required = pod.requiredAffinityTerms();
@@ -124,6 +134,13 @@ public final class InterPodAffinity
         new FilterState(
             index.version(), terms, together(required, together), apart(apart, apartKeys), repelling.compact()));
     return PreFilterDecision.ALL_NODES;
+  }
+
+  private boolean dependsOnNamespaceLabels(PodInfo pod) {
+    return Stream.of(pod.requiredAffinityTerms(), pod.requiredAntiAffinityTerms(), index.repelling().matchingInAnyNamespace(pod))
+        .flatMap(List::stream)
+        .map(AffinityTerm::namespaceSelector)
+        .anyMatch(selector -> !selector.isNothing() && !selector.isEverything());
   }
 
   private PairCounts together(List<AffinityTerm> terms, List<Clause> clauses) {

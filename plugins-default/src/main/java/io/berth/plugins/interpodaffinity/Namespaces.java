@@ -27,6 +27,10 @@ final class Namespaces implements ResourceEventHandler<Namespace> {
     namespaces.addHandler(this);
   }
 
+  boolean isAvailable() {
+    return namespaces.isAvailable();
+  }
+
   /** The labels of a namespace; none if it is not known. */
   Map<String, String> labelsOf(String name) {
     Namespace namespace = namespaces.get("", name);

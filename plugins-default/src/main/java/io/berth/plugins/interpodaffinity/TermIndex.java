@@ -50,4 +50,12 @@ final class TermIndex {
         });
     return found;
   }
+
+  /** Returns the terms whose selector matches the pod's labels. */
+  List<AffinityTerm> matchingInAnyNamespace(PodInfo pod) {
+    List<AffinityTerm> found = new ArrayList<>();
+    byLabel.forEachCandidate(pod.labels(), counts -> found.add(counts.term));
+    found.removeIf(term -> !term.selector().matches(pod.labels()));
+    return found;
+  }
 }

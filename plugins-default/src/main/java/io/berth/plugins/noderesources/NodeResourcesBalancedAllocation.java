@@ -48,6 +48,11 @@ public final class NodeResourcesBalancedAllocation implements PreScorePlugin, Sc
   }
 
   @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return reads();
+  }
+
+  @Override
   public Status preScore(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
     ScoredRequest request = request(state, pod);
     if (request.isEmpty()) {

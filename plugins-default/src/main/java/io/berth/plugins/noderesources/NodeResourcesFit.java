@@ -67,6 +67,11 @@ public final class NodeResourcesFit
   }
 
   @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return reads();
+  }
+
+  @Override
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
     state.write(PRE_FILTER, requests.of(pod.resources().incoming()));
     return PreFilterDecision.ALL_NODES;

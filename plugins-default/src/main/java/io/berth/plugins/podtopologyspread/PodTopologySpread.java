@@ -97,6 +97,12 @@ public final class PodTopologySpread
     return hasDefaults ? DefaultSelector.READS : Set.of();
   }
 
+  /** Services and controllers only select the pods for the default constraints. */
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return reads();
+  }
+
   @Override
   public void changed(SnapshotDelta delta) {
     index.changed(delta);

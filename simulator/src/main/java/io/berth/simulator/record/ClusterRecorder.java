@@ -3,6 +3,8 @@ package io.berth.simulator.record;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
@@ -19,10 +21,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records a cluster by watching it, a simulated or a real one. What is there when the first lists of all kinds have come is the start; after
  * that each change is written as the watches tell of it, those that do not touch a recorded field left out. It never writes to the cluster.
+ *
+ * <p>A kind that the cluster lacks or refuses is left out with a warning; pods and nodes are required.
  *
  * <p>Everything runs on the given executor, which has to be serial.
  */
@@ -56,7 +61,7 @@ public final class ClusterRecorder {
    * What is recorded, and how.
    *
    * @param anonymise whether names are replaced
-   * @param devices whether devices and claims are recorded, which a cluster has to know then
+   * @param devices whether devices and claims are recorded
    */
   public record Options(boolean anonymise, boolean devices) {}
 
@@ -159,6 +164,9 @@ public final class ClusterRecorder {
     /** As they were written last. */
     final Map<String, Map<String, Object>> written = new TreeMap<>();
 
+    /** Whether the start of the recording still waits for this kind. */
+    boolean awaited = true;
+
     Kept(RecordedKind<T> kind) {
       this.kind = kind;
     }
@@ -189,10 +197,27 @@ public final class ClusterRecorder {
 
     @Override
     public void synced() {
+      executor.execute(this::stopWaiting);
+    }
+
+    private void stopWaiting() {
+      if (awaited && --unsynced == 0) {
+        guarded(ClusterRecorder.this::begin);
+      }
+      awaited = false;
+    }
+
+    @Override
+    public void interrupted(WatchFailure failure) {
       executor.execute(
           () -> {
-            if (--unsynced == 0) {
-              guarded(ClusterRecorder.this::begin);
+            if (!awaited || !failure.isKindUnavailable()) {
+              EventSink.super.interrupted(failure);
+            } else if (kind.kind().equals(ResourceKind.PODS) || kind.kind().equals(ResourceKind.NODES)) {
+              fail(failure.message());
+            } else {
+              LoggerFactory.getLogger(ClusterRecorder.class).warn("{}; recording without this kind", failure.message());
+              stopWaiting();
             }
           });
     }

@@ -1,8 +1,8 @@
 package io.berth.scheduler.internal.events;
 
 import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.WatchFailure;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class Feed<T> implements EventSink<T> {
   private final Executor thread;
   private final ObjectHandler<T> handler;
-  private final Runnable onSynced;
-  private final Consumer<Throwable> onStopped;
+  private final Watches watches;
+  private final WatchState state;
 
   /** Hears of objects of one kind, on the scheduler's own thread. */
   interface ObjectHandler<T> {
@@ -25,11 +25,11 @@ final class Feed<T> implements EventSink<T> {
     void deleted(T last, boolean finalStateUnknown);
   }
 
-  Feed(Executor thread, ObjectHandler<T> handler, Runnable onSynced, Consumer<Throwable> onStopped) {
+  Feed(Executor thread, ObjectHandler<T> handler, Watches watches, WatchState state) {
     this.thread = thread;
     this.handler = handler;
-    this.onSynced = onSynced;
-    this.onStopped = onStopped;
+    this.watches = watches;
+    this.state = state;
   }
 
   @Override
@@ -49,13 +49,23 @@ final class Feed<T> implements EventSink<T> {
 
   @Override
   public void synced() {
-    thread.execute(onSynced);
+    thread.execute(() -> watches.synced(state));
+  }
+
+  @Override
+  public void interrupted(WatchFailure failure) {
+    thread.execute(() -> watches.interrupted(state, failure));
+  }
+
+  @Override
+  public void resumed() {
+    thread.execute(() -> watches.resumed(state));
   }
 
   @Override
   public void stopped(@Nullable Throwable cause) {
     if (cause != null) {
-      onStopped.accept(cause);
+      watches.stopped(state, cause);
     }
   }
 }

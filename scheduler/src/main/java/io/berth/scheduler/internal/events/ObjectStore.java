@@ -23,6 +23,7 @@ final class ObjectStore<T extends HasMetadata> implements Informer<T> {
   private final Map<String, List<T>> listed = new HashMap<>();
   private final List<ResourceEventHandler<T>> handlers = new ArrayList<>();
   private @Nullable List<T> all;
+  private @Nullable WatchState watch;
 
   ObjectStore(WatchScope<T> scope) {
     this.scope = scope;
@@ -34,6 +35,15 @@ final class ObjectStore<T extends HasMetadata> implements Informer<T> {
 
   ResourceKind<T> kind() {
     return scope.kind();
+  }
+
+  void fedBy(WatchState state) {
+    watch = state;
+  }
+
+  @Override
+  public boolean isAvailable() {
+    return watch == null || !watch.isSkipped();
   }
 
   @Override

@@ -1,37 +1,61 @@
 package io.berth.scheduler.internal.events;
 
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The open watches of a scheduler. */
+/**
+ * The open watches of a scheduler. Cycles begin when each watch has delivered its first list or has been skipped. A watch is skipped when
+ * the server lacks or refuses its kind, or keeps failing for it; it stays open, so the kind is used as soon as it appears.
+ *
+ * <p>Owned by the scheduler's thread, unless a method says otherwise.
+ */
 public final class Watches {
+  private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+
+  /** How long a kind whose list fails with an error may keep the others waiting. */
+  private static final Duration ERROR_PATIENCE = Duration.ofSeconds(30);
+
   private final ClusterEvents cluster;
   private final Executor thread;
+  private final Timers timers;
   private final Health health;
-  private final Runnable onAllSynced;
+  private final Collection<RequiredKinds> profiles;
+  private final Runnable onLateList;
   private final List<ClusterEvents.Watch> open = new ArrayList<>();
-  private int toSync;
-  private boolean opened;
-  private boolean allSynced;
+  private final List<WatchState> states = new CopyOnWriteArrayList<>();
+  private volatile boolean opened;
+  private boolean settled;
+  private boolean outage;
 
   /**
    * Opens nothing yet.
    *
    * @param thread the scheduler's own
-   * @param onAllSynced run once on that thread, when every watch has delivered its first list
+   * @param onLateList run when a watch that was skipped delivers its first list
    */
-  public Watches(ClusterEvents cluster, Executor thread, Health health, Runnable onAllSynced) {
+  public Watches(
+      ClusterEvents cluster, Executor thread, Timers timers, Health health, Collection<RequiredKinds> profiles, Runnable onLateList) {
     this.cluster = cluster;
     this.thread = thread;
+    this.timers = timers;
     this.health = health;
-    this.onAllSynced = onAllSynced;
+    this.profiles = profiles;
+    this.onLateList = onLateList;
   }
 
   /** Opens all watches; what pods depend on comes before them. */
@@ -41,38 +65,104 @@ public final class Watches {
         openKind(store, kinds);
       }
     }
-    open(ResourceKind.NODES.all(), (Feed.ObjectHandler<Node>) nodes);
-    open(ResourceKind.PODS.all(), (Feed.ObjectHandler<Pod>) pods);
+    open(ResourceKind.NODES.all(), nodes);
+    open(ResourceKind.PODS.all(), pods);
     opened = true;
-    check();
+    update();
   }
 
   private <T extends HasMetadata> void openKind(ObjectStore<T> store, KindHandlers kinds) {
-    open(store.scope(), kinds.of(store));
+    store.fedBy(open(store.scope(), kinds.of(store)));
   }
 
-  private <T extends HasMetadata> void open(WatchScope<T> scope, Feed.ObjectHandler<T> handler) {
-    toSync++;
-    Feed<T> feed =
-        new Feed<>(thread, handler, this::oneSynced, cause -> health.watchStopped(scope.toString(), cause));
-    open.add(cluster.watch(scope, feed));
+  private <T extends HasMetadata> WatchState open(WatchScope<T> scope, Feed.ObjectHandler<T> handler) {
+    var state = new WatchState(scope, profiles.stream().anyMatch(profile -> profile.requires(scope)));
+    states.add(state);
+    open.add(cluster.watch(scope, new Feed<>(thread, handler, this, state)));
+    return state;
   }
 
-  private void oneSynced() {
-    toSync--;
-    check();
-  }
-
-  private void check() {
-    if (opened && toSync == 0 && !allSynced) {
-      allSynced = true;
-      onAllSynced.run();
+  void synced(WatchState watch) {
+    boolean late = watch.isSkipped();
+    watch.synced();
+    update();
+    if (late) {
+      onLateList.run();
     }
   }
 
-  /** Whether every watch has delivered its first list. */
+  void interrupted(WatchState watch, WatchFailure failure) {
+    watch.interrupted(failure);
+    if (watch.isPending() && failure.reason() == WatchFailure.Reason.ERROR) {
+      timers.schedule(ERROR_PATIENCE, () -> thread.execute(() -> skipIfStillFailing(watch, failure)));
+    }
+    update();
+  }
+
+  /** An error that keeps pods from being listed as well is not the kind's: the other lists will succeed when that one does. */
+  private void skipIfStillFailing(WatchState watch, WatchFailure failure) {
+    if (open.isEmpty() || !failure.equals(watch.failure())) {
+      return;
+    }
+    if (states.stream().noneMatch(other -> other.scope.kind().equals(ResourceKind.PODS) && other.isPending())) {
+      watch.skip(failure);
+    }
+    interrupted(watch, failure);
+  }
+
+  void resumed(WatchState watch) {
+    watch.resumed();
+    update();
+  }
+
+  /** Any thread. */
+  void stopped(WatchState watch, Throwable cause) {
+    health.watchStopped(watch.scope.toString(), cause);
+  }
+
+  private void update() {
+    Optional<WatchFailure> unreachable = unreachable();
+    if (outage != unreachable.isPresent()) {
+      outage = unreachable.isPresent();
+      LOG.warn("{}", unreachable.map(failure -> failure.message() + "; retrying").orElse("the API server is reachable again"));
+    }
+    settled = opened && states.stream().noneMatch(WatchState::isPending);
+    if (settled) {
+      profiles.forEach(profile -> profile.update(states));
+    }
+  }
+
+  /** Returns whether every watch has delivered its first list or has been skipped. */
+  public boolean isSettled() {
+    return settled;
+  }
+
+  /** Returns whether, in addition, no profile lacks a kind that it requires. */
   public boolean allSynced() {
-    return allSynced;
+    return settled && profiles.stream().noneMatch(RequiredKinds::isHolding);
+  }
+
+  /** Returns the failures of the watches that are interrupted now. Any thread. */
+  public List<WatchFailure> failures() {
+    return states.stream().flatMap(watch -> Stream.ofNullable(watch.failure())).toList();
+  }
+
+  private Optional<WatchFailure> unreachable() {
+    return failures().stream().filter(failure -> failure.reason() == WatchFailure.Reason.UNREACHABLE).findFirst();
+  }
+
+  /** Returns why the scheduler's view of the cluster is incomplete or out of date. Any thread. */
+  public Optional<String> notReadyReason() {
+    if (!opened) {
+      return Optional.of("the scheduler has not started");
+    }
+    var reasons = new StringJoiner("; ");
+    states.forEach(watch -> watch.problem().ifPresent(failure -> reasons.add(failure.message())));
+    List<String> pending = states.stream().filter(WatchState::isPending).map(watch -> watch.scope.toString()).toList();
+    if (!pending.isEmpty()) {
+      reasons.add("waiting for the first lists of " + String.join(", ", pending));
+    }
+    return unreachable().map(WatchFailure::message).or(() -> Optional.of(reasons.toString()).filter(text -> !text.isEmpty()));
   }
 
   /** Closes all watches. */

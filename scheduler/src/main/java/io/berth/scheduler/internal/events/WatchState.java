@@ -1,0 +1,77 @@
+package io.berth.scheduler.internal.events;
+
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.cluster.WatchScope;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The progress of one watch. Changed on the scheduler's thread; readable on any thread. */
+final class WatchState {
+  private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+
+  final WatchScope<?> scope;
+  private final boolean required;
+  private volatile boolean synced;
+  private volatile boolean skipped;
+  private volatile @Nullable WatchFailure failure;
+  private boolean warned;
+
+  WatchState(WatchScope<?> scope, boolean required) {
+    this.scope = scope;
+    this.required = required;
+  }
+
+  /** Returns whether the scheduler is still waiting for the first list. */
+  boolean isPending() {
+    return !synced && !skipped;
+  }
+
+  /** Returns whether the scheduler has stopped waiting for the first list, which has not arrived since. */
+  boolean isSkipped() {
+    return skipped && !synced;
+  }
+
+  @Nullable WatchFailure failure() {
+    return failure;
+  }
+
+  void synced() {
+    synced = true;
+  }
+
+  /** Stops waiting for the first list. Without pods or nodes there is nothing to go on with. */
+  void skip(WatchFailure cause) {
+    if (isPending() && !scope.kind().equals(ResourceKind.PODS) && !scope.kind().equals(ResourceKind.NODES)) {
+      skipped = true;
+      warned = true;
+      LOG.warn("{}; {}", cause.message(), required ? "the pods of profiles that need this kind wait" : "scheduling without this kind");
+    }
+  }
+
+  void interrupted(WatchFailure cause) {
+    failure = cause;
+    if (cause.isKindUnavailable()) {
+      skip(cause);
+    }
+    if (!warned && cause.reason() != WatchFailure.Reason.UNREACHABLE) { // an outage is logged once for all watches
+      warned = true;
+      LOG.warn("{}; retrying", cause.message());
+    }
+  }
+
+  void resumed() {
+    failure = null;
+    if (warned) {
+      warned = false;
+      LOG.warn("{} can be watched now", scope); // at the level of the failure, so that a log shows both or neither
+    }
+  }
+
+  /** Returns the failure, unless it is only the absence of an optional kind. */
+  Optional<WatchFailure> problem() {
+    return Optional.ofNullable(failure).filter(cause -> required || !(isSkipped() || cause.reason() == WatchFailure.Reason.NOT_SERVED));
+  }
+}
