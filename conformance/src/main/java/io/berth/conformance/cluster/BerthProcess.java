@@ -8,6 +8,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,13 +42,15 @@ final class BerthProcess implements AutoCloseable {
     }
 
     BerthProcess start(String schedulerName, String log) throws IOException {
+      return launch(log, "run", "--scheduler-name", schedulerName, "--port", "0");
+    }
+
+    /** Starts any subcommand that takes a kubeconfig. */
+    BerthProcess launch(String log, String subcommand, String... options) throws IOException {
       Path said = folder.resolve(log);
-      Process process =
-          new ProcessBuilder(
-                  script.toString(), "run", "--kubeconfig", kubeconfig.toString(), "--scheduler-name", schedulerName, "--port", "0")
-              .redirectErrorStream(true)
-              .redirectOutput(said.toFile())
-              .start();
+      List<String> command = new ArrayList<>(List.of(script.toString(), subcommand, "--kubeconfig", kubeconfig.toString()));
+      command.addAll(List.of(options));
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile()).start();
       process.getOutputStream().close();
       return new BerthProcess(process, said);
     }

@@ -50,6 +50,15 @@ final class Checks {
     }
   }
 
+  /** Runs a check of a feature that is on by default from Kubernetes 1.{@code minor}; on an older server, only names the check. */
+  void checkSince(int minor, World world, String name, Check check) throws InterruptedException {
+    if (world.minorVersion() >= minor) {
+      check(name, check);
+    } else {
+      out.println("n/a     " + name + " (needs Kubernetes 1." + minor + ")");
+    }
+  }
+
   /** Counts a check that could not even begin. */
   void fail(String name, String why) {
     failed++;

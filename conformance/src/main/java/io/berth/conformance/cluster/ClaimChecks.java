@@ -36,7 +36,7 @@ final class ClaimChecks {
 
   void run() throws InterruptedException {
     world.namespace(NAMESPACE);
-    checks.check("claims: made under a generated name, protected, allocated, told to the pod, deleted", this::specialClaim);
+    checks.checkSince(36, world, "claims for extended resources: created, allocated, named in the pod, deleted", this::specialClaim);
   }
 
   private void specialClaim() throws InterruptedException {

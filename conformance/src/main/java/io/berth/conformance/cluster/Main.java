@@ -26,6 +26,7 @@ public final class Main {
       throws IOException, InterruptedException {
     Checks checks = new Checks(out);
     try (World world = new World(kubeconfig, restart)) {
+      out.println("Kubernetes 1." + world.minorVersion());
       new WriteChecks(world, checks).run();
       new ClaimChecks(world, checks).run();
       new WatchChecks(world, checks).run();

@@ -4,10 +4,13 @@ import static io.berth.conformance.cluster.Checks.expect;
 import static io.berth.conformance.cluster.Checks.expectEquals;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.record.RecordingReader;
+import io.berth.simulator.record.UnreadableRecordingException;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,15 +23,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
-/** {@code berth run} with the default profile: a hundred pods, the API server killed while they arrive. */
+/** {@code berth run} with the default profile: a hundred pods, ten of them with claims, the API server killed while they arrive. */
 final class RunChecks {
   private static final String NAMESPACE = "run";
   private static final String SCHEDULER = "berth";
   private static final Duration SOON = Duration.ofSeconds(60);
   private static final int NODES = 10;
-  private static final int BEFORE = 40;
+  private static final int BEFORE = 30;
   private static final int MEANWHILE = 30;
   private static final int AFTERWARDS = 30;
+  private static final int TAINT_RULES_SINCE = 37;
 
   private final World world;
   private final Checks checks;
@@ -51,6 +55,9 @@ final class RunChecks {
         BerthProcess process = berth.start(SCHEDULER, "berth.log")) {
       checks.check("run: ready", () -> ready(process));
       checks.check("run: binds " + BEFORE + " pods", () -> bindsAll("before", BEFORE));
+      var claimed = new ClaimedPods(world, NAMESPACE, SCHEDULER);
+      checks.check("run: binds " + ClaimedPods.COUNT + " pods with claims", () -> bindsClaimed(claimed));
+      checks.check("run: opaque parameters of claims keep their bytes", claimed::expectParametersUnchanged);
       checks.check("run: a pod that fits nowhere has a condition and an event that say why", this::fitsNowhere);
       checks.check("run: pods of other schedulers are left alone", this::othersAreLeftAlone);
       checks.check("run: the API server is killed while " + MEANWHILE + " pods arrive; all are bound", this::killedMeanwhile);
@@ -60,6 +67,13 @@ final class RunChecks {
       checks.check("run: every bound pod has its condition", this::conditions);
       checks.check("run: every pod that was bound in quiet has one event", this::events);
       checks.check("run: metrics count what was bound", () -> metrics(process));
+      var outage = new OutageChecks(world, process);
+      checks.check("run: reports a killed API server and its return", () -> outage.reports("kill-apiserver", "start-apiserver"));
+      checks.check("run: reports a silent API server and its return", () -> outage.reports("pause-apiserver", "resume-apiserver"));
+      checks.check("run: binds a pod after the outages", () -> bindsAll("last", 1));
+      checks.checkSince(TAINT_RULES_SINCE, world, "run: watches DeviceTaintRules", () -> watchesTaintRules(process));
+      checks.check("run: one warning for each kind that this version lacks", () -> warnsOnce(process));
+      checks.check("record: records the cluster with its claims", this::records);
       checks.check("run: healthy to the end", () -> expectEquals("200 ok", process.get("/healthz"), "/healthz"));
       checks.check("run: exit status 0 on SIGTERM, no stack trace", () -> terminates(process));
     }
@@ -101,6 +115,29 @@ final class RunChecks {
   private void bindsAll(String prefix, int count) throws InterruptedException {
     create(prefix, count);
     awaitBound(prefix, count);
+  }
+
+  private void bindsClaimed(ClaimedPods claimed) throws InterruptedException {
+    claimed.create();
+    awaitBound("claimed", ClaimedPods.COUNT);
+  }
+
+  private void watchesTaintRules(BerthProcess process) throws IOException, InterruptedException {
+    String gauge = "berth_watch_up{resource=\"" + ResourceKind.DEVICE_TAINT_RULES + "\"} 1";
+    expect(process.get("/metrics").contains(gauge), "/metrics lacks " + gauge);
+  }
+
+  private void warnsOnce(BerthProcess process) throws IOException {
+    long warnings = process.said().lines().filter(line -> line.endsWith("scheduling without this kind")).count();
+    expectEquals(world.minorVersion() < TAINT_RULES_SINCE ? 1L : 0L, warnings, "warnings in " + process.said());
+  }
+
+  private void records() throws IOException, UnreadableRecordingException, InterruptedException {
+    Path file = berth.folder().resolve("cluster.berth");
+    try (BerthProcess process = berth.launch("record.log", "record", "--for", "1s", "--out", file.toString())) {
+      expectEquals(0, process.awaitEnd(), "the exit status after " + process.said());
+    }
+    expect(RecordingReader.read(file).initial().stream().anyMatch(ResourceClaim.class::isInstance), "no claim was recorded");
   }
 
   private void awaitBound(String prefix, int count) throws InterruptedException {
@@ -178,7 +215,7 @@ final class RunChecks {
     Set<String> nodes =
         world.client().nodes().list().getItems().stream().map(Node::getMetadata).map(m -> m.getName()).collect(Collectors.toSet());
     List<Pod> ours = world.pods(NAMESPACE).stream().filter(p -> p.getSpec().getSchedulerName().equals(SCHEDULER)).toList();
-    expectEquals(BEFORE + MEANWHILE + AFTERWARDS + 2, ours.size(), "how many pods there are");
+    expectEquals(BEFORE + ClaimedPods.COUNT + MEANWHILE + AFTERWARDS + 2, ours.size(), "how many pods there are");
     for (Pod pod : ours) {
       expect(nodes.contains(pod.getSpec().getNodeName()), pod.getMetadata().getName() + " is on " + pod.getSpec().getNodeName());
     }
@@ -213,7 +250,7 @@ final class RunChecks {
 
   /** What is said while the API server is away is lost: events are best effort. */
   private void events() throws InterruptedException {
-    int expected = BEFORE + AFTERWARDS;
+    int expected = BEFORE + ClaimedPods.COUNT + AFTERWARDS;
     Checks.await(SOON, expected + " events", () -> scheduledEvents().values().stream().mapToInt(List::size).sum() >= expected);
     Map<String, List<Event>> events = scheduledEvents();
     for (Pod pod : world.pods(NAMESPACE)) {
@@ -240,7 +277,7 @@ final class RunChecks {
             .filter(l -> l.startsWith("scheduler_schedule_attempts_total") && l.contains("result=\"scheduled\""))
             .mapToDouble(l -> Double.parseDouble(l.substring(l.lastIndexOf(' ') + 1)))
             .sum();
-    expect(scheduled >= BEFORE + MEANWHILE + AFTERWARDS, "scheduled attempts: " + scheduled);
+    expect(scheduled >= BEFORE + ClaimedPods.COUNT + MEANWHILE + AFTERWARDS, "scheduled attempts: " + scheduled);
   }
 
   private void terminates(BerthProcess process) throws IOException, InterruptedException {

@@ -52,11 +52,26 @@ final class World implements AutoCloseable {
   }
 
   void restartApiServer() throws IOException, InterruptedException {
+    run(restart);
+  }
+
+  /** Runs another command of the script that restarts the API server. */
+  void controlPlane(String command) throws IOException, InterruptedException {
+    run(List.of(restart.get(0), command));
+  }
+
+  /** Returns the minor version of Kubernetes that the server emulates. */
+  int minorVersion() {
+    Map<?, ?> version = client.getKubernetesSerialization().unmarshal(client.raw("/version"), Map.class);
+    return Integer.parseInt(String.valueOf(version.get("emulationMinor")));
+  }
+
+  private static void run(List<String> command) throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder(restart).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     process.getOutputStream().close();
     int status = process.waitFor();
-    Checks.expect(status == 0, String.join(" ", restart) + " ended with status " + status);
+    Checks.expect(status == 0, String.join(" ", command) + " ended with status " + status);
   }
 
   /** Writes until it works: what is not there yet, or away for a moment, is asked again. */
