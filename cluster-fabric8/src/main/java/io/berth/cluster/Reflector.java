@@ -61,7 +61,7 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
   private final KnownObjects<T> known;
   private final Watchdog retry;
   private final Executor thread;
-  private final Consumer<Answer> onOutage = answer -> post(() -> serverLost(answer));
+  private final Consumer<Answer> onOutage = this::onProbeFailed;
 
   /** The version to watch from; {@code null} when a list is needed. */
   private @Nullable String version;
@@ -155,12 +155,16 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
     routineFailures = 0;
   }
 
+  private void onProbeFailed(Answer answer) {
+    post(() -> serverLost(new AnswerStatuses(json).message(answer)));
+  }
+
   /** An open watch is cheap to resume, so it is dropped. A list in flight is left to its own limits. */
-  private void serverLost(Answer answer) {
+  private void serverLost(String detail) {
     if (session != null) {
-      failed(0, new AnswerStatuses(json).message(answer), 0);
+      failed(0, detail, 0);
     } else if (reported == null) {
-      report(Reason.UNREACHABLE, new AnswerStatuses(json).message(answer));
+      report(Reason.UNREACHABLE, detail);
     }
   }
 

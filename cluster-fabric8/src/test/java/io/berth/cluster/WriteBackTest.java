@@ -69,6 +69,18 @@ final class WriteBackTest {
   }
 
   @Test
+  void parametersFromAClassAreEncodedWithTheServersEscapes() throws InterruptedException {
+    ResourceClaim claim = store("{}");
+    String status = """
+        {"allocation":{"devices":{"config":[{"source":"FromClass","opaque":{"driver":"d","parameters":{"when": "a < b"}}}]}}}""";
+    claim.setStatus(json.unmarshal(status, ResourceClaimStatus.class));
+
+    Answers.is(cluster.updateStatus(RESOURCE_CLAIMS, claim), WriteOutcome.Done.class);
+
+    assertThat(nextPut().getUtf8Body()).contains("{\"when\":\"a \\u003c b\"}");
+  }
+
+  @Test
   void aStaleClaimAndAChangeOfAnUnknownFieldAreNotWritten() {
     ResourceClaim claim = store("{}");
 

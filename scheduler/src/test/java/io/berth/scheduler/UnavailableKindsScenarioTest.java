@@ -83,6 +83,19 @@ final class UnavailableKindsScenarioTest {
   }
 
   @Test
+  void afterPodsWereForbiddenTooASkippedKindGetsAnotherAttempt() {
+    harness = SchedulerHarness.unsynced(optional().build()).given(node("n1").obj(), pod("p").obj());
+    fail(SERVICES, Reason.FORBIDDEN);
+    fail(PODS, Reason.FORBIDDEN);
+
+    harness.cluster.sink(NODES).synced();
+    harness.cluster.sink(PODS).synced();
+
+    assertThat(harness.run().advance(Duration.ofSeconds(9)).nodeOf("p")).isEmpty();
+    assertThat(harness.advance(Duration.ofSeconds(1)).nodeOf("p")).isEqualTo("n1");
+  }
+
+  @Test
   void anOutageNeverSkipsAKind() {
     start(optional());
 

@@ -30,6 +30,9 @@ public final class Watches {
   /** How long a kind whose list fails with an error may keep the others waiting. */
   private static final Duration ERROR_PATIENCE = Duration.ofSeconds(30);
 
+  /** Longer than a watch's pause between two attempts. */
+  private static final Duration RETRY_GRACE = Duration.ofSeconds(10);
+
   private final ClusterEvents cluster;
   private final Executor thread;
   private final Timers timers;
@@ -41,6 +44,7 @@ public final class Watches {
   private volatile boolean opened;
   private boolean settled;
   private boolean outage;
+  private boolean inGrace;
 
   /**
    * Opens nothing yet.
@@ -84,11 +88,21 @@ public final class Watches {
 
   void synced(WatchState watch) {
     boolean late = watch.isSkipped();
+    if (watch.scope.kind().equals(ResourceKind.PODS) && watch.failure() != null) {
+      // The cause, such as a role that was not bound yet, probably affected the skipped kinds too. Wait for their next attempt.
+      inGrace = true;
+      timers.schedule(RETRY_GRACE, () -> thread.execute(this::endGrace));
+    }
     watch.synced();
     update();
     if (late) {
       onLateList.run();
     }
+  }
+
+  private void endGrace() {
+    inGrace = false;
+    update();
   }
 
   void interrupted(WatchState watch, WatchFailure failure) {
@@ -99,15 +113,11 @@ public final class Watches {
     update();
   }
 
-  /** An error that keeps pods from being listed as well is not the kind's: the other lists will succeed when that one does. */
   private void skipIfStillFailing(WatchState watch, WatchFailure failure) {
-    if (open.isEmpty() || !failure.equals(watch.failure())) {
-      return;
-    }
-    if (states.stream().noneMatch(other -> other.scope.kind().equals(ResourceKind.PODS) && other.isPending())) {
+    if (!open.isEmpty() && failure.equals(watch.failure())) {
       watch.skip(failure);
+      update();
     }
-    interrupted(watch, failure);
   }
 
   void resumed(WatchState watch) {
@@ -126,7 +136,7 @@ public final class Watches {
       outage = unreachable.isPresent();
       LOG.warn("{}", unreachable.map(failure -> failure.message() + "; retrying").orElse("the API server is reachable again"));
     }
-    settled = opened && states.stream().noneMatch(WatchState::isPending);
+    settled = opened && states.stream().noneMatch(watch -> watch.isPending() || (inGrace && watch.isSkipped()));
     if (settled) {
       profiles.forEach(profile -> profile.update(states));
     }
