@@ -65,7 +65,7 @@ public final class RecordCommand extends SimulateCommand {
 
   @Option(
       names = "--without-devices",
-      description = "Leave out resource claims, slices and device classes: for a cluster that does not have them, or that does not let you see them.")
+      description = "Leave out resource claims, slices and device classes.")
   private boolean withoutDevices;
 
   @Option(names = "--for", paramLabel = "TIME", description = "How long to record the cluster of --kubeconfig, such as 90s or 2h.")
