@@ -22,6 +22,7 @@
     <module>scheduler</module>
     <module>plugins-default</module>
     <module>plugin-dynamicresources</module>
+    <module>plugin-opsche</module>
     <module>plugin-defaultpreemption</module>
     <module>default-profile</module>
     <module>simulator</module>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-plugin-opsche</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-simulator</artifactId>
     </dependency>
     <dependency>

@@ -53,6 +53,11 @@
       </dependency>
       <dependency>
         <groupId>io.berth</groupId>
+        <artifactId>berth-plugin-opsche</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.berth</groupId>
         <artifactId>berth-plugin-defaultpreemption</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -36,6 +36,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-plugin-opsche</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-plugin-defaultpreemption</artifactId>
     </dependency>
     <dependency>

@@ -3,7 +3,10 @@ package io.berth.dynamicresources;
 import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.Allocator;
 import io.berth.dynamicresources.cel.CelCompiler;
+import io.berth.dynamicresources.cel.CelDevice;
+import io.berth.dynamicresources.cel.CelEvaluationException;
 import io.berth.dynamicresources.cel.CelFeatures;
+import io.berth.dynamicresources.cel.CompiledSelector;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.claims.ClaimTracker;
@@ -17,7 +20,9 @@ import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.devices.DeviceSelectors;
 import io.berth.framework.devices.DeviceTotals;
+import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.util.Set;
 import java.util.UUID;
@@ -56,7 +61,17 @@ final class DeviceManager implements DeviceBooks {
     news = new NominationNews(handle, claims);
     nominations = new Nominations(new Knowledge(), changes, news);
     claims.addListener(nominations);
-    handle.informer(ResourceKind.RESOURCE_CLAIMS).addHandler(new ClaimFeed(claims, handle.events()));
+    handle.informer(ResourceKind.RESOURCE_CLAIMS).addHandler(new ClaimFeed(claims, handle.publisher()));
+    DeviceSelectors.of(handle).provide(this::selects);
+  }
+
+  private boolean selects(String expression, String driver, Device device) {
+    CompiledSelector selector = cel.selector(expression);
+    try {
+      return selector.error() == null && selector.matches(CelDevice.of(driver, device));
+    } catch (CelEvaluationException e) {
+      return false; // Filter reports the failure for the pod
+    }
   }
 
   private final class Knowledge implements Nominations.Knowledge {

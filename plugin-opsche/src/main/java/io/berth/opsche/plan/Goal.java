@@ -1,0 +1,82 @@
+package io.berth.opsche.plan;
+
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotNode;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The question that a plan answers. Immutable. */
+public final class Goal {
+  /** Place as many pending pods as possible, higher priorities first. */
+  public static final Goal PLACE_PENDING = new Goal("place-pending", Set.of());
+
+  /** Place the pending pods that fit, and leave as many nodes empty as possible. */
+  public static final Goal FEWEST_NODES = new Goal("fewest-nodes", Set.of());
+
+  private final String name;
+  private final Set<String> nodes;
+
+  private Goal(String name, Set<String> nodes) {
+    this.name = name;
+    this.nodes = nodes;
+  }
+
+  /** Returns the goal of moving all pods off as many of these nodes as possible. None of the nodes receives a pod. */
+  public static Goal empty(Collection<String> nodes) {
+    return new Goal("empty-nodes", Collections.unmodifiableSet(new TreeSet<>(nodes)));
+  }
+
+  /** Returns the identifier in JSON. */
+  public String name() {
+    return name;
+  }
+
+  /** Returns the nodes that were named to be emptied, sorted; none for the other goals. */
+  public Set<String> nodes() {
+    return nodes;
+  }
+
+  /** Returns whether emptying the node serves the goal. */
+  public boolean wantsEmpty(SnapshotNode node) {
+    return equals(FEWEST_NODES) ? node.isRemovable() : nodes.contains(node.name());
+  }
+
+  /** Returns whether pods may leave the node: it is usable, or it is to be emptied. */
+  public boolean allowsSource(SnapshotNode node) {
+    return node.unusable() == null || wantsEmpty(node);
+  }
+
+  /** Returns the nodes that the goal wants empty and that are empty after the plan. */
+  public List<SnapshotNode> emptied(PlanSnapshot snapshot, Plan plan) {
+    Set<String> leaving = plan.steps().stream().map(step -> step.pod().uid()).collect(Collectors.toSet());
+    Set<String> destinations = plan.steps().stream().map(Step::to).collect(Collectors.toSet());
+    return snapshot.nodes().stream()
+        .filter(node -> wantsEmpty(node) && !destinations.contains(node.name()))
+        .filter(node -> node.pods().stream().allMatch(pod -> !pod.occupiesNode() || leaving.contains(pod.uid())))
+        .toList();
+  }
+
+  /** Returns whether the cluster is strictly closer to the goal after the plan. */
+  boolean isImprovedBy(Plan plan, PlanSnapshot snapshot) {
+    if (equals(PLACE_PENDING)) {
+      Map<Integer, Integer> gains = new TreeMap<>(Comparator.reverseOrder());
+      plan.placements().forEach(step -> gains.merge(step.pod().info().priority(), 1, Integer::sum));
+      plan.evictions().forEach(step -> gains.merge(step.pod().info().priority(), -1, Integer::sum));
+      return gains.values().stream().filter(gain -> gain != 0).findFirst().orElse(0) > 0;
+    }
+    boolean places = equals(FEWEST_NODES) && !plan.placements().isEmpty();
+    return plan.evictions().isEmpty() && (places || emptied(snapshot, plan).size() > emptied(snapshot, Plan.EMPTY).size());
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

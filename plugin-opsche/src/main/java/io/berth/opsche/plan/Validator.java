@@ -1,0 +1,120 @@
+package io.berth.opsche.plan;
+
+import io.berth.framework.Cancellation;
+import io.berth.framework.Handle;
+import io.berth.framework.resource.Resources;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotNode;
+import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.opsche.snapshot.SnapshotReader;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The check of a plan against a fresh snapshot. It changes nothing, and runs on the scheduler's thread.
+ *
+ * <pre>
+ * V0  the plan is an improvement               V5      no destination is overcommitted
+ * V1  moved pods are on their source nodes     V6      no victim is protected or pinned
+ * V2  placed pods are pending                  V7      the run is not cancelled
+ * V3  evicted pods are on their nodes or gone  V8      the budgets allow all evictions
+ * V4  the nodes are usable                     Filter  each pod's profile accepts its destination
+ * </pre>
+ */
+public final class Validator {
+  private final Handle handle;
+  private final SnapshotReader reader;
+
+  /** Creates a validator that takes its snapshots from the reader. */
+  public Validator(Handle handle, SnapshotReader reader) {
+    this.handle = handle;
+    this.reader = reader;
+  }
+
+  /** Runs the checks in order and returns the first failure. */
+  public Verdict validate(Plan plan, Goal goal, Cancellation run) {
+    PlanSnapshot fresh = reader.take();
+    Optional<Verdict> stale = check("V0", noImprovement(plan, goal, fresh))
+        .or(() -> check("V1", plan.moves().stream().flatMap(step -> drift(step, fresh))))
+        .or(() -> check("V2", plan.placements().stream().flatMap(step -> drift(step, fresh))))
+        .or(() -> check("V3", plan.evictions().stream().flatMap(step -> drift(step, fresh))));
+    if (stale.isPresent()) {
+      return stale.get();
+    }
+    Plan current = Plan.of(plan.steps().stream()
+        .flatMap(step -> Stream.ofNullable(fresh.pod(step.pod().uid())).map(pod -> new Step(pod, step.to())))
+        .toList());
+    return check("V4", current.steps().stream().flatMap(step -> unusableNode(step, goal, fresh)))
+        .or(() -> check("V5", overcommitments(current, fresh)))
+        .or(() -> check("V6", current.victims().stream().map(Step::pod).flatMap(Validator::pinned)))
+        .or(() -> check("V7", Stream.ofNullable(run.reason()).map(reason -> "the run was cancelled: " + reason)))
+        .or(() -> check("V8", exceededBudgets(current.victims().stream().map(Step::pod).toList(), fresh)))
+        .orElseGet(() -> handle.planning().trial(trial -> new FilterCheck(trial, fresh, current).run()));
+  }
+
+  private static Optional<Verdict> check(String name, Stream<String> failures) {
+    return failures.findFirst().map(reason -> new Verdict.Rejected(name, reason, List.of()));
+  }
+
+  private static Stream<String> noImprovement(Plan plan, Goal goal, PlanSnapshot fresh) {
+    return goal.isImprovedBy(plan, fresh) ? Stream.empty() : Stream.of("the plan is not an improvement for the goal " + goal);
+  }
+
+  private static Stream<String> drift(Step step, PlanSnapshot fresh) {
+    SnapshotPod now = fresh.pod(step.pod().uid());
+    if (now == null ? step.isEviction() : now.node().equals(step.from())) {
+      return Stream.empty();
+    }
+    return Stream.of("pod " + step.pod() + " is no longer " + (step.isPlacement() ? "pending" : "on node " + step.from()));
+  }
+
+  private static Stream<String> unusableNode(Step step, Goal goal, PlanSnapshot fresh) {
+    SnapshotNode source = fresh.node(step.from());
+    if (source != null && !goal.allowsSource(source)) {
+      return Stream.of("node " + source + " " + source.unusable());
+    }
+    SnapshotNode node = fresh.node(step.to());
+    if (node == null) {
+      return step.isEviction() ? Stream.empty() : Stream.of("node " + step.to() + " does not exist");
+    }
+    if (node.unusable() != null || goal.nodes().contains(node.name())) {
+      return Stream.of("node " + node + " " + Objects.requireNonNullElse(node.unusable(), "is to be emptied"));
+    }
+    return Stream.ofNullable(fresh.untoleratedTaint(step.pod(), node))
+        .map(taint -> "node " + node + " has the taint " + taint + ", which pod " + step.pod() + " does not tolerate");
+  }
+
+  private static Stream<String> overcommitments(Plan plan, PlanSnapshot fresh) {
+    Set<SnapshotPod> leaving = plan.steps().stream().map(Step::pod).collect(Collectors.toSet());
+    Map<String, Resources> arriving =
+        plan.arrivals().stream().collect(Collectors.toMap(Step::to, step -> step.pod().requests(), Resources::plus));
+    return fresh.nodes().stream().filter(node -> arriving.containsKey(node.name())).flatMap(node -> {
+      Resources added = arriving.getOrDefault(node.name(), Resources.EMPTY);
+      Resources staying =
+          node.pods().stream().filter(pod -> !leaving.contains(pod)).map(SnapshotPod::holds).reduce(Resources.EMPTY, Resources::plus);
+      return added.names().stream()
+          .filter(resource -> !added.fits(resource, node.allocatable(), staying))
+          .map(resource -> "node " + node + " would have too little " + resource);
+    });
+  }
+
+  static Stream<String> pinned(SnapshotPod pod) {
+    return Stream.ofNullable(pod.pin()).map(pin -> "pod " + pod + " " + pin.description());
+  }
+
+  /** Returns a sentence for each budget that does not allow the eviction of all these pods. */
+  static Stream<String> exceededBudgets(List<SnapshotPod> victims, PlanSnapshot snapshot) {
+    Map<String, Integer> needed = new TreeMap<>();
+    victims.stream().flatMap(pod -> Stream.ofNullable(pod.budget())).forEach(budget -> needed.merge(budget, 1, Integer::sum));
+    return needed.entrySet().stream()
+        .filter(need -> need.getValue() > snapshot.budgets().getOrDefault(need.getKey(), 0))
+        .map(need -> "disruption budget " + need.getKey() + " allows " + snapshot.budgets().get(need.getKey()) + " of "
+            + need.getValue() + (need.getValue() == 1 ? " eviction" : " evictions") + " needed");
+  }
+}

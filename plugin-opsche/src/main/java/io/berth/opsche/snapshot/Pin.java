@@ -1,0 +1,40 @@
+package io.berth.opsche.snapshot;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A reason why a plan neither moves nor evicts a pod. Later versions may add reasons.
+ *
+ * @param name the identifier in options and JSON
+ * @param description a phrase that follows the pod's name in a message
+ */
+public record Pin(String name, String description) {
+  public static final Pin NODE_AGENT = new Pin("node-agent", "is a DaemonSet pod or a static pod");
+  public static final Pin PROTECTED = new Pin("protected", "is protected (kube-system, system-critical, or labelled as protected)");
+  public static final Pin TERMINATING = new Pin("terminating", "is terminating");
+  public static final Pin OTHER_SCHEDULER = new Pin("other-scheduler", "belongs to another scheduler");
+  public static final Pin BINDING = new Pin("binding", "is being bound");
+  public static final Pin NOMINATED = new Pin("nominated", "is nominated to the node and waits for its victims to terminate");
+  public static final Pin SEVERAL_BUDGETS = new Pin("several-budgets", "has more than one disruption budget, so it cannot be evicted");
+  public static final Pin DEVICE_CLAIM = new Pin("device-claim", "has a resource claim, and the feature gate DRAPreemption is off");
+  public static final Pin SHARED_CLAIM = new Pin("shared-claim", "shares a resource claim with another consumer");
+  public static final Pin STANDALONE = new Pin("standalone", "has no controller that would create it again");
+  public static final Pin JOB = new Pin("jobs", "belongs to a Job");
+  public static final Pin NOT_SAFE_TO_EVICT = new Pin("not-safe-to-evict", "has the annotation safe-to-evict=false");
+  public static final Pin LOCAL_VOLUME = new Pin("local-volumes", "has a hostPath or emptyDir volume");
+  public static final Pin VOLUME_CLAIM = new Pin("volume-claims", "has a persistent volume that may belong to its node");
+
+  /** The reasons that an option can lift. */
+  public static final List<Pin> LIFTABLE = List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE);
+
+  /**
+   * Returns the liftable reason of this name.
+   *
+   * @throws IllegalArgumentException if there is none; the message lists the names
+   */
+  public static Pin liftable(String name) {
+    return LIFTABLE.stream().filter(pin -> pin.name.equals(name)).findFirst().orElseThrow(() -> new IllegalArgumentException(
+        "unknown kind of pod \"" + name + "\"; use " + LIFTABLE.stream().map(Pin::name).collect(Collectors.joining(", "))));
+  }
+}

@@ -1,0 +1,105 @@
+package io.berth.opsche.snapshot;
+
+import io.berth.framework.FeatureGates;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.selector.NodeTaint;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A cluster at one moment, as a solver sees it. Immutable and thread-safe; the order of nodes and pods depends on names only. */
+public final class PlanSnapshot {
+  private final Map<String, SnapshotNode> nodesByName = new HashMap<>();
+  private final Map<String, SnapshotPod> podsByUid = new HashMap<>();
+  private final List<SnapshotNode> nodes;
+  private final List<SnapshotPod> pending;
+  private final List<SnapshotPod> pods;
+  private final Map<String, Integer> budgets;
+  private final Map<String, Map<String, String>> namespaceLabels;
+  private final FeatureGates gates;
+
+  PlanSnapshot(
+      List<SnapshotNode> nodes,
+      List<SnapshotPod> pending,
+      Map<String, Integer> budgets,
+      Map<String, Map<String, String>> namespaceLabels,
+      FeatureGates gates) {
+    this.nodes = List.copyOf(nodes);
+    this.pending = List.copyOf(pending);
+    this.pods = Stream.concat(nodes.stream().flatMap(node -> node.pods().stream()), pending.stream()).toList();
+    this.budgets = Collections.unmodifiableMap(new TreeMap<>(budgets));
+    this.namespaceLabels = namespaceLabels;
+    this.gates = gates;
+    nodes.forEach(node -> nodesByName.put(node.name(), node));
+    pods.forEach(pod -> podsByUid.put(pod.uid(), pod));
+  }
+
+  /** Returns all nodes, ordered by name. */
+  public List<SnapshotNode> nodes() {
+    return nodes;
+  }
+
+  /** Returns the node of this name, or {@code null}. */
+  public @Nullable SnapshotNode node(String name) {
+    return nodesByName.get(name);
+  }
+
+  /** Returns the pods of each node in turn, then the pending pods. */
+  public List<SnapshotPod> pods() {
+    return pods;
+  }
+
+  /** Returns the pod of this UID, or {@code null}. */
+  public @Nullable SnapshotPod pod(String uid) {
+    return podsByUid.get(uid);
+  }
+
+  /** Returns the pods that a plan may place, ordered by namespace and name. */
+  public List<SnapshotPod> pending() {
+    return pending;
+  }
+
+  /** Returns the number of evictions that each disruption budget allows, by {@code namespace/name}. */
+  public Map<String, Integer> budgets() {
+    return budgets;
+  }
+
+  /** Returns a taint of the node that keeps the pod away, or {@code null}. */
+  public @Nullable NodeTaint untoleratedTaint(SnapshotPod pod, SnapshotNode node) {
+    boolean comparisons = gates.enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
+    return pod.info().tolerations().firstUntolerated(node.info().taints(), NodeTaint::preventsScheduling, comparisons);
+  }
+
+  Map<String, String> namespaceLabels(String namespace) {
+    return namespaceLabels.getOrDefault(namespace, Map.of());
+  }
+
+  /** Computes a hash of what decides which plans are possible, to recognise solved states. Time and heartbeats do not change it. */
+  public long fingerprint() {
+    long hash = mix(0, budgets, namespaceLabels);
+    for (SnapshotNode node : nodes) {
+      hash = mix(hash, node.name(), node.unusable(), node.allocatable(), node.info().labels(), node.info().taints(), node.devices());
+    }
+    for (SnapshotPod pod : pods) {
+      PodInfo info = pod.info();
+      hash = mix(hash, pod.uid(), pod.node(), pod.pin(), pod.budget(), info.priority(), info.labels(), info.tolerations());
+      hash = mix(hash, info.resources().onNode(), info.resources().incoming());
+    }
+    return hash;
+  }
+
+  /** Hashes text, since the hash code of a map is a sum in which changes of two entries cancel out. */
+  private static long mix(long seed, @Nullable Object... parts) {
+    long hash = seed;
+    for (Object part : parts) {
+      int code = part instanceof Map<?, ?> ? part.toString().hashCode() : Objects.hashCode(part);
+      hash = Long.rotateLeft((hash ^ code) * 0x9E3779B97F4A7C15L, 29) + 1;
+    }
+    return hash;
+  }
+}

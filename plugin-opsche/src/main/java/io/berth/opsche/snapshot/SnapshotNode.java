@@ -1,0 +1,73 @@
+package io.berth.opsche.snapshot;
+
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.resource.Resources;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A node of a snapshot. Immutable; compared by identity. */
+public final class SnapshotNode {
+  private final NodeInfo info;
+  private final Resources allocatable;
+  private final List<SnapshotPod> pods;
+  private final Map<Integer, Integer> devices;
+  private final @Nullable String unusable;
+
+  SnapshotNode(NodeInfo info, Resources allocatable, List<SnapshotPod> pods, Map<Integer, Integer> devices) {
+    this.info = info;
+    this.allocatable = allocatable;
+    this.pods = List.copyOf(pods);
+    this.devices = Collections.unmodifiableMap(devices);
+    this.unusable = info.unschedulable() ? "is cordoned" : isReady(info) ? null : "is not ready";
+  }
+
+  /** A node without the condition, as people write it in manifests, counts as ready. */
+  private static boolean isReady(NodeInfo info) {
+    var status = info.node().getStatus();
+    return status == null || status.getConditions().stream().noneMatch(c -> "Ready".equals(c.getType()) && !"True".equals(c.getStatus()));
+  }
+
+  /** Returns the node as the scheduler knows it. */
+  public NodeInfo info() {
+    return info;
+  }
+
+  /** Returns the node's name. */
+  public String name() {
+    return info.name();
+  }
+
+  /** Returns the allocatable resources, including the number of pods and extended resources that DRA devices provide. */
+  public Resources allocatable() {
+    return allocatable;
+  }
+
+  /** Returns the pods that take room on the node, ordered by namespace and name. */
+  public List<SnapshotPod> pods() {
+    return pods;
+  }
+
+  /** Returns the free share of each of the node's own devices, by ascending device number; see {@link PodDevices}. */
+  public Map<Integer, Integer> devices() {
+    return devices;
+  }
+
+  /** Returns why no pod may be placed here, as a phrase that follows the node's name, or {@code null} if the node is usable. */
+  public @Nullable String unusable() {
+    return unusable;
+  }
+
+  /** Returns whether the node may be proposed for removal: it is not part of the control plane and not excluded from scale-down. */
+  public boolean isRemovable() {
+    Map<String, String> annotations = info.node().getMetadata().getAnnotations();
+    return !info.labels().containsKey("node-role.kubernetes.io/control-plane")
+        && (annotations == null || !"true".equals(annotations.get("cluster-autoscaler.kubernetes.io/scale-down-disabled")));
+  }
+
+  @Override
+  public String toString() {
+    return name();
+  }
+}

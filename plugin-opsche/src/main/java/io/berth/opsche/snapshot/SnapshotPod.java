@@ -1,0 +1,85 @@
+package io.berth.opsche.snapshot;
+
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import org.jspecify.annotations.Nullable;
+
+/** A pod of a snapshot: pending, movable or pinned. Immutable; compared by identity. */
+public final class SnapshotPod {
+  private static final Resources ONE_POD = Resources.builder().add(ResourceName.PODS, 1).build();
+
+  private final PodInfo info;
+  private final @Nullable Pin pin;
+  private final @Nullable String budget;
+  private final int moveCost;
+  private final PodDevices devices;
+
+  SnapshotPod(PodInfo info, @Nullable Pin pin, @Nullable String budget, int moveCost, PodDevices devices) {
+    this.info = info;
+    this.pin = pin;
+    this.budget = budget;
+    this.moveCost = moveCost;
+    this.devices = devices;
+  }
+
+  /** Returns the pod as the scheduler knows it. */
+  public PodInfo info() {
+    return info;
+  }
+
+  /** Returns the pod's UID. */
+  public String uid() {
+    return info.uid();
+  }
+
+  /** Returns the node on which the pod takes room; empty for a pending pod. */
+  public String node() {
+    return info.nodeName();
+  }
+
+  /** Returns whether a plan may place the pod. */
+  public boolean isPending() {
+    return node().isEmpty();
+  }
+
+  /** Returns what the pod needs on a new node, including one of the resource {@code pods}. */
+  public Resources requests() {
+    return info.resources().incoming().plus(ONE_POD);
+  }
+
+  /** Returns what the pod takes of its present node. It differs from {@link #requests} during a resize. */
+  public Resources holds() {
+    return info.resources().onNode().plus(ONE_POD);
+  }
+
+  /** Returns why the pod must stay on its node, or {@code null} if it is movable or pending. */
+  public @Nullable Pin pin() {
+    return pin;
+  }
+
+  /** Returns whether the pod must leave before its node counts as empty. Node agents and terminating pods need not. */
+  public boolean occupiesNode() {
+    return !Pin.NODE_AGENT.equals(pin) && !Pin.TERMINATING.equals(pin);
+  }
+
+  /** Returns the key of the disruption budget that an eviction of the pod is charged to, or {@code null}. */
+  public @Nullable String budget() {
+    return budget;
+  }
+
+  /** Returns the cost of a move: 1000 for a pod that has just started, growing with its running time up to 1999. */
+  public int moveCost() {
+    return moveCost;
+  }
+
+  /** Returns the devices that the pod holds and needs. */
+  public PodDevices devices() {
+    return devices;
+  }
+
+  @Override
+  public String toString() {
+    return info.key();
+  }
+}

@@ -1,0 +1,317 @@
+package io.berth.opsche.solver;
+
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.snapshot.TopologyRule;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/** The position of every pod during a search. All changes go through one journal, so that any of them can be undone. */
+final class Assignment {
+  /** The position of a pod that has left its node and must get another. */
+  static final int IN_TRANSIT = -2;
+
+  /** The paper's weights: a pod counts 3 if it stays, 1 if it moves, 0 if it is evicted. */
+  private static final int MOVE_LOSS = 2;
+  private static final int EVICTION_LOSS = 3;
+  private static final int STEPS_PER_CHANGE = 4;
+
+  /** A journal entry. {@code slot} is the pod's place in the list of its old node, {@code previous} its entry before this one. */
+  record Change(int pod, int from, int to, int slot, int previous) {}
+
+  private final Model model;
+  private final WorkBudget work;
+  private final List<Change> journal = new ArrayList<>();
+  private final Map<TopologyRule, DomainCounts> counts = new HashMap<>();
+  private final int[] position;
+  private final int[] lastChange;
+  private final int[][] movable;
+  private final long[][] free;
+  private final int[] budgetLeft;
+  private final DevicePacking[] devices;
+  private int disruptions;
+  private long cost;
+
+  Assignment(Model model, WorkBudget work) {
+    this.model = model;
+    this.work = work;
+    position = model.home.clone();
+    lastChange = new int[position.length];
+    Arrays.fill(lastChange, -1);
+    budgetLeft = model.problem.snapshot().budgets().values().stream().mapToInt(Integer::intValue).toArray();
+    free = Arrays.stream(model.capacity).map(long[]::clone).toArray(long[][]::new);
+    movable = new int[free.length][];
+    devices = new DevicePacking[free.length];
+    int first = 0;
+    for (int node = 0; node < free.length; node++) {
+      int end = first + model.nodes.get(node).pods().size();
+      boolean source = model.problem.goal().allowsSource(model.nodes.get(node));
+      IntStream.range(first, end).forEach(pod -> charge(pod, model.home[pod], 1));
+      movable[node] = IntStream.range(first, end).filter(pod -> source && model.pods.get(pod).pin() == null).toArray();
+      devices[node] = new DevicePacking(model, node, movable[node]);
+      first = end;
+    }
+  }
+
+  int position(int pod) {
+    return position[pod];
+  }
+
+  /** Returns the node's movable pods in the order of arrival. Later changes replace the array and do not modify it. */
+  int[] movableOn(int node) {
+    return movable[node];
+  }
+
+  long[] free(int node) {
+    return free[node];
+  }
+
+  long cost() {
+    return cost;
+  }
+
+  /** Returns the weight of what has happened to the pod; 0 if it stays or was pending. */
+  int loss(int pod) {
+    if (model.home[pod] == Model.NOWHERE || position[pod] == model.home[pod]) {
+      return 0;
+    }
+    return position[pod] == Model.NOWHERE ? EVICTION_LOSS : MOVE_LOSS;
+  }
+
+  /** Returns the least cost after the pod has left its present node. */
+  long costWithout(int pod) {
+    return cost + (position[pod] == model.home[pod] ? MOVE_LOSS * model.disruptionCost(pod) : 0);
+  }
+
+  /** Returns whether the pod's budget and the limit on moves allow it to leave its present node. */
+  boolean mayLeave(int pod) {
+    return position[pod] != model.home[pod]
+        || (disruptions < model.problem.maxMoves() && (model.budget[pod] == Model.NO_BUDGET || budgetLeft[model.budget[pod]] > 0));
+  }
+
+  /** Returns whether neither the budget of a pod that has left nor the limit on moves is exceeded. */
+  boolean isWithinLimits(int pod) {
+    return disruptions <= model.problem.maxMoves() && (model.budget[pod] == Model.NO_BUDGET || budgetLeft[model.budget[pod]] >= 0);
+  }
+
+  private boolean hasRoom(int pod, int node) {
+    long[] amounts = model.requests[pod];
+    for (int column = 0; column < amounts.length; column++) {
+      if (amounts[column] > free[node][column] && amounts[column] > 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Puts a pod that has no node on the given one, if all constraints allow it. */
+  boolean tryPut(int pod, int node) {
+    if (node != model.home[pod] && !(hasRoom(pod, node) && model.shape(pod).allowedNodes.get(node) && rulesAdmit(pod, node))) {
+      return false;
+    }
+    set(pod, node);
+    if (arrivalsFit(node)) {
+      return true;
+    }
+    undoTo(mark() - 1);
+    return false;
+  }
+
+  /** Puts the pod on the node, wherever it is now, if the whole plan remains valid. */
+  void tryRestore(int pod, int node) {
+    int mark = mark();
+    set(pod, IN_TRANSIT);
+    if (!tryPut(pod, node) || !isValidSince(mark)) {
+      undoTo(mark);
+    }
+  }
+
+  /** Takes back the moves and evictions that later steps have made unnecessary. */
+  void dropNeedlessMoves(IntPredicate openNode) {
+    for (Change change : outcome()) {
+      if (loss(change.pod()) > 0 && openNode.test(model.home[change.pod()])) {
+        tryRestore(change.pod(), model.home[change.pod()]);
+      }
+    }
+  }
+
+  /**
+   * Returns whether earlier arrivals are still valid after the changes since the mark. A plan removes all victims first, so a late
+   * removal changes what an early arrival finds.
+   */
+  boolean isValidSince(int mark) {
+    Set<TopologyRule> affected = new LinkedHashSet<>();
+    for (Change change : changesSince(mark)) {
+      if (change.from() >= 0 && !arrivalsFit(change.from())) {
+        return false;
+      }
+      affected.addAll(model.rules.counting(change.pod()));
+    }
+    return affected.stream().allMatch(this::holdsInOrderOfArrival);
+  }
+
+  private boolean holdsInOrderOfArrival(TopologyRule rule) {
+    int[] pods = IntStream.concat(rule.subjects(), rule.members()).toArray();
+    work.spend(pods.length);
+    List<Integer> arrivals = Arrays.stream(pods)
+        .filter(pod -> position[pod] >= 0 && position[pod] != model.home[pod])
+        .distinct()
+        .boxed()
+        .sorted(Comparator.comparingInt(pod -> lastChange[pod]))
+        .toList();
+    DomainCounts members = counts(rule);
+    arrivals.stream().filter(rule::isMember).forEach(pod -> members.add(position[pod], -1));
+    boolean holds = true;
+    for (int pod : arrivals) {
+      holds &= !model.rules.checkedFor(pod).contains(rule) || members.admits(pod, position[pod]);
+      if (rule.isMember(pod)) {
+        members.add(position[pod], 1);
+      }
+    }
+    return holds;
+  }
+
+  private boolean arrivalsFit(int node) {
+    work.spend(movable[node].length);
+    for (int pod : movable[node]) {
+      if (model.home[pod] != node && (isOvercommitted(pod, node) || isCut(pod, node))) {
+        return false;
+      }
+    }
+    return devices[node].fits(movable[node]);
+  }
+
+  private boolean isOvercommitted(int pod, int node) {
+    for (int column = 0; column < model.columns; column++) {
+      if (free[node][column] < 0 && model.requests[pod][column] > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isCut(int pod, int node) {
+    for (int[] unlessGone : model.cuts(pod, node)) {
+      if (Arrays.stream(unlessGone).allMatch(other -> position[other] == model.home[other])) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean rulesAdmit(int pod, int node) {
+    for (TopologyRule rule : model.rules.checkedFor(pod)) {
+      if (!counts(rule).admits(pod, node)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  DomainCounts counts(TopologyRule rule) {
+    return counts.computeIfAbsent(rule, absent -> new DomainCounts(rule, model.home));
+  }
+
+  int mark() {
+    return journal.size();
+  }
+
+  /** Returns a view that the next change invalidates. */
+  List<Change> changesSince(int mark) {
+    return journal.subList(mark, journal.size());
+  }
+
+  boolean hasChangedSince(int mark, int pod) {
+    return lastChange[pod] >= mark;
+  }
+
+  /** Changes the pod's position without any check. */
+  void set(int pod, int to) {
+    work.spend(STEPS_PER_CHANGE);
+    int from = position[pod];
+    journal.add(new Change(pod, from, to, leave(pod), lastChange[pod]));
+    lastChange[pod] = journal.size() - 1;
+    enter(pod, to, to < 0 ? 0 : movable[to].length);
+  }
+
+  void undoTo(int mark) {
+    while (journal.size() > mark) {
+      Change change = journal.remove(journal.size() - 1);
+      leave(change.pod());
+      enter(change.pod(), change.from(), change.slot());
+      lastChange[change.pod()] = change.previous();
+    }
+  }
+
+  private int leave(int pod) {
+    account(pod, -1);
+    int slot = 0;
+    if (position[pod] >= 0) {
+      int[] before = movable[position[pod]];
+      while (before[slot] != pod) {
+        slot++;
+      }
+      int[] after = Arrays.copyOf(before, before.length - 1);
+      System.arraycopy(before, slot + 1, after, slot, after.length - slot);
+      movable[position[pod]] = after;
+    }
+    return slot;
+  }
+
+  private void enter(int pod, int node, int slot) {
+    position[pod] = node;
+    account(pod, 1);
+    if (node >= 0) {
+      int[] after = Arrays.copyOf(movable[node], movable[node].length + 1);
+      System.arraycopy(after, slot, after, slot + 1, after.length - slot - 1);
+      after[slot] = pod;
+      movable[node] = after;
+    }
+  }
+
+  private void account(int pod, int sign) {
+    if (position[pod] >= 0) {
+      charge(pod, position[pod], sign);
+      for (TopologyRule rule : model.rules.counting(pod)) {
+        counts(rule).add(position[pod], sign);
+      }
+    }
+    if (loss(pod) > 0) {
+      cost += model.disruptionCost(pod) * loss(pod) * sign;
+      disruptions += sign;
+      if (model.budget[pod] != Model.NO_BUDGET) {
+        budgetLeft[model.budget[pod]] -= sign;
+      }
+    }
+  }
+
+  private void charge(int pod, int node, int sign) {
+    long[] amounts = model.amounts(pod, node);
+    for (int column = 0; column < amounts.length; column++) {
+      free[node][column] -= sign * amounts[column];
+    }
+  }
+
+  /** Returns the last change of each pod that is not where the snapshot has it, in order. */
+  List<Change> outcome() {
+    return IntStream.range(0, journal.size())
+        .filter(index -> lastChange[journal.get(index).pod()] == index)
+        .mapToObj(journal::get)
+        .filter(change -> change.to() != model.home[change.pod()])
+        .toList();
+  }
+
+  Plan toPlan() {
+    return Plan.of(outcome().stream()
+        .map(change -> new Step(model.pods.get(change.pod()), change.to() < 0 ? "" : model.nodes.get(change.to()).name()))
+        .toList());
+  }
+}

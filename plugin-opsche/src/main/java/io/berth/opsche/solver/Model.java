@@ -1,0 +1,193 @@
+package io.berth.opsche.solver;
+
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import io.berth.opsche.plan.Cut;
+import io.berth.opsche.snapshot.Constraints;
+import io.berth.opsche.snapshot.PodDevices.Demand;
+import io.berth.opsche.snapshot.SnapshotNode;
+import io.berth.opsche.snapshot.SnapshotPod;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A problem as arrays. Pods and nodes are indexes into the snapshot's lists. Amounts have one column for each resource in use, and one
+ * for the sum of device shares, which rules out most nodes before single devices are looked at.
+ */
+final class Model {
+  /** The position of a pod that has no node. */
+  static final int NOWHERE = -1;
+
+  static final int NO_BUDGET = -1;
+
+  private static final int DEVICE_COLUMN = 0;
+  private static final int PODS_COLUMN = 1;
+  /** Amounts are capped so that sums cannot overflow; validation uses the exact values. */
+  private static final long MAX_AMOUNT = 1L << 50;
+
+  final Problem problem;
+  final List<SnapshotPod> pods;
+  final List<SnapshotNode> nodes;
+  final RuleIndex rules;
+  final int columns;
+  /** The node of each pod in the snapshot. */
+  final int[] home;
+  /** The rank of each pod's priority; 0 is the lowest. */
+  final int[] tier;
+  final int tiers;
+  final int[] budget;
+  final long[][] requests;
+  final long[][] holds;
+  final long[][] capacity;
+  /** The nodes that the goal names, which receive no pod. */
+  final BitSet excludedNodes = new BitSet();
+
+  private final Constraints constraints;
+  private final Map<Integer, Map<Integer, List<int[]>>> cuts = new HashMap<>();
+  private final Map<List<Object>, Shape> shapes = new HashMap<>();
+  private final Shape[] shapeOfPod;
+  private final double[] weights;
+
+  /** The class of pods that fit in exactly the same places; compared by identity. */
+  static final class Shape {
+    final BitSet allowedNodes;
+
+    Shape(BitSet allowedNodes) {
+      this.allowedNodes = allowedNodes;
+    }
+  }
+
+  Model(Problem problem) {
+    this.problem = problem;
+    pods = problem.snapshot().pods();
+    nodes = problem.snapshot().nodes();
+    constraints = new Constraints(problem.snapshot());
+    rules = new RuleIndex(constraints.rules(), pods.size());
+    shapeOfPod = new Shape[pods.size()];
+    Map<String, Integer> nodeIndex = index(nodes.stream().map(SnapshotNode::name));
+    Map<String, Integer> budgetIndex = index(problem.snapshot().budgets().keySet().stream());
+    Map<Integer, Integer> tierIndex = index(pods.stream().map(pod -> pod.info().priority()).distinct().sorted());
+    home = pods.stream().mapToInt(pod -> nodeIndex.getOrDefault(pod.node(), NOWHERE)).toArray();
+    budget = pods.stream().mapToInt(pod -> budgetIndex.getOrDefault(pod.budget(), NO_BUDGET)).toArray();
+    tier = pods.stream().mapToInt(pod -> tierIndex.getOrDefault(pod.info().priority(), 0)).toArray();
+    tiers = tierIndex.size();
+    List<ResourceName> resources = requestedResources(pods);
+    columns = resources.size() + 1;
+    requests = pods.stream().map(pod -> row(resources, pod.requests(), leastShares(pod))).toArray(long[][]::new);
+    holds = pods.stream().map(pod -> row(resources, pod.holds(), sum(pod.devices().held()))).toArray(long[][]::new);
+    capacity = nodes.stream().map(node -> row(resources, node.allocatable(), availableShares(node))).toArray(long[][]::new);
+    IntStream.range(0, nodes.size()).filter(node -> problem.goal().nodes().contains(nodes.get(node).name())).forEach(excludedNodes::set);
+    weights = weights(capacity, columns);
+    if (!problem.cuts().isEmpty()) {
+      indexCuts(nodeIndex);
+    }
+  }
+
+  private void indexCuts(Map<String, Integer> nodeIndex) {
+    Map<String, Integer> podIndex = index(pods.stream().map(SnapshotPod::uid));
+    for (Cut cut : problem.cuts()) { // cuts come from a fresher snapshot, and may name unknown pods and nodes
+      int[] unlessGone = cut.unlessGone().stream().mapToInt(uid -> podIndex.getOrDefault(uid, -1)).filter(pod -> pod >= 0).toArray();
+      cuts.computeIfAbsent(podIndex.getOrDefault(cut.pod(), -1), pod -> new HashMap<>())
+          .computeIfAbsent(nodeIndex.getOrDefault(cut.node(), NOWHERE), node -> new ArrayList<>())
+          .add(unlessGone);
+    }
+  }
+
+  /** Returns, for each cut of the pod on the node, the pods of which one must leave. */
+  List<int[]> cuts(int pod, int node) {
+    return cuts.isEmpty() ? List.of() : cuts.getOrDefault(pod, Map.of()).getOrDefault(node, List.of());
+  }
+
+  Shape shape(int pod) {
+    if (shapeOfPod[pod] == null) {
+      SnapshotPod given = pods.get(pod);
+      BitSet allowed = constraints.allowedNodes(given);
+      allowed.andNot(excludedNodes);
+      cuts.getOrDefault(pod, Map.of()).forEach((node, conditions) -> {
+        if (node != NOWHERE && conditions.stream().anyMatch(unlessGone -> unlessGone.length == 0)) {
+          allowed.clear(node);
+        }
+      });
+      List<Object> key = List.of(allowed, given.requests(), given.holds(), given.devices().demands(), rules.checkedFor(pod),
+          rules.counting(pod), given.info().neverPreempts(), cuts.containsKey(pod) ? pod : -1);
+      shapeOfPod[pod] = shapes.computeIfAbsent(key, absent -> new Shape(allowed));
+    }
+    return shapeOfPod[pod];
+  }
+
+  /** Returns what the pod takes on the node. */
+  long[] amounts(int pod, int node) {
+    return node == home[pod] ? holds[pod] : requests[pod];
+  }
+
+  /** Returns the amounts as one number, each resource relative to the largest node. The number of pods is left out. */
+  double size(long[] amounts) {
+    double size = 0;
+    for (int column = 0; column < columns; column++) {
+      size += weights[column] * (double) amounts[column];
+    }
+    return size;
+  }
+
+  Stream<Integer> pending() {
+    return IntStream.range(0, home.length).filter(pod -> home[pod] == NOWHERE).boxed();
+  }
+
+  Comparator<Integer> smallestFirst() {
+    return Comparator.comparingDouble(pod -> size(requests[pod]));
+  }
+
+  /** Returns the pod's move cost, scaled so that a higher priority outweighs several pods of lower ones. */
+  long disruptionCost(int pod) {
+    return (long) pods.get(pod).moveCost() << (tier[pod] * 32 / Math.max(8, tiers));
+  }
+
+  private static double[] weights(long[][] capacity, int columns) {
+    return IntStream.range(0, columns)
+        .mapToDouble(column -> Arrays.stream(capacity).mapToDouble(node -> column == PODS_COLUMN ? 0.0 : node[column]).max().orElse(0))
+        .map(largest -> largest > 0 ? 1 / largest : 0)
+        .toArray();
+  }
+
+  private static List<ResourceName> requestedResources(List<SnapshotPod> pods) {
+    Set<ResourceName> names = new HashSet<>();
+    pods.forEach(pod -> pod.info().resources().incoming().forEach((name, amount) -> names.add(name)));
+    return Stream.concat(Stream.of(ResourceName.PODS), names.stream().sorted()).distinct().toList();
+  }
+
+  private static long[] row(List<ResourceName> resources, Resources amounts, long deviceShares) {
+    long[] row = new long[resources.size() + 1];
+    row[DEVICE_COLUMN] = deviceShares;
+    for (int i = 0; i < resources.size(); i++) {
+      row[PODS_COLUMN + i] = Math.min(MAX_AMOUNT, amounts.get(resources.get(i)));
+    }
+    return row;
+  }
+
+  private static long leastShares(SnapshotPod pod) {
+    return pod.devices().demands().stream().mapToLong(Demand::leastTotal).sum();
+  }
+
+  private static long availableShares(SnapshotNode node) {
+    return sum(node.devices()) + node.pods().stream().mapToLong(pod -> sum(pod.devices().held())).sum();
+  }
+
+  private static long sum(Map<Integer, Integer> shares) {
+    return shares.isEmpty() ? 0 : shares.values().stream().mapToLong(Integer::longValue).sum();
+  }
+
+  private static <T> Map<T, Integer> index(Stream<T> keys) {
+    Map<T, Integer> index = new HashMap<>();
+    keys.forEachOrdered(key -> index.put(key, index.size()));
+    return index;
+  }
+}

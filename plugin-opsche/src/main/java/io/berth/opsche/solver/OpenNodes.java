@@ -1,0 +1,108 @@
+package io.berth.opsche.solver;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The nodes that may receive pods, with their free room as of the last {@link #refresh}. */
+final class OpenNodes {
+  /** A scan of arrays is this much cheaper per node than a search step. */
+  private static final int NODES_PER_STEP = 4;
+
+  private final Model model;
+  private final Assignment state;
+  private final WorkBudget work;
+  private final BitSet closed = new BitSet();
+  private final int[] order;
+  private final double[] slack;
+  private final long[][] free;
+  private final long[] totalFree;
+  private final long[] largestFree;
+  private int[] open = new int[0];
+
+  OpenNodes(Model model, Assignment state, WorkBudget work) {
+    this.model = model;
+    this.state = state;
+    this.work = work;
+    order = IntStream.range(0, model.nodes.size())
+        .filter(node -> model.nodes.get(node).unusable() == null && !model.excludedNodes.get(node))
+        .toArray();
+    slack = new double[model.nodes.size()];
+    free = new long[model.nodes.size()][model.columns];
+    totalFree = new long[model.columns];
+    largestFree = new long[model.columns];
+  }
+
+  void setClosed(int node, boolean value) {
+    closed.set(node, value);
+  }
+
+  boolean isOpen(int node) {
+    return !closed.get(node);
+  }
+
+  /** Reads the assignment. Few nodes change between calls, so the insertion sort takes linear time. */
+  void refresh() {
+    work.spend(order.length);
+    Arrays.fill(totalFree, 0);
+    Arrays.fill(largestFree, 0);
+    for (int i = 0; i < order.length; i++) {
+      int node = order[i];
+      read(node);
+      int slot = i;
+      for (; slot > 0 && slack[order[slot - 1]] > slack[node]; slot--) {
+        order[slot] = order[slot - 1];
+      }
+      order[slot] = node;
+    }
+    open = closed.isEmpty() ? order : Arrays.stream(order).filter(this::isOpen).toArray();
+  }
+
+  private void read(int node) {
+    for (int column = 0; column < model.columns; column++) {
+      long amount = isOpen(node) ? Math.max(0, state.free(node)[column]) : 0;
+      free[node][column] = amount;
+      totalFree[column] = Math.min(Long.MAX_VALUE / 2, totalFree[column] + amount);
+      largestFree[column] = Math.max(largestFree[column], amount);
+    }
+    slack[node] = model.size(free[node]);
+  }
+
+  int[] fullestFirst() {
+    return open;
+  }
+
+  /** Returns whether moves could make room for the pods at all. */
+  boolean haveRoomInTotal(List<Integer> pods) {
+    long[] sum = new long[model.columns];
+    pods.forEach(pod -> Arrays.setAll(sum, column -> sum[column] + model.requests[pod][column]));
+    return covers(totalFree, sum);
+  }
+
+  /** Returns the nodes whose free resources suffice for the pod, best fit first. */
+  int[] withRoomFor(int pod) {
+    if (!covers(largestFree, model.requests[pod])) {
+      return new int[0];
+    }
+    work.spend(open.length / NODES_PER_STEP);
+    BitSet allowed = model.shape(pod).allowedNodes;
+    int[] found = new int[open.length];
+    int count = 0;
+    for (int node : open) {
+      if (covers(free[node], model.requests[pod]) && allowed.get(node)) {
+        found[count++] = node;
+      }
+    }
+    return Arrays.copyOf(found, count);
+  }
+
+  private static boolean covers(long[] room, long[] amounts) {
+    for (int column = 0; column < room.length; column++) {
+      if (amounts[column] > room[column]) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,119 @@
+package io.berth.opsche.solver;
+
+import io.berth.opsche.plan.Goal;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.solver.ChainSearch.Reach;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * The search for {@link Goal#PLACE_PENDING}. Tiers are handled from the highest priority down; a pod moves pods of its own or a lower
+ * tier, and evicts only lower ones. The result is the best of several orders of the pending pods.
+ */
+final class PendingSearch {
+  private static final int SHUFFLED_ORDERS = 2;
+  /** One chain search gets this fraction of the remaining steps, so that hopeless pods cannot starve the others. */
+  private static final int SHARES_OF_BUDGET = 100;
+  private static final int MIN_STEPS = 10_000;
+
+  private final Model model;
+  private final WorkBudget work;
+  private final Assignment state;
+  private final ChainSearch chains;
+  private Plan best = Plan.EMPTY;
+  private long[] bestScore;
+
+  PendingSearch(Model model, WorkBudget work) {
+    this.model = model;
+    this.work = work;
+    state = new Assignment(model, work);
+    chains = new ChainSearch(model, state, work, new OpenNodes(model, state, work));
+    bestScore = new long[2 * model.tiers + 1];
+  }
+
+  Plan run() {
+    List<Integer> pending = new ArrayList<>(model.pending().sorted(model.smallestFirst()).toList());
+    attempt(pending);
+    boolean perfect = best.placements().size() == pending.size() && best.victims().isEmpty();
+    if (perfect || best.isEmpty() || pending.size() == 1 || work.remaining() == 0) {
+      return best;
+    }
+    pending.sort(model.smallestFirst().reversed());
+    attempt(pending);
+    var random = new Random(pending.size());
+    for (int i = 0; i < SHUFFLED_ORDERS && best.placements().size() < pending.size() && work.remaining() > 0; i++) {
+      Collections.shuffle(pending, random);
+      attempt(pending);
+    }
+    return best;
+  }
+
+  private void attempt(List<Integer> pending) {
+    for (int tier = model.tiers - 1; tier >= 0; tier--) {
+      state.dropNeedlessMoves(node -> true);
+      placeTier(tier, state.outcome().stream().map(Assignment.Change::pod).toList()); // victims of higher tiers come first
+      placeTier(tier, pending);
+    }
+    state.dropNeedlessMoves(node -> true);
+    long[] score = score();
+    if (Arrays.compare(score, bestScore) > 0) {
+      bestScore = score;
+      best = state.toPlan();
+    }
+    state.undoTo(0);
+  }
+
+  private void placeTier(int tier, List<Integer> candidates) {
+    List<Integer> pods = candidates.stream().filter(pod -> model.tier[pod] == tier).toList();
+    placeDirectly(pods);
+    for (int depth = 1; depth <= ChainSearch.MAX_DEPTH; depth++) {
+      pass(pods, new Reach(depth, tier, false));
+    }
+    List<Integer> preemptors = pods.stream().filter(pod -> !model.pods.get(pod).info().neverPreempts()).toList();
+    for (int depth = 0; tier > 0 && depth <= ChainSearch.MAX_DEPTH; depth++) {
+      pass(preemptors, new Reach(depth, tier, true));
+    }
+    placeDirectly(pods);
+  }
+
+  /** Repeats while it succeeds, since an arrival can satisfy the affinity or spread of a pod that was tried before it. */
+  private void placeDirectly(List<Integer> pods) {
+    int before;
+    do {
+      before = state.mark();
+      pass(pods, Reach.DIRECT);
+    } while (state.mark() > before);
+  }
+
+  private void pass(List<Integer> pods, Reach reach) {
+    Set<Model.Shape> failed = new HashSet<>();
+    for (int pod : pods) {
+      // A victim always gets its look for free room, so that an early stop does not turn a move into an eviction.
+      boolean affordable = work.remaining() > 0 || (reach.isDirect() && model.home[pod] != Model.NOWHERE);
+      if (affordable
+          && state.position(pod) == Model.NOWHERE
+          && !failed.contains(model.shape(pod))
+          && !chains.place(pod, reach, Math.max(MIN_STEPS, work.remaining() / SHARES_OF_BUDGET))) {
+        failed.add(model.shape(pod));
+      }
+    }
+  }
+
+  /** Returns the paper's objective: from the highest tier down, pods gained and then disturbance. Move costs break ties. */
+  private long[] score() {
+    long[] score = new long[bestScore.length];
+    for (Assignment.Change change : state.outcome()) {
+      int pod = change.pod();
+      int index = 2 * (model.tiers - 1 - model.tier[pod]);
+      score[index] += (change.to() == Model.NOWHERE ? 0 : 1) - (model.home[pod] == Model.NOWHERE ? 0 : 1);
+      score[index + 1] -= state.loss(pod);
+    }
+    score[score.length - 1] = -state.cost();
+    return score;
+  }
+}

@@ -1,0 +1,183 @@
+package io.berth.opsche.solver;
+
+import io.berth.framework.Cancellation;
+import io.berth.framework.Handle;
+import io.berth.framework.Timers;
+import io.berth.opsche.plan.Cut;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Validator;
+import io.berth.opsche.plan.Verdict;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The loop that produces a valid plan: solve, validate against a fresh snapshot, and solve again with the cuts of a plan that the Filter
+ * plugins rejected. A stale plan is discarded, never repaired. Call it on the scheduler's thread.
+ */
+public final class Planner {
+  /** The largest number of solver runs for one plan. */
+  public static final int MAX_ROUNDS = 8;
+
+  /** The time after its limit at which a solver is stopped. After twice as long again, its answer is no longer awaited. */
+  static final Duration GRACE = Duration.ofSeconds(1);
+
+  /** A pod that is rejected this often is left as it is, so that the rest of the plan can succeed. */
+  private static final int MAX_REJECTIONS_OF_POD = 4;
+
+  private final Handle handle;
+  private final Validator validator;
+  private final Solver solver;
+
+  /** Creates a planner that validates with snapshots of the reader. */
+  public Planner(Handle handle, SnapshotReader reader, Solver solver) {
+    this.handle = handle;
+    this.validator = new Validator(handle, reader);
+    this.solver = solver;
+  }
+
+  /** The way in which planning ended. */
+  public enum Kind {
+    /** A plan passed validation. */
+    VALID,
+    /** The solver found no plan. */
+    NO_PLAN,
+    /** The last plan failed validation. */
+    REJECTED,
+    /** The solver crashed, gave a malformed answer, or gave none in time. */
+    FAILED,
+    /** The caller cancelled the run. */
+    CANCELLED
+  }
+
+  /**
+   * The end of planning.
+   *
+   * @param kind how it ended
+   * @param plan the validated plan; empty for the other kinds
+   * @param reason why there is no plan; empty if there is one
+   * @param solverRuns the number of calls of the solver
+   */
+  public record Result(Kind kind, Plan plan, String reason, int solverRuns) {}
+
+  /** Plans without cancellation or callbacks. */
+  public CompletionStage<Result> plan(Problem problem) {
+    return plan(problem, Cancellation.NEVER, () -> {}, () -> {});
+  }
+
+  /**
+   * Starts planning. The stage always completes normally, in bounded time, in a later task of the scheduler's thread. A valid plan is
+   * delivered in the task that validated it, so a dependent action sees the cluster that was validated.
+   *
+   * @param onSolving called before each solver run
+   * @param onValidating called before each validation
+   */
+  public CompletionStage<Result> plan(Problem problem, Cancellation cancellation, Runnable onSolving, Runnable onValidating) {
+    var run = new Run(cancellation, onSolving, onValidating);
+    run.solve(problem);
+    return run.result;
+  }
+
+  private final class Run {
+    private final CompletableFuture<Result> result = new CompletableFuture<>();
+    private final Map<String, Integer> rejections = new HashMap<>();
+    private final Cancellation cancellation;
+    private final Runnable onSolving;
+    private final Runnable onValidating;
+    private String lastRejection = "";
+    private int rounds;
+
+    Run(Cancellation cancellation, Runnable onSolving, Runnable onValidating) {
+      this.cancellation = cancellation;
+      this.onSolving = onSolving;
+      this.onValidating = onValidating;
+    }
+
+    void solve(Problem problem) {
+      rounds++;
+      onSolving.run();
+      callSolver(problem).whenCompleteAsync((plan, failure) -> {
+        if (cancellation.isCancelled()) {
+          end(Kind.CANCELLED, String.valueOf(cancellation.reason()));
+        } else if (failure != null) {
+          end(Kind.FAILED, "the solver failed: " + message(failure));
+        } else {
+          try {
+            validate(problem, plan);
+          } catch (RuntimeException e) {
+            end(Kind.FAILED, "the plan could not be validated: " + e);
+          }
+        }
+      }, handle.schedulingExecutor());
+    }
+
+    private CompletionStage<Plan> callSolver(Problem problem) {
+      var answer = new CompletableFuture<Plan>();
+      var stop = new StopSignal();
+      Timers.Timer overdue = handle.timers().schedule(problem.timeLimit().plus(GRACE), () -> stop.fire("the time limit has passed"));
+      Timers.Timer abandoned = handle.timers().schedule(problem.timeLimit().plus(GRACE.multipliedBy(3)),
+          () -> answer.completeExceptionally(new SolverException("no answer within the time limit")));
+      cancellation.onCancel(() -> {
+        stop.fire("the run was cancelled");
+        answer.complete(Plan.EMPTY);
+      });
+      CompletableFuture.completedStage(problem)
+          .thenCompose(given -> solver.solve(given, handle.workExecutor(), stop))
+          .handle((plan, failure) -> failure == null ? answer.complete(plan) : answer.completeExceptionally(failure));
+      return answer.whenComplete((plan, failure) -> {
+        overdue.cancel();
+        abandoned.cancel();
+      });
+    }
+
+    private void validate(Problem problem, Plan plan) {
+      if (plan.isEmpty()) {
+        end(Kind.NO_PLAN, lastRejection.isEmpty() ? "the solver found no plan" : "the solver found no other plan after " + lastRejection);
+        return;
+      }
+      onValidating.run();
+      int moves = plan.victims().size();
+      Verdict verdict = moves > problem.maxMoves()
+          ? new Verdict.Rejected("V0", "the plan's number of moves is " + moves + ", and the limit is " + problem.maxMoves(), List.of())
+          : validator.validate(plan, problem.goal(), cancellation);
+      if (verdict instanceof Verdict.Valid valid) {
+        result.complete(new Result(Kind.VALID, valid.plan(), "", rounds));
+      } else if (verdict instanceof Verdict.Rejected rejected) {
+        lastRejection = rejected.check() + ": " + rejected.reason();
+        if (rounds == MAX_ROUNDS || new HashSet<>(problem.cuts()).containsAll(rejected.cuts())) {
+          end(Kind.REJECTED, lastRejection);
+        } else {
+          solve(problem.plusCuts(widened(rejected.cuts(), problem.snapshot())));
+        }
+      }
+    }
+
+    private List<Cut> widened(List<Cut> cuts, PlanSnapshot snapshot) {
+      List<Cut> all = new ArrayList<>(cuts);
+      for (String pod : cuts.stream().map(Cut::pod).distinct().toList()) {
+        if (rejections.merge(pod, 1, Integer::sum) >= MAX_REJECTIONS_OF_POD) {
+          snapshot.nodes().forEach(node -> all.add(new Cut(pod, node.name(), List.of())));
+        }
+      }
+      return all;
+    }
+
+    private void end(Kind kind, String reason) {
+      result.complete(new Result(kind, Plan.EMPTY, reason, rounds));
+    }
+  }
+
+  private static String message(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
+    return cause instanceof SolverException ? String.valueOf(cause.getMessage()) : cause.toString();
+  }
+}

@@ -1,0 +1,36 @@
+package io.berth.opsche.solver;
+
+import io.berth.framework.Cancellation;
+import java.time.Duration;
+
+/** A time limit expressed in search steps. A step is one look at a node or a pod. */
+final class WorkBudget {
+  /** Low enough that a slow machine finishes within the limit; {@code benchmarks/opsche-snapshot} prints the time actually used. */
+  private static final long STEPS_PER_MILLISECOND = 20_000;
+
+  private final long total;
+  private final Cancellation stop;
+  private long used;
+
+  WorkBudget(Duration limit, Cancellation stop) {
+    this.total = Math.max(1, Math.min(limit.toMillis(), Integer.MAX_VALUE)) * STEPS_PER_MILLISECOND;
+    this.stop = stop;
+  }
+
+  void spend(int steps) {
+    used += steps;
+  }
+
+  long used() {
+    return used;
+  }
+
+  /** Returns the steps left; none once the search is stopped. */
+  long remaining() {
+    return isStopped() ? 0 : Math.max(0, total - used);
+  }
+
+  boolean isStopped() {
+    return stop.isCancelled();
+  }
+}

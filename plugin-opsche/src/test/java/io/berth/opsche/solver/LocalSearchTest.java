@@ -1,0 +1,118 @@
+package io.berth.opsche.solver;
+
+import static io.berth.opsche.FakeCluster.replica;
+import static io.berth.testkit.Fixtures.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.Cancellation;
+import io.berth.opsche.FakeCluster;
+import io.berth.opsche.plan.Goal;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Verdict;
+import io.berth.testkit.AffinityKind;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class LocalSearchTest {
+  private final FakeCluster cluster = new FakeCluster();
+
+  private static List<String> solve(Problem problem) {
+    return FakeCluster.steps(new LocalSearch().search(problem, Cancellation.NEVER));
+  }
+
+  @Test
+  void findsTheOneMoveOfThePapersFirstFigure() {
+    assertThat(solve(FakeCluster.oneMove().problem())).containsExactly("pod4>n2", "pod3>n1");
+  }
+
+  @Test
+  void evictsALowerPriorityUnlessThePodNeverPreempts() {
+    cluster.nodes(10).put(replica("low", 6).on("n1"), replica("high", 7).priority(1));
+    assertThat(solve(cluster.problem())).containsExactly("low>", "high>n1");
+    assertThat(solve(cluster.put(replica("high", 7).priority(1).preemptionPolicy("Never")).problem())).isEmpty();
+    assertThat(solve(cluster.put(replica("high", 7)).problem())).isEmpty();
+  }
+
+  @Test
+  void evictsNothingOnANodeThatWasOnlyTried() {
+    cluster.nodes(4, 4).put(replica("v1", 2).on("n1"), replica("top", 2).priority(9).on("n1"), replica("v2", 4).on("n2"));
+    assertThat(solve(cluster.put(replica("p", 4).priority(5)).problem())).containsExactly("v2>", "p>n2");
+  }
+
+  @Test
+  void movesAPeerIntoTheRoomOfAnEvictedPod() {
+    cluster.nodes(6, 3).put(replica("peer", 3).priority(1).on("n1"), replica("low", 3).on("n2"), replica("p", 6).priority(1));
+    assertThat(solve(cluster.problem())).containsExactlyInAnyOrder("p>n1", "peer>n2", "low>");
+  }
+
+  @Test
+  void findsAChainOfThreeMovesWithinTheLimitOnMoves() {
+    cluster.nodes(8, 7, 6, 5).put(replica("a", 7).on("n1"), replica("b", 6).on("n2"), replica("c", 5).on("n3"), replica("p", 8));
+    assertThat(solve(cluster.problem())).containsExactly("p>n1", "a>n2", "b>n3", "c>n4");
+    assertThat(solve(cluster.problem().withMaxMoves(2))).isEmpty();
+  }
+
+  @Test
+  void doesNotMoveAHigherPriority() {
+    assertThat(solve(FakeCluster.oneMove().put(replica("pod4", 7).priority(-1)).problem())).isEmpty();
+  }
+
+  @Test
+  void movesTheYoungerPodUnlessItsBudgetForbids() {
+    Instant now = cluster.handle.timers().now();
+    cluster.nodes(4, 4).put(replica("old", 2).startTime(now.minusSeconds(9000)).on("n2"), replica("p", 4));
+    cluster.put(replica("young", 2).label("app", "web").startTime(now.minusSeconds(60)).on("n1"));
+    assertThat(solve(cluster.problem())).containsExactly("p>n1", "young>n2");
+    assertThat(solve(cluster.budget("web", 0).problem())).containsExactly("p>n2", "old>n1");
+  }
+
+  @Test
+  void movesAnAntiAffinePodOutOfTheZoneFromAnotherNode() {
+    cluster.put(node("n1").cpu("4").label("zone", "a")).put(node("n2").cpu("1").label("zone", "a"));
+    cluster.put(node("n3").cpu("1").label("zone", "b")).put(replica("x", 1).label("app", "x").on("n2"));
+    cluster.put(replica("p", 4).podAntiAffinityIn("app", "zone", AffinityKind.REQUIRED, "x"));
+    assertThat(solve(cluster.problem())).containsExactly("p>n1", "x>n3");
+  }
+
+  @Test
+  void emptiesACordonedNodeAndLeavesItsDaemonPod() {
+    cluster.nodes(4, 4).put(node("n1").cpu("4").unschedulable(true));
+    cluster.put(replica("a", 2).on("n1"), replica("agent", 1).ownerReference("apps/v1", "DaemonSet", "agent").on("n1"));
+    assertThat(solve(cluster.problem().withGoal(Goal.empty(List.of("n1"))))).containsExactly("a>n2");
+    assertThat(solve(cluster.put(replica("b", 3).on("n1")).problem().withGoal(Goal.empty(List.of("n1"))))).isEmpty();
+  }
+
+  @Test
+  void replacesSmallNodesByALargeEmptyOne() {
+    cluster.nodes(2, 2, 2, 6).put(replica("a", 2).on("n1"), replica("b", 2).on("n2"), replica("c", 2).on("n3"));
+    Problem problem = cluster.problem().withGoal(Goal.FEWEST_NODES);
+    assertThat(solve(problem)).containsExactlyInAnyOrder("a>n4", "b>n4", "c>n4");
+    assertThat(solve(problem.withMaxMoves(2))).hasSize(2);
+    assertThat(solve(problem.withMaxMoves(1))).isEmpty();
+  }
+
+  @Test
+  void aStopAtAnyMomentLeavesAValidPlanOrNone() {
+    FakeCluster given = FakeCluster.oneMove().put(replica("small", 1));
+    Set<Integer> placed = new TreeSet<>();
+    for (int polls = 0; polls < 150; polls++) {
+      var left = new AtomicInteger(polls);
+      Plan plan = new LocalSearch().search(given.problem(), new Cancellation() {
+        @Override
+        public String reason() {
+          return left.getAndDecrement() > 0 ? null : "stop";
+        }
+
+        @Override
+        public void onCancel(Runnable action) {}
+      });
+      assertThat(plan.isEmpty() || given.validate(plan, Goal.PLACE_PENDING) instanceof Verdict.Valid).isTrue();
+      placed.add(plan.placements().size());
+    }
+    assertThat(placed).containsExactly(0, 1, 2);
+  }
+}
