@@ -37,6 +37,34 @@ final class ClaimChecks {
   void run() throws InterruptedException {
     world.namespace(NAMESPACE);
     checks.checkSince(36, world, "claims for extended resources: created, allocated, named in the pod, deleted", this::specialClaim);
+    checks.checkSince(36, world, "claims: an allocation with shared capacity and tolerations survives protobuf", this::everyFieldType);
+  }
+
+  private void everyFieldType() throws InterruptedException {
+    ResourceClaim wanted = world.client().getKubernetesSerialization().unmarshal("""
+        metadata: {name: every-type, namespace: claims}
+        spec:
+          devices:
+            requests: [{name: gpu, exactly: {deviceClassName: gpu}}]
+            config: [{opaque: {driver: other.example.com, parameters: {when: "a < b"}}}]
+        status:
+          allocation:
+            allocationTimestamp: "2026-01-02T03:04:05Z"
+            nodeSelector: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [n1]}]}]}
+            devices:
+              config: [{source: FromClass, requests: [gpu], opaque: {driver: other.example.com, parameters: {list: [1, 0.5, "&"]}}}]
+              results:
+              - {request: gpu, driver: other.example.com, pool: p, device: d, adminAccess: false,
+                 shareID: 11111111-2222-4333-8444-555555555555, consumedCapacity: {memory: 4Gi, cores: 500m},
+                 tolerations: [{key: hot, operator: Exists, effect: NoExecute, tolerationSeconds: -1}]}
+        """, ResourceClaim.class);
+    ResourceClaim claim = World.done(answer(cluster.create(ResourceKind.RESOURCE_CLAIMS, wanted)));
+    claim.setStatus(wanted.getStatus());
+    ResourceClaim allocated = World.done(answer(cluster.updateStatus(ResourceKind.RESOURCE_CLAIMS, claim)));
+    expectEquals(wanted.getStatus(), allocated.getStatus(), "the status");
+    allocated.getStatus().setAllocation(null);
+    ResourceClaim freed = World.done(answer(cluster.updateStatus(ResourceKind.RESOURCE_CLAIMS, allocated)));
+    expect(freed.getStatus().getAllocation() == null, "the claim is still allocated");
   }
 
   private void specialClaim() throws InterruptedException {

@@ -30,6 +30,7 @@ public final class Main {
       new WriteChecks(world, checks).run();
       new ClaimChecks(world, checks).run();
       new WatchChecks(world, checks).run();
+      new CustomKindChecks(world, checks).run();
       new ControllerChecks(world, checks).run();
       new RunChecks(world, checks, berth).run();
     } catch (Checks.Failure e) {
