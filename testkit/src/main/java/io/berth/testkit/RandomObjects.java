@@ -1,6 +1,7 @@
 package io.berth.testkit;
 
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -14,10 +15,19 @@ public final class RandomObjects {
   private static final String[] EFFECTS = {"NoSchedule", "NoExecute", "PreferNoSchedule"};
 
   private final RandomGenerator random;
+  private final UnaryOperator<PodFixture> shapePod;
+  private final UnaryOperator<NodeFixture> shapeNode;
 
   /** Objects from this chance. */
   public RandomObjects(RandomGenerator random) {
+    this(random, UnaryOperator.identity(), UnaryOperator.identity());
+  }
+
+  /** Creates a generator that passes each pod and node through a function before returning it. */
+  public RandomObjects(RandomGenerator random, UnaryOperator<PodFixture> shapePod, UnaryOperator<NodeFixture> shapeNode) {
     this.random = random;
+    this.shapePod = shapePod;
+    this.shapeNode = shapeNode;
   }
 
   /** A node; some lack a zone, are tainted or cordoned. */
@@ -47,7 +57,7 @@ public final class RandomObjects {
     if (chance(40)) {
       node.image("image" + random.nextInt(3), random.nextLong(1, 1000) * 1024 * 1024);
     }
-    return node;
+    return shapeNode.apply(node);
   }
 
   /** A pod without a node; most ask for something. */
@@ -61,7 +71,7 @@ public final class RandomObjects {
     if (chance(25)) {
       spread(pod);
     }
-    return pod;
+    return shapePod.apply(pod);
   }
 
   /** A cache of random nodes with random pods on them, whether they fit there or not. */

@@ -5,11 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.SnapshotListener;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeCache;
 import io.berth.testkit.FakeHandle;
+import io.berth.testkit.NodeFixture;
+import io.berth.testkit.PodFixture;
 import io.berth.testkit.RandomObjects;
 import io.berth.testkit.SeededCases;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +28,9 @@ import org.junit.jupiter.api.Test;
  * @param <P> the plugin's class
  */
 public abstract class PluginContract<P extends Plugin> {
+  /** The engine's limit on a wait in Permit. */
+  static final Duration LONGEST_WAIT = Duration.ofMinutes(15);
+
   /** For the subclasses, which are test classes. */
   protected PluginContract() {}
 
@@ -34,12 +47,50 @@ public abstract class PluginContract<P extends Plugin> {
     // most plugins need nodes and pods only
   }
 
+  /** Adds what the plugin reads, such as labels or requests, to a random pod. Called for waiting and for placed pods. */
+  protected PodFixture shapePod(PodFixture pod, RandomGenerator random) {
+    return pod;
+  }
+
+  /** Adds what the plugin reads, such as labels or resources, to a random node. Also called for each new version of a node. */
+  protected NodeFixture shapeNode(NodeFixture node, RandomGenerator random) {
+    return node;
+  }
+
+  /**
+   * Returns random versions of the other objects that the plugin reads, such as a ConfigMap; none by default. They exist when the plugin
+   * is created. Contracts about events call this again, and update, delete and create the objects of the same names.
+   */
+  protected List<? extends HasMetadata> otherObjects(RandomGenerator random) {
+    return List.of();
+  }
+
   /** The plugin with what it sees. */
   protected record Bench<P extends Plugin>(P plugin, FakeHandle handle, FakeCache cache, RandomObjects objects, RandomGenerator random) {}
 
   /** Checks something on all cases. */
   protected final void onEachCase(Check<P> check) {
     SeededCases.of(cases()).check(random -> check.on(bench(random)));
+  }
+
+  /** Checks all cases, and fails if the check applied to none, since it would then prove nothing. */
+  final void onEachCaseExpectingSome(String what, Predicate<Bench<P>> check) {
+    var applied = new ArrayList<Boolean>();
+    onEachCase(bench -> applied.add(check.test(bench)));
+    assertThat(applied.contains(true) || Long.getLong(SeededCases.SEED_PROPERTY) != null)
+        .withFailMessage("no random pod %s; override shapePod, shapeNode or otherObjects to add what the plugin reads", what)
+        .isTrue();
+  }
+
+  static PodInfo randomPod(Bench<?> bench) {
+    return bench.objects().pod("p").info(bench.handle().effectiveRequests());
+  }
+
+  static void assertSuccessOrReason(String method, @Nullable Status status) {
+    if (status == null || status.isSkip() || status.isWait()) {
+      throw new AssertionError(method + " returned " + status + ", but only SUCCESS lets the pod go on");
+    }
+    assertThat(status.isSuccess() || !status.message().isBlank()).withFailMessage("%s must give a reason for users", method).isTrue();
   }
 
   /** What is checked on a case. */
@@ -51,10 +102,11 @@ public abstract class PluginContract<P extends Plugin> {
 
   /** A plugin in a random cluster that it has seen. */
   protected final Bench<P> bench(RandomGenerator random) {
-    RandomObjects objects = new RandomObjects(random);
+    RandomObjects objects = new RandomObjects(random, pod -> shapePod(pod, random), node -> shapeNode(node, random));
     FakeCache cache = objects.cache(random.nextInt(1, 8), random.nextInt(20));
     FakeHandle handle = new FakeHandle(cache);
     prepare(handle, random);
+    otherObjects(random).forEach(object -> handle.objects(Wakeups.kindOf(object)).add(object));
     P plugin = create(handle);
     handle.running(plugin);
     if (plugin instanceof SnapshotListener listener) {

@@ -8,7 +8,7 @@ import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import org.junit.jupiter.api.Test;
 
-/** What holds for a Reserve plugin: what was taken is given back, once, however often that is asked for. */
+/** The contract of a Reserve plugin: a reservation is released exactly once, by unreserve or when the bound pod is deleted. */
 public abstract class ReserveContract<P extends ReservePlugin> extends PluginContract<P> {
   /** For the subclasses, which are test classes. */
   protected ReserveContract() {}
@@ -49,6 +49,25 @@ public abstract class ReserveContract<P extends ReservePlugin> extends PluginCon
           bench.plugin().unreserve(state, pod, "n0");
           bench.plugin().unreserve(state, pod, "n0");
           assertThat(books(bench.plugin())).as("twice").isEqualTo(books);
+        });
+  }
+
+  @Test
+  void aPodThatIsBoundAndThenDeletedLeavesTheBooks() {
+    onEachCase(
+        bench -> {
+          var attempt = new Attempt(bench, randomPod(bench));
+          Object unprepared = books(bench.plugin());
+          before(bench, attempt.state, attempt.pending);
+          Object prepared = books(bench.plugin());
+          if (attempt.reserve()) {
+            attempt.bind();
+            attempt.delete();
+            bench.handle().time().advance(LONGEST_WAIT); // Entries may expire.
+            assertThat(books(bench.plugin()))
+                .as("unreserve is never called for a bound pod; release it when the pod is deleted, or use handle.usage")
+                .isIn(unprepared, prepared);
+          }
         });
   }
 

@@ -4,6 +4,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.NodeScoreList;
+import io.berth.framework.PostBindPlugin;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.PreFilterPlugin;
@@ -26,7 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** At most two pods of a pod's application on a node. Well-behaved; subclasses spoil one thing each. */
-class CountingPlugin implements PreFilterPlugin, FilterPlugin, ScorePlugin, ReservePlugin, EnqueueExtensions {
+class CountingPlugin implements PreFilterPlugin, FilterPlugin, ScorePlugin, ReservePlugin, PostBindPlugin, EnqueueExtensions {
   private static final StateKey<Counts> COUNTS = StateKey.of("Counting");
 
   final Set<String> reserved = new TreeSet<>();
@@ -110,6 +111,11 @@ class CountingPlugin implements PreFilterPlugin, FilterPlugin, ScorePlugin, Rese
 
   @Override
   public void unreserve(CycleState state, PodInfo pod, String nodeName) {
+    reserved.remove(pod.uid());
+  }
+
+  @Override
+  public void postBind(CycleState state, PodInfo pod, String nodeName) {
     reserved.remove(pod.uid());
   }
 

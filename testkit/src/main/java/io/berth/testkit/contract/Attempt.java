@@ -1,0 +1,97 @@
+package io.berth.testkit.contract;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.PostBindPlugin;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.ReservePlugin;
+import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
+import io.berth.testkit.FakeInformer;
+import io.berth.testkit.contract.PluginContract.Bench;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+
+/** One attempt to place a pod on node n0. Each step changes the fakes, and calls the plugin, as the engine would. */
+final class Attempt {
+  static final String NODE = "n0";
+
+  final CycleState state = new CycleState();
+  final PodInfo pending;
+
+  /** The pod with its node, as Reserve and later extension points receive it. */
+  final PodInfo assumed;
+
+  private final Bench<?> bench;
+  private final FakeInformer<Pod> pods;
+
+  Attempt(Bench<?> bench, PodInfo pending) {
+    this.bench = bench;
+    this.pending = pending;
+    this.assumed = pending.withNodeName(NODE);
+    this.pods = bench.handle().objects(ResourceKind.PODS);
+  }
+
+  /** Returns whether the plugin's PreFilter and Filter, if it has them, accept the node. */
+  static boolean fits(Bench<?> bench, CycleState state, PodInfo pod, String node) {
+    Snapshot snapshot = bench.cache().snapshot();
+    PreFilterDecision decision =
+        bench.plugin() instanceof PreFilterPlugin plugin ? plugin.preFilter(state, pod, snapshot) : PreFilterDecision.allNodes();
+    if (decision instanceof PreFilterDecision.Reject || (decision instanceof PreFilterDecision.Only only && !only.names().contains(node))) {
+      return false;
+    }
+    return decision instanceof PreFilterDecision.Skip
+        || !(bench.plugin() instanceof FilterPlugin filter)
+        || filter.filter(state, pod, bench.cache().node(node)).isSuccess();
+  }
+
+  /** Runs the cycle up to and including Reserve, and returns whether the pod got through. */
+  boolean schedule() {
+    Wakeups.addIfAbsent(pods, pending.pod());
+    return fits(bench, state, pending, NODE) && reserve();
+  }
+
+  boolean reserve() {
+    Wakeups.addIfAbsent(pods, pending.pod());
+    bench.cache().put(assumed);
+    boolean reserved = !(bench.plugin() instanceof ReservePlugin plugin) || plugin.reserve(state, assumed, NODE).isSuccess();
+    if (!reserved) {
+      unreserve();
+    }
+    return reserved;
+  }
+
+  void unreserve() {
+    if (bench.plugin() instanceof ReservePlugin plugin) {
+      plugin.unreserve(state, assumed, NODE);
+    }
+    bench.cache().remove(assumed);
+  }
+
+  void bind() {
+    if (bench.plugin() instanceof PostBindPlugin plugin) {
+      plugin.postBind(state, assumed, NODE);
+    }
+    Pod bound = new PodBuilder(pending.pod()).editSpec().withNodeName(NODE).endSpec().build();
+    pods.update(bound);
+    bench.cache().put(PodInfo.of(bound, bench.handle().effectiveRequests()));
+    settle();
+  }
+
+  void delete() {
+    pods.delete(requireNonNull(pods.get(pending.namespace(), pending.name())));
+    if (bench.cache().node(NODE).pod(assumed.uid()) != null) {
+      bench.cache().remove(assumed);
+    }
+    settle();
+  }
+
+  private void settle() {
+    bench.cache().snapshot();
+    bench.handle().time().run();
+  }
+}
