@@ -58,6 +58,11 @@
       </dependency>
       <dependency>
         <groupId>io.berth</groupId>
+        <artifactId>berth-admission-resize</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.berth</groupId>
         <artifactId>berth-plugin-defaultpreemption</artifactId>
         <version>${project.version}</version>
       </dependency>
