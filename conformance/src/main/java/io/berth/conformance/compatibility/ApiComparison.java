@@ -1,0 +1,88 @@
+package io.berth.conformance.compatibility;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.stream.Collectors;
+
+/** Finds the changes between two versions that break the source or the byte code of a program. */
+final class ApiComparison {
+  private final List<String> breaks = new ArrayList<>();
+
+  private ApiComparison() {}
+
+  /** Returns one line for each incompatible change of a public type. */
+  static List<String> breaks(Build released, Build current) throws IOException, ClassNotFoundException {
+    var options = new JarArchiveComparatorOptions();
+    options.setAccessModifier(AccessModifier.PROTECTED);
+    options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+    options.setOldClassPath(released.classPath());
+    options.setNewClassPath(current.classPath());
+    Map<String, List<String>> before = recordComponents(released);
+    Map<String, List<String>> after = recordComponents(current);
+
+    var comparison = new ApiComparison();
+    for (JApiClass type : new JarArchiveComparator(options).compare(archive(released), archive(current))) {
+      String name = type.getFullyQualifiedName();
+      List<String> components = before.get(name);
+      if (components != null) {
+        comparison.addMembers(name, type);
+        // japicmp accepts a new component if the old constructor stays, but record patterns no longer compile.
+        if (!components.equals(after.getOrDefault(name, components))) {
+          comparison.breaks.add(name + ": RECORD_COMPONENTS_CHANGED");
+        }
+      }
+    }
+    return List.copyOf(comparison.breaks);
+  }
+
+  private void addMembers(String name, JApiClass type) {
+    add(name, type);
+    add(name, type.getSuperclass());
+    type.getInterfaces().forEach(implemented -> add(name + " implements " + implemented.getFullyQualifiedName(), implemented));
+    type.getConstructors().forEach(constructor -> add(name + ".<init>", constructor));
+    type.getMethods().forEach(method -> add(name + "." + method.getName(), method));
+    type.getFields().forEach(field -> add(name + "." + field.getName(), field));
+  }
+
+  private void add(String name, JApiCompatibility element) {
+    element.getCompatibilityChanges().stream()
+        .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
+        .forEach(change -> breaks.add(name + ": " + change.getType()));
+  }
+
+  /** Returns the components of every public type by its name; the list is empty for a type that is not a record. */
+  private static Map<String, List<String>> recordComponents(Build build) throws IOException, ClassNotFoundException {
+    return build.publicTypes().stream().collect(Collectors.toMap(Class::getName, ApiComparison::recordComponents));
+  }
+
+  private static List<String> recordComponents(Class<?> type) {
+    return type.isRecord() ? Arrays.stream(type.getRecordComponents()).map(RecordComponent::toString).toList() : List.of();
+  }
+
+  /** Packs all modules into one archive, so that a class may move to a module that its old module depends on. */
+  private static JApiCmpArchive archive(Build build) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (var jar = new JarOutputStream(bytes)) {
+      for (Map.Entry<String, Path> file : build.classFiles().entrySet()) {
+        jar.putNextEntry(new JarEntry(file.getKey().replace('.', '/') + ".class"));
+        Files.copy(file.getValue(), jar);
+      }
+    }
+    return new JApiCmpArchive(bytes.toByteArray(), "n.a.", build.root().toString());
+  }
+}

@@ -1,0 +1,138 @@
+package io.berth.conformance.compatibility;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Runs the checks of {@code conformance/compatibility}. */
+public final class Main {
+  private static final String BERTH = "io.berth.app.Main";
+  private static final Pattern OPTION = Pattern.compile("(?<=\\s)--?[a-zA-Z][a-z0-9-]*(?=[=,\\[]| {2})");
+  private static final Pattern SUBCOMMAND = Pattern.compile("(?m)(?<=^ {2})[a-z]+(?= {2})");
+
+  private final Build released;
+  private final Build current;
+  private final Path scratch;
+  private int passed;
+  private int failed;
+
+  private Main(Build released, Build current, Path scratch) {
+    this.released = released;
+    this.current = current;
+    this.scratch = scratch;
+  }
+
+  /** Takes the root and the class path of the release, the same of the working tree, and an empty folder. */
+  public static void main(String[] args) throws IOException {
+    var main = new Main(build(args[0], args[1]), build(args[2], args[3]), Path.of(args[4]));
+    main.check("public types", main::compareTypes);
+    main.check("generated program", main::runGeneratedProgram);
+    main.check("samples", main::runSamples);
+    main.check("command line", () -> main.compareOptions(List.of()) + " options");
+    for (Path recording : Build.filesUnder(main.current.root().resolve("conformance/recordings"), ".berth")) {
+      main.check(main.current.root().relativize(recording).toString(), () -> main.replay(recording));
+    }
+    System.out.println(main.passed + " passed, " + main.failed + " failed");
+    System.exit(main.failed == 0 ? 0 : 1);
+  }
+
+  private static Build build(String root, String classPath) {
+    return new Build(Path.of(root), List.of(classPath.split(File.pathSeparator)));
+  }
+
+  private void check(String name, Callable<String> check) {
+    try {
+      System.out.println("ok      " + name + ": " + check.call());
+      passed++;
+    } catch (Exception e) {
+      System.out.println("FAILED  " + name + ": " + e);
+      failed++;
+    }
+  }
+
+  private String compareTypes() throws IOException, ClassNotFoundException {
+    List<String> breaks = ApiComparison.breaks(released, current);
+    require(breaks.isEmpty(), "incompatible changes\n" + String.join("\n", breaks));
+    return released.publicTypes().size() + " compared";
+  }
+
+  private String runGeneratedProgram() throws IOException, ClassNotFoundException, InterruptedException {
+    Path sources = Files.createTempDirectory(scratch, "sources");
+    Files.writeString(sources.resolve(ApiProgram.MAIN_CLASS + ".java"), ApiProgram.source(released.publicTypes()));
+    return current.with(compileForBoth(sources)).run(ApiProgram.MAIN_CLASS, List.of());
+  }
+
+  /** Runs the release's samples that need no arguments. */
+  private String runSamples() throws IOException, InterruptedException {
+    Path sources = released.root().resolve("examples/src/main/java");
+    Path classes = compileForBoth(sources);
+    int count = 0;
+    for (Path file : Build.filesUnder(sources, ".java")) {
+      String source = Files.readString(file);
+      if (source.contains("void main(") && !source.contains("(args)")) {
+        current.with(classes).run(Build.className(sources.relativize(file)), List.of());
+        count++;
+      }
+    }
+    return count + " ran";
+  }
+
+  /** Returns the classes that were compiled against the release. */
+  private Path compileForBoth(Path sources) throws IOException {
+    Path classes = Files.createTempDirectory(scratch, "released");
+    released.compile(sources, classes);
+    current.compile(sources, Files.createTempDirectory(scratch, "current"));
+    return classes;
+  }
+
+  /** Checks that a command and its subcommands still have their options, and returns the number of options. */
+  private int compareOptions(List<String> command) throws IOException, InterruptedException {
+    String help = released.run(BERTH, plus(command, "--help"));
+    Set<String> missing = matches(OPTION, help);
+    int count = missing.size();
+    missing.removeAll(matches(OPTION, current.run(BERTH, plus(command, "--help"))));
+    require(missing.isEmpty(), "berth " + String.join(" ", command) + " no longer has " + missing);
+    int list = help.indexOf("Commands:");
+    for (String subcommand : matches(SUBCOMMAND, list < 0 ? "" : help.substring(list))) {
+      count += compareOptions(plus(command, subcommand));
+    }
+    return count;
+  }
+
+  /** Replays NAME.berth with the options in NAME.options, if any. The last line must begin with the text in NAME.expected. */
+  private String replay(Path recording) throws IOException, InterruptedException {
+    String name = recording.toString().replaceFirst("\\.berth$", "");
+    List<String> arguments = new ArrayList<>(List.of("simulate", "--replay", recording.toString()));
+    if (Files.exists(Path.of(name + ".options"))) {
+      arguments.addAll(Files.readAllLines(Path.of(name + ".options")));
+    }
+    String expected = Files.readString(Path.of(name + ".expected")).strip();
+    String last = current.run(BERTH, arguments).lines().reduce("", (earlier, later) -> later);
+    require(last.startsWith(expected), "expected \"" + expected + "\", but it ended with \"" + last + "\"");
+    return last;
+  }
+
+  private static Set<String> matches(Pattern pattern, String text) {
+    return new TreeSet<>(pattern.matcher(text).results().map(MatchResult::group).toList());
+  }
+
+  private static List<String> plus(List<String> words, String last) {
+    List<String> all = new ArrayList<>(words);
+    all.add(last);
+    return all;
+  }
+
+  private static void require(boolean condition, String otherwise) {
+    if (!condition) {
+      throw new IllegalStateException(otherwise);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.berth.conformance.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The compatibility checks find each change that a release forbids. */
+final class CompatibilityTest {
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      class A { public void m() {} } | class A {}                                                 | METHOD_REMOVED
+      interface A {}                 | interface A { void m(); }                                  | METHOD_ADDED_TO_INTERFACE
+      class A {}                     | class B {}                                                 | CLASS_REMOVED
+      record A(int a) {}             | record A(int a, int b) { public A(int a) { this(a, 0); } } | RECORD_COMPONENTS_CHANGED
+      """)
+  void reportsAnIncompatibleChange(String before, String after, String change) throws Exception {
+    assertThat(ApiComparison.breaks(build(before), build(after))).anyMatch(line -> line.endsWith(change));
+  }
+
+  @Test
+  void acceptsNewTypesAndDefaultMethods() throws Exception {
+    assertThat(ApiComparison.breaks(build("interface A {}"), build("interface A { default void m() {} } class B {}"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      enum A { X }                                     | enum A { X, Y }
+      sealed interface A {} record X() implements A {} | sealed interface A {} record X() implements A {} record Y() implements A {}
+      """)
+  void theGeneratedProgramStopsCompilingWhenACaseIsAdded(String before, String after) throws Exception {
+    Build released = build(before);
+    Build current = build(after);
+    Path program = Files.createDirectory(folder.resolve("program"));
+    Files.writeString(program.resolve(ApiProgram.MAIN_CLASS + ".java"), ApiProgram.source(released.publicTypes()));
+
+    released.compile(program, program);
+    assertThatIllegalStateException().isThrownBy(() -> current.compile(program, program)).withMessageContaining("switch (value)");
+  }
+
+  private Build build(String members) throws IOException {
+    Path root = Files.createTempDirectory(folder, "version");
+    Files.writeString(root.resolve("Api.java"), "package library; public interface Api { " + members + " }");
+    Path classes = root.resolve("module/target/classes");
+    var build = new Build(root, List.of(classes.toString()));
+    build.compile(root, classes);
+    return build;
+  }
+}
