@@ -16,6 +16,10 @@
   <dependencies>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-app</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-framework-api</artifactId>
     </dependency>
     <dependency>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What a stranger writes to use Berth: the bill of materials and the modules they want. -->
+<!-- A project that uses Berth. The script "run" inserts other BOMs and dependencies at the three markers. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>com.example</groupId>
@@ -11,6 +11,7 @@
   </properties>
   <dependencyManagement>
     <dependencies>
+      <!--first-->
       <dependency>
         <groupId>io.berth</groupId>
         <artifactId>berth-bom</artifactId>
@@ -18,21 +19,15 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!--last-->
     </dependencies>
   </dependencyManagement>
   <dependencies>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-scheduler</artifactId>
+      <artifactId>berth-app</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
-      <artifactId>berth-default-profile</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
-      <artifactId>berth-simulator</artifactId>
-    </dependency>
+    <!--dependency-->
   </dependencies>
   <build>
     <plugins>
@@ -50,6 +45,47 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.5.4</version>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.4.2</version>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <mainClass>MyScheduler</mainClass>
+                </transformer>
+              </transformers>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.DSA</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

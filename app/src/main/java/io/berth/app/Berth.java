@@ -5,6 +5,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.config.ArgsReader;
+import io.berth.framework.config.LibraryVersions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
@@ -34,6 +35,7 @@ public final class Berth {
 
   /** Returns the command with the built-in plugins. */
   public static Berth command() {
+    LibraryVersions.check();
     return new Berth();
   }
 

@@ -24,7 +24,8 @@ public final class LibraryVersions {
   private record Library(String group, String artifact, String className) {}
 
   private static final Library MODEL = new Library("io.fabric8", "kubernetes-model-core", "io.fabric8.kubernetes.api.model.Pod");
-  private static final Library CLIENT = new Library("io.fabric8", "kubernetes-client-api", "io.fabric8.kubernetes.client.KubernetesClient");
+  private static final Library CLIENT =
+      new Library("io.fabric8", "kubernetes-client", "io.fabric8.kubernetes.client.impl.KubernetesClientImpl");
   private static final Library DATABIND = new Library("tools.jackson.core", "jackson-databind", "tools.jackson.databind.ObjectMapper");
   private static final Library ANNOTATIONS =
       new Library("com.fasterxml.jackson.core", "jackson-annotations", "com.fasterxml.jackson.annotation.JsonProperty");
