@@ -4,6 +4,7 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.profile.DefaultProfile;
+import io.berth.resize.plugins.QueueCapacity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class PluginRegistry {
     for (String name : DefaultProfile.names()) {
       registry = registry.with(name, args -> DefaultProfile.factory(name, args)).withWeight(name, DefaultProfile.weight(name));
     }
+    registry = registry.with(QueueCapacity.NAME, QueueCapacity::factory).offByDefault(QueueCapacity.NAME);
     return registry;
   }
 

@@ -3,6 +3,7 @@ package io.berth.benchmarks.micro;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Snapshot;
+import io.berth.resize.queues.QueueResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,15 @@ class MicroBenchmarksTest {
     } finally {
       benchmark.tearDown();
     }
+  }
+
+  @Test
+  void aResizeReachesTheRootQueue() {
+    QueueAccountingBenchmark benchmark = new QueueAccountingBenchmark();
+    benchmark.podCount = 20;
+
+    benchmark.setUp();
+    assertThat(benchmark.update().allocatedNonPreemptible().get(QueueResource.CPU).longValue()).isBetween(21_000L, 27_000L);
   }
 
   @Test
