@@ -82,6 +82,15 @@ public final class InMemoryCluster implements Cluster {
     return new Builder(timers, executor);
   }
 
+  /**
+   * Registers a kind after the cluster was built; see {@link Builder#kind}.
+   *
+   * @throws IllegalArgumentException if the same API version and kind are registered with another class
+   */
+  public void register(ResourceKind<?> kind) {
+    kinds.register(kind);
+  }
+
   // Reading and changing at once.
 
   /** Adds an object as it is, status, UID and times included; what is missing is filled in. */

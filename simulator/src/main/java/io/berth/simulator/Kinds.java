@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Finds the kind of an object: from the class's annotations, or for generic objects from those that were registered. */
 final class Kinds {
@@ -13,13 +14,27 @@ final class Kinds {
   private final List<ResourceKind<?>> registered;
 
   Kinds(List<ResourceKind<?>> registered) {
-    this.registered = List.copyOf(registered);
+    this.registered = new CopyOnWriteArrayList<>(registered);
+  }
+
+  synchronized void register(ResourceKind<?> kind) {
+    if (registered.contains(kind)) {
+      return;
+    }
+    for (ResourceKind<?> other : registered) {
+      if (other.apiVersion().equals(kind.apiVersion()) && other.kind().equals(kind.kind())) {
+        throw new IllegalArgumentException(
+            kind + " is read both as " + other.type().getName() + " and as " + kind.type().getName()
+                + "; in a simulation all plugins must use the same ResourceKind for it");
+      }
+    }
+    registered.add(kind);
   }
 
   @SuppressWarnings("unchecked") // the kind is made for the object's class
   <T extends HasMetadata> ResourceKind<T> of(T object) {
     for (ResourceKind<?> kind : registered) {
-      if (kind.type() == object.getClass() && (kind.type() != GenericKubernetesResource.class || isOf(object, kind))) {
+      if (kind.type() == object.getClass() && (kind.type() != GenericKubernetesResource.class || kind.describes(object))) {
         return (ResourceKind<T>) kind;
       }
     }
@@ -28,9 +43,5 @@ final class Kinds {
           "the kind " + object.getKind() + " of " + object.getApiVersion() + " is not registered with this cluster");
     }
     return (ResourceKind<T>) byClass.computeIfAbsent(object.getClass(), type -> ResourceKind.of(object.getClass()));
-  }
-
-  private static boolean isOf(HasMetadata object, ResourceKind<?> kind) {
-    return kind.kind().equals(object.getKind()) && kind.apiVersion().equals(object.getApiVersion());
   }
 }

@@ -4,6 +4,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.scheduler.SchedulerOptions;
+import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.simulator.record.RecordingPlayer.Mode;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 
@@ -95,9 +97,10 @@ public final class Replay {
     try (World world = World.withoutKubelets(settings, Random::new)) {
       ScenarioExtension.opened(world, "a replay");
       Observed observed = new Observed(world);
-      RecordingPlayer player = new RecordingPlayer(recording, world.cluster(), Mode.DECIDE, this::isServed);
+      world.startScheduler(); // its watches open when time runs, after the initial objects are created
+      PluginInputs inputs = PluginInputs.of(Objects.requireNonNull(world.scheduler()).watches());
+      RecordingPlayer player = new RecordingPlayer(recording, world.cluster(), Mode.DECIDE, this::isServed, inputs);
       player.prepare(observed);
-      world.startScheduler();
       player.play(world.time(), at -> goTo(world, at), observed);
       return observed.outcome();
     }

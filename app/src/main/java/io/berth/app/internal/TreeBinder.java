@@ -3,6 +3,7 @@ package io.berth.app.internal;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.QuantityFormatException;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -64,6 +65,9 @@ public final class TreeBinder {
         return valid ? bound : null;
       } catch (JacksonException e) {
         JsonPointer at = pointer(e);
+        if (e instanceof ValueInstantiationException refusal) {
+          unknownComponents(refusal, tree.at(at)).forEach(issues);
+        }
         if (!valid && isConsequence(e, tree.at(at))) {
           return null;
         }
@@ -76,6 +80,28 @@ public final class TreeBinder {
       }
     }
     return null;
+  }
+
+  /** Jackson calls a record's constructor before it reports unknown fields, although a misspelt one is the likely cause of a refusal. */
+  private static List<Issue> unknownComponents(ValueInstantiationException e, JsonNode object) {
+    Class<?> type = e.getType().getRawClass();
+    boolean plainRecord =
+        type.isRecord()
+            && type.getAnnotations().length == 0
+            && Arrays.stream(type.getRecordComponents()).allMatch(component -> component.getAccessor().getAnnotations().length == 0);
+    if (!plainRecord) {
+      return List.of();
+    }
+    List<String> known = Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList();
+    String prefix = e.getPath().isEmpty() ? "" : path(e) + ".";
+    return object.propertyNames().stream()
+        .filter(name -> !known.contains(name))
+        .map(name -> new Issue(prefix + name, unknownField(known), true))
+        .toList();
+  }
+
+  private static String unknownField(Collection<?> known) {
+    return "unknown field; known: " + known.stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
   }
 
   /** Returns whether the failure may be due to a value that was removed earlier. */
@@ -115,8 +141,7 @@ public final class TreeBinder {
 
   private static String describe(JacksonException e, JsonNode value) {
     if (e instanceof UnrecognizedPropertyException unknown) {
-      Collection<Object> known = Objects.requireNonNullElse(unknown.getKnownPropertyIds(), List.of());
-      return "unknown field; known: " + known.stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
+      return unknownField(Objects.requireNonNullElse(unknown.getKnownPropertyIds(), List.of()));
     }
     if (e instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
       return value.isMissingNode() ? "is missing" : show(value) + " should be " + expected(mismatch.getTargetType());

@@ -1,5 +1,8 @@
 package io.berth.app.manifest;
 
+import io.berth.framework.cluster.ResourceKind;
+import java.util.Collection;
+
 /** What the readings of one input share: where objects go, and what is wrong with them. */
 final class DocumentReader {
 
@@ -7,9 +10,11 @@ final class DocumentReader {
   private final ObjectIssues issues;
   private final Binder binder;
   private final ManifestSink sink;
+  private final Kinds kinds;
   private long objects;
 
-  DocumentReader(Problems problems, ManifestSink sink) {
+  DocumentReader(Problems problems, ManifestSink sink, Collection<ResourceKind<?>> watched) {
+    this.kinds = new Kinds(watched);
     this.problems = problems;
     this.sink = sink;
     issues = new ObjectIssues(problems);
@@ -52,5 +57,9 @@ final class DocumentReader {
 
   ManifestSink sink() {
     return sink;
+  }
+
+  Kinds kinds() {
+    return kinds;
   }
 }

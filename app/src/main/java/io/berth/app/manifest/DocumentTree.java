@@ -70,10 +70,18 @@ public final class DocumentTree {
       case BEGIN_LIST -> list();
       case TEXT -> tokens.text();
       case INTEGER -> whole(new BigInteger(tokens.text()));
-      case FLOAT -> Double.valueOf(tokens.text().replace("_", ""));
+      case FLOAT -> decimal();
       case BOOLEAN -> Boolean.valueOf(tokens.text());
       case NULL, END, END_MAP, END_LIST, KEY -> null;
     };
+  }
+
+  private Double decimal() {
+    try {
+      return Double.valueOf(tokens.text().replace("_", ""));
+    } catch (NumberFormatException e) {
+      throw new MalformedException(tokens.line(), tokens.text() + " is not a finite number", "write it like 0.5, or put it in quotes");
+    }
   }
 
   private static Object whole(BigInteger number) {

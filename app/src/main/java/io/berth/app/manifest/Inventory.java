@@ -105,7 +105,7 @@ public final class Inventory implements ManifestSink {
     return manifests.stream().map(Manifest::object).filter(type::isInstance).map(type::cast).toList();
   }
 
-  /** The object of that kind, namespace (empty for a kind without) and name; {@code null} when there is none. */
+  /** The object of that built-in kind, namespace (empty for a kind without) and name; {@code null} when there is none. */
   public @Nullable HasMetadata find(String kind, String namespace, String name) {
     Manifest manifest = byKey.get(kind + "/" + namespace + "/" + name);
     return manifest == null ? null : manifest.object();
@@ -113,6 +113,8 @@ public final class Inventory implements ManifestSink {
 
   private static String key(HasMetadata object, String name) {
     String namespace = object.getMetadata().getNamespace();
-    return object.getKind() + "/" + (namespace == null ? "" : namespace) + "/" + name;
+    // Custom kinds of different groups may share a name, with each other or with a built-in kind.
+    String kind = Kinds.isBuiltIn(object) ? object.getKind() : object.getKind() + "." + object.getApiVersion();
+    return kind + "/" + (namespace == null ? "" : namespace) + "/" + name;
   }
 }

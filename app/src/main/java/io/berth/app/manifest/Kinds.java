@@ -1,5 +1,6 @@
 package io.berth.app.manifest;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Namespaced;
@@ -21,12 +22,14 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds that a simulation reads. */
+/** The kinds that a simulation reads: the built-in ones, and those that plugins watch. */
 final class Kinds {
 
   /** Groups of the API server's own kinds that have no {@code .k8s.io} in their name. */
@@ -60,7 +63,21 @@ final class Kinds {
     add("resource.k8s.io/v1alpha3", DeviceTaintRule.class);
   }
 
-  private Kinds() {}
+  private final Map<String, ResourceKind<?>> ofPlugins = new LinkedHashMap<>();
+
+  Kinds(Collection<ResourceKind<?>> watched) {
+    watched.forEach(kind -> ofPlugins.put(kind.apiVersion() + " " + kind.kind(), kind));
+  }
+
+  /** Returns the kind as a plugin watches it, or {@code null}. */
+  @Nullable ResourceKind<?> watched(String apiVersion, String kind) {
+    return ofPlugins.get(apiVersion + " " + kind);
+  }
+
+  /** Returns whether the object is of a kind that every simulation reads. */
+  static boolean isBuiltIn(HasMetadata object) {
+    return TYPES.containsValue(object.getClass());
+  }
 
   @SafeVarargs
   private static void add(String apiVersion, Class<? extends HasMetadata>... types) {
@@ -69,7 +86,7 @@ final class Kinds {
     }
   }
 
-  /** The type for a kind; {@code null} when a simulation does not read it. */
+  /** The type for a kind; {@code null} when it is not built in. */
   static @Nullable Class<? extends HasMetadata> type(String apiVersion, String kind) {
     return TYPES.get(apiVersion + " " + kind);
   }
@@ -84,9 +101,9 @@ final class Kinds {
   }
 
   /** Why objects of that kind are left out. */
-  static String whyIgnored(String apiVersion, String kind) {
+  String whyIgnored(String apiVersion, String kind) {
     String name = apiVersion + " " + kind;
-    for (String known : TYPES.keySet()) {
+    for (String known : Stream.concat(TYPES.keySet().stream(), ofPlugins.keySet().stream()).toList()) {
       if (known.endsWith(" " + kind) || known.equalsIgnoreCase(name)) {
         return "kind " + name + " is not known, and the object is left out; only " + known + " is read";
       }

@@ -1,7 +1,9 @@
 package io.berth.app.manifest;
 
+import io.berth.framework.cluster.ResourceKind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
@@ -36,9 +38,14 @@ public final class ManifestReader {
    * @param problems gets what is wrong
    */
   public ManifestReader(ManifestSink sink, Problems problems, Progress progress) {
+    this(sink, problems, progress, List.of());
+  }
+
+  /** Creates a reader that also reads these kinds, such as ConfigMaps and custom resources, into their classes. */
+  public ManifestReader(ManifestSink sink, Problems problems, Progress progress, Collection<ResourceKind<?>> moreKinds) {
     this.problems = problems;
     this.progress = progress;
-    documents = new DocumentReader(problems, sink);
+    documents = new DocumentReader(problems, sink, moreKinds);
   }
 
   /** Reads the sources one after another. */

@@ -51,7 +51,7 @@ final class ObjectChecks {
   }
 
   /** Checks an object that has just been read, and gives it the namespace {@code default} if it has none and needs one. */
-  static void check(HasMetadata object, Origin origin, Binder.Issues issues) {
+  static void check(HasMetadata object, boolean namespaced, Origin origin, Binder.Issues issues) {
     var checks = new ObjectChecks(origin, issues);
     ObjectMeta meta = object.getMetadata();
     if (meta == null) {
@@ -60,7 +60,7 @@ final class ObjectChecks {
     }
     checks.name(object, meta);
     checks.values.labels("metadata.labels", meta.getLabels());
-    if (!Kinds.isNamespaced(object.getClass())) {
+    if (!namespaced) {
       meta.setNamespace(null);
     } else if (isEmpty(meta.getNamespace())) {
       meta.setNamespace("default");

@@ -1,5 +1,7 @@
 package io.berth.app.manifest;
 
+import io.berth.framework.cluster.ResourceKind;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,8 @@ final class ObjectReading {
   private @Nullable RecordedTokens before;
   private @Nullable HasMetadata bean;
   private @Nullable Schema schema;
+  /** Set for a kind that only plugins read; {@link #bean} then collects just the metadata. */
+  private @Nullable CustomFields custom;
   private final BitSet seen = new BitSet();
 
   ObjectReading(DocumentReader reader, Tokens tokens, Origin origin, @Nullable ItemKind itemKind) {
@@ -66,7 +70,7 @@ final class ObjectReading {
     } else if (name.equals("items") && (mode == Mode.UNDECIDED || mode == Mode.LIST)) {
       items();
     } else if (bean != null && schema != null) {
-      reader.binder().field(bean, schema, seen, name, tokens);
+      bind(bean, schema, name, tokens);
     } else if (mode == Mode.UNDECIDED) {
       if (before == null) {
         before = new RecordedTokens();
@@ -103,6 +107,14 @@ final class ObjectReading {
       return;
     }
     Class<? extends HasMetadata> type = Kinds.type(apiVersion, kind);
+    ResourceKind<?> watched = reader.kinds().watched(apiVersion, kind);
+    if (watched != null && type == null) {
+      custom = new CustomFields(watched, reader.issues());
+      type = GenericKubernetesResource.class;
+    } else if (watched != null && watched.type() != type) {
+      String what = "a plugin reads this kind as " + watched.type().getName();
+      reader.issues().wrong(origin.line(), "", what, "in a simulation it must use " + type.getName());
+    }
     if (type != null) {
       mode = Mode.OBJECT;
       schema = reader.binder().schema(type);
@@ -117,8 +129,16 @@ final class ObjectReading {
   private void replay(HasMetadata target, Schema targetSchema) {
     if (before != null) {
       while (before.next() == Token.KEY) {
-        reader.binder().field(target, targetSchema, seen, before.text(), before);
+        bind(target, targetSchema, before.text(), before);
       }
+    }
+  }
+
+  private void bind(HasMetadata target, Schema targetSchema, String name, Tokens from) {
+    if (custom == null || name.equals("metadata")) {
+      reader.binder().field(target, targetSchema, seen, name, from);
+    } else {
+      custom.read(name, from);
     }
   }
 
@@ -161,15 +181,16 @@ final class ObjectReading {
     }
     String subject = kind == null ? "" : kind;
     if (bean != null && kind != null) {
-      ObjectChecks.check(bean, origin, reader.issues());
+      ObjectChecks.check(bean, custom == null ? Kinds.isNamespaced(bean.getClass()) : custom.namespaced(), origin, reader.issues());
       var meta = bean.getMetadata();
       subject = meta == null ? kind : Manifest.subject(kind, meta.getNamespace(), meta.getName());
+      bean = custom == null ? bean : custom.bind(meta, origin.line());
     }
     boolean usable = bean != null && !reader.issues().hasErrors();
     reader.issues().tell(origin, kind == null ? "" : kind, subject);
     if (mode == Mode.IGNORED && kind != null && apiVersion != null) {
       reader.problems().warning(
-          "kind " + apiVersion + " " + kind, new Problem(origin, "", "", Kinds.whyIgnored(apiVersion, kind), ""));
+          "kind " + apiVersion + " " + kind, new Problem(origin, "", "", reader.kinds().whyIgnored(apiVersion, kind), ""));
     } else if (bean != null && usable) {
       reader.sink().accept(new Manifest(bean, origin));
     } else if (bean != null && bean.getMetadata() != null && bean.getMetadata().getName() != null) {

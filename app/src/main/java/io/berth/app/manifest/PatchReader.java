@@ -1,6 +1,9 @@
 package io.berth.app.manifest;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +16,13 @@ public final class PatchReader {
 
   /** A reader that tells what is wrong there. */
   public PatchReader(Problems problems) {
+    this(problems, List.of());
+  }
+
+  /** Creates a reader that also reads objects of these kinds. */
+  public PatchReader(Problems problems, Collection<ResourceKind<?>> moreKinds) {
     this.problems = problems;
-    documents = new DocumentReader(problems, manifest -> read = manifest.object());
+    documents = new DocumentReader(problems, manifest -> read = manifest.object(), moreKinds);
   }
 
   /**

@@ -1,7 +1,9 @@
 package io.berth.app.manifest;
 
+import io.berth.framework.cluster.ResourceKind;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,12 +40,12 @@ public final class StepReader {
   private final List<Manifest> found = new ArrayList<>();
   private final DocumentReader documents;
 
-  private StepReader(String file, Set<String> manifestFields, String patchField, Problems problems) {
+  private StepReader(String file, Set<String> manifestFields, String patchField, Problems problems, Collection<ResourceKind<?>> kinds) {
     this.file = file;
     this.manifestFields = manifestFields;
     this.patchField = patchField;
     this.problems = problems;
-    documents = new DocumentReader(problems, found::add);
+    documents = new DocumentReader(problems, found::add, kinds);
   }
 
   /**
@@ -53,9 +55,15 @@ public final class StepReader {
    * @param patchField name of the field that holds a patch
    */
   public static List<Step> read(Source source, Set<String> manifestFields, String patchField, Problems problems) {
+    return read(source, manifestFields, patchField, problems, List.of());
+  }
+
+  /** As above; manifests may also be of these kinds. */
+  public static List<Step> read(
+      Source source, Set<String> manifestFields, String patchField, Problems problems, Collection<ResourceKind<?>> moreKinds) {
     try (var in = source.opener().open()) {
       boolean json = source.name().toLowerCase(Locale.ROOT).endsWith(".json");
-      var reader = new StepReader(source.name(), manifestFields, patchField, problems);
+      var reader = new StepReader(source.name(), manifestFields, patchField, problems, moreKinds);
       var splitter = new DocumentSplitter(in, bytes -> {});
       var steps = new ArrayList<Step>();
       while (splitter.next()) {

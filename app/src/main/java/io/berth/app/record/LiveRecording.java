@@ -6,6 +6,7 @@ import io.berth.app.run.Termination;
 import io.berth.app.run.UnusableException;
 import io.berth.cluster.Fabric8Cluster;
 import io.berth.simulator.record.ClusterRecorder;
+import io.berth.simulator.record.PluginInputs;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,14 +48,14 @@ final class LiveRecording {
    *
    * @param report tells of the recorder, which has come to its end, and gives the exit status
    */
-  int record(Path kubeconfig, ToIntFunction<ClusterRecorder> report) throws UnusableException {
+  int record(Path kubeconfig, PluginInputs inputs, ToIntFunction<ClusterRecorder> report) throws UnusableException {
     var work =
         new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LiveRecording::thread, new ThreadPoolExecutor.DiscardPolicy());
     try (Termination termination = Termination.listen();
         KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv())) {
       var cluster = new Fabric8Cluster(client, Clock.systemUTC(), Runnable::run, "berth-record");
-      ClusterRecorder recorder = ClusterRecorder.start(cluster, Clock.systemUTC(), work, Files.newOutputStream(out), options);
+      ClusterRecorder recorder = ClusterRecorder.start(cluster, Clock.systemUTC(), work, Files.newOutputStream(out), options, inputs);
       console.err().println("berth: recording " + client.getMasterUrl());
       console.err().flush();
       awaitEnd(recorder, termination);

@@ -9,16 +9,21 @@ import io.berth.app.run.LogTimes;
 import io.berth.app.run.UnusableException;
 import io.berth.app.simulate.SimulateCommand;
 import io.berth.app.timeline.TimeText;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.ClusterRecorder;
+import io.berth.simulator.record.PluginInputs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,6 +54,18 @@ import picocli.CommandLine.Spec;
     })
 public final class RecordCommand extends SimulateCommand {
 
+  /** The annotations that Berth's optional plugins read: groups and GPU shares for queues, and what a plan may move. */
+  private static final List<String> BUILT_IN_ANNOTATIONS =
+      List.of(
+          "pod-group-name",
+          "gpu-fraction",
+          "gpu-fraction-num-devices",
+          "gpu-memory",
+          "kubernetes.io/config.mirror",
+          "cluster-autoscaler.kubernetes.io/safe-to-evict",
+          "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes",
+          "cluster-autoscaler.kubernetes.io/scale-down-disabled");
+
   @Option(names = "--out", paramLabel = "FILE", required = true, description = "Where the recording goes; a file that is there is replaced.")
   private Path out = Path.of("");
 
@@ -67,6 +84,9 @@ public final class RecordCommand extends SimulateCommand {
       names = "--without-devices",
       description = "Leave out resource claims, slices and device classes.")
   private boolean withoutDevices;
+
+  @Option(names = "--annotation", paramLabel = "KEY", description = "Record this annotation for a plugin; may be given several times.")
+  private List<String> annotations = new ArrayList<>();
 
   @Option(names = "--for", paramLabel = "TIME", description = "How long to record the cluster of --kubeconfig, such as 90s or 2h.")
   private @Nullable String length;
@@ -89,8 +109,9 @@ public final class RecordCommand extends SimulateCommand {
 
   @Override
   protected void beforeStart(InMemoryCluster cluster, VirtualTime time) {
+    PluginInputs inputs = toRecord(pluginInputs().orElseThrow());
     try {
-      recorder = ClusterRecorder.start(cluster, time::now, Runnable::run, Files.newOutputStream(out), options());
+      recorder = ClusterRecorder.start(cluster, time::now, Runnable::run, Files.newOutputStream(out), options(), inputs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -99,6 +120,9 @@ public final class RecordCommand extends SimulateCommand {
   @Override
   public Integer call() {
     OptionChecks.refuseEmpty(spec);
+    if (anonymise && !annotations.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--annotation can't be combined with --anonymise: its values cannot be anonymised.");
+    }
     String reason = IoReason.againstWriting(out, read());
     if (reason != null) {
       return unwritable(reason);
@@ -119,7 +143,7 @@ public final class RecordCommand extends SimulateCommand {
 
   @Override
   protected List<String> read() {
-    return kubeconfig == null ? super.read() : List.of(kubeconfig.toString());
+    return kubeconfig == null ? super.read() : Stream.concat(super.read().stream(), Stream.of(kubeconfig.toString())).toList();
   }
 
   private int unwritable(String reason) {
@@ -139,12 +163,25 @@ public final class RecordCommand extends SimulateCommand {
           TimeText.parse(given, Instant.EPOCH)
               .orElseThrow(() -> new ParameterException(spec.commandLine(), "--for " + given + " is no length of time; write it like 90s, 10m or 2h."));
     }
+    Optional<PluginInputs> inputs = pluginInputs();
+    if (inputs.isEmpty()) {
+      return ExitCodes.UNUSABLE;
+    }
     try {
-      return new LiveRecording(console, out, options(), atMost).record(kubeconfig, this::report);
+      return new LiveRecording(console, out, options(), atMost).record(kubeconfig, toRecord(inputs.get()), this::report);
     } catch (UnusableException e) {
       console.err().println("error: " + e.getMessage());
       return ExitCodes.UNUSABLE;
     }
+  }
+
+  /** Adds the annotations to record, and warns of inputs that will be missing from the recording. */
+  private PluginInputs toRecord(PluginInputs inputs) {
+    String why = anonymise ? "they cannot be anonymised" : "they are secret";
+    for (ResourceKind<?> kind : inputs.withheld(options())) {
+      console.err().println("warning: a plugin reads " + kind + ", which are left out because " + why + "; a replay may decide otherwise");
+    }
+    return inputs.withAnnotations(Stream.concat(BUILT_IN_ANNOTATIONS.stream(), annotations.stream()).toList());
   }
 
   private ClusterRecorder.Options options() {

@@ -2,10 +2,13 @@ package io.berth.app.script;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.MergePatch;
+import io.berth.framework.cluster.ResourceKind;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What a step does. */
 sealed interface Action {
@@ -14,16 +17,22 @@ sealed interface Action {
    * An object, or several: a name may have stars.
    *
    * @param kind of {@link TargetKind}
-   * @param namespace {@code default} unless given; empty for nodes
+   * @param namespace {@code default} unless given; empty for cluster-scoped kinds
+   * @param watched the kind, if {@code kind} is {@link TargetKind#OTHER}
    */
-  record Target(TargetKind kind, String namespace, String name) {
+  record Target(TargetKind kind, String namespace, String name, @Nullable ResourceKind<?> watched) {
+    Target(TargetKind kind, String namespace, String name) {
+      this(kind, namespace, name, null);
+    }
+
     @Override
     public String toString() {
-      return kind.word() + "/" + (kind == TargetKind.NODE ? "" : namespace + "/") + name;
+      String word = watched == null ? kind.word() : watched.kind().toLowerCase(Locale.ROOT);
+      return word + "/" + (namespace.isEmpty() ? "" : namespace + "/") + name;
     }
 
     boolean matches(String otherNamespace, String otherName) {
-      return (kind == TargetKind.NODE || namespace.equals(otherNamespace)) && names(otherName);
+      return namespace.equals(otherNamespace) && names(otherName);
     }
 
     private boolean names(String other) {
@@ -40,7 +49,9 @@ sealed interface Action {
     DEPLOYMENT("deployment"),
     REPLICASET("replicaset"),
     STATEFULSET("statefulset"),
-    REPLICATIONCONTROLLER("replicationcontroller");
+    REPLICATIONCONTROLLER("replicationcontroller"),
+    /** Any other kind that an enabled plugin watches. */
+    OTHER("");
 
     private final String word;
 
@@ -53,7 +64,7 @@ sealed interface Action {
     }
 
     boolean isWorkload() {
-      return this != POD && this != NODE;
+      return this != POD && this != NODE && this != OTHER;
     }
   }
 

@@ -25,10 +25,12 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptPlayer {
 
   private final InMemoryCluster cluster;
+  private final Collection<ResourceKind<?>> kinds;
   private final Problems problems;
   private final Workloads workloads;
   private final PatchReader patches;
@@ -49,10 +52,16 @@ public final class ScriptPlayer {
    * @param known objects of the input; the workloads among them can be scaled
    */
   public ScriptPlayer(InMemoryCluster cluster, List<? extends HasMetadata> known, Problems problems) {
+    this(cluster, known, List.of(), problems);
+  }
+
+  /** Creates a player for a cluster in which plugins watch these kinds. */
+  public ScriptPlayer(InMemoryCluster cluster, List<? extends HasMetadata> known, Collection<ResourceKind<?>> kinds, Problems problems) {
+    this.kinds = kinds;
     this.cluster = cluster;
     this.problems = problems;
     workloads = new Workloads(cluster);
-    patches = new PatchReader(problems);
+    patches = new PatchReader(problems, kinds);
     known.forEach(workloads::remember);
   }
 
@@ -115,10 +124,10 @@ public final class ScriptPlayer {
     }
   }
 
-  /** Workloads themselves are nothing that a scheduler looks at, but those that own pods are. */
-  private static boolean isHeld(HasMetadata object) {
+  /** Returns whether the object belongs in the cluster: workloads that the default plugins do not read only if another plugin does. */
+  private boolean isHeld(HasMetadata object) {
     return switch (object.getKind()) {
-      case "Deployment", "DaemonSet", "Job", "CronJob" -> false;
+      case "Deployment", "DaemonSet", "Job", "CronJob" -> kinds.stream().anyMatch(kind -> kind.describes(object));
       default -> true;
     };
   }
@@ -184,6 +193,8 @@ public final class ScriptPlayer {
       nodes(target, origin).forEach(node -> deleteNode(node, origin));
     } else if (target.kind() == TargetKind.POD) {
       pods(target, origin).forEach(pod -> replacePod(pod, origin));
+    } else if (target.watched() != null) {
+      find(target.watched(), target, origin).forEach(cluster::remove);
     } else {
       scale(new Action.Scale(target, 0), origin);
     }
@@ -231,6 +242,10 @@ public final class ScriptPlayer {
       return;
     }
     HasMetadata scaled = workloads.scaled(workload, scale.replicas());
+    HasMetadata there = cluster.get(scaled);
+    if (there != null) {
+      replace(scaled, there);
+    }
     List<Pod> pods = workloads.podsOf(scaled);
     if (pods.size() > scale.replicas()) {
       pods.subList(0, pods.size() - scale.replicas()).forEach(cluster::remove);
@@ -240,13 +255,16 @@ public final class ScriptPlayer {
   }
 
   private void patch(Action.Patch patch, Origin origin) {
-    List<? extends HasMetadata> targets =
-        patch.target().kind() == TargetKind.NODE ? nodes(patch.target(), origin) : pods(patch.target(), origin);
-    for (HasMetadata object : targets) {
+    Target target = patch.target();
+    ResourceKind<?> builtIn = target.kind() == TargetKind.NODE ? ResourceKind.NODES : ResourceKind.PODS;
+    ResourceKind<?> kind = Objects.requireNonNullElse(target.watched(), builtIn);
+    for (HasMetadata object : find(kind, target, origin)) {
       if (serialization == null) {
         serialization = new KubernetesSerialization();
       }
-      HasMetadata patched = patches.read(patch.with(), object, serialization.convertValue(object, Map.class), origin);
+      Map<Object, Object> tree = new LinkedHashMap<>(Map.of("apiVersion", kind.apiVersion(), "kind", kind.kind()));
+      tree.putAll((Map<?, ?>) serialization.convertValue(object, Map.class));
+      HasMetadata patched = patches.read(patch.with(), object, tree, origin);
       if (patched == null) {
         return;
       }
@@ -255,19 +273,18 @@ public final class ScriptPlayer {
   }
 
   private List<Pod> pods(Target target, Origin origin) {
-    List<Pod> found =
-        cluster.list(ResourceKind.PODS).stream()
-            .filter(pod -> target.matches(pod.getMetadata().getNamespace(), pod.getMetadata().getName()))
-            .toList();
-    return told(found, target, origin);
+    return find(ResourceKind.PODS, target, origin);
   }
 
   private List<Node> nodes(Target target, Origin origin) {
-    List<Node> found = cluster.list(ResourceKind.NODES).stream().filter(node -> target.matches("", node.getMetadata().getName())).toList();
-    return told(found, target, origin);
+    return find(ResourceKind.NODES, target, origin);
   }
 
-  private <T> List<T> told(List<T> found, Target target, Origin origin) {
+  private <T extends HasMetadata> List<T> find(ResourceKind<T> kind, Target target, Origin origin) {
+    List<T> found =
+        cluster.list(kind).stream()
+            .filter(each -> target.matches(kind.namespaced() ? each.getMetadata().getNamespace() : "", each.getMetadata().getName()))
+            .toList();
     if (found.isEmpty()) {
       error(origin, "there is no " + target + " at that time", "check the name; a star stands for any letters");
     }

@@ -12,12 +12,15 @@ import io.berth.app.manifest.StepReader;
 import io.berth.app.script.Action.Target;
 import io.berth.app.script.Action.TargetKind;
 import io.berth.app.timeline.TimeText;
+import io.berth.framework.cluster.ResourceKind;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a script, and tells everything that is wrong with it. */
@@ -48,9 +52,11 @@ public final class ScriptReader {
 
   private final Path folder;
   private final Instant start;
+  private final Collection<ResourceKind<?>> kinds;
   private final Problems problems;
 
-  private ScriptReader(Path folder, Instant start, Problems problems) {
+  private ScriptReader(Path folder, Instant start, Collection<ResourceKind<?>> kinds, Problems problems) {
+    this.kinds = kinds;
     this.folder = folder;
     this.start = start;
     this.problems = problems;
@@ -62,16 +68,21 @@ public final class ScriptReader {
    * @param start when the run begins, for steps at an instant
    */
   public static Script read(Path file, Instant start, Problems problems) {
+    return read(file, start, List.of(), problems);
+  }
+
+  /** As above; steps may also create, patch and delete objects of these kinds. */
+  public static Script read(Path file, Instant start, Collection<ResourceKind<?>> kinds, Problems problems) {
     if (Files.isDirectory(file)) {
       problems.error(Problem.ofFile(file.toString(), "is a directory", "name a file that has the steps"));
       return Script.EMPTY;
     }
     var parent = file.toAbsolutePath().getParent();
-    var reader = new ScriptReader(parent == null ? Path.of("") : parent, start, problems);
+    var reader = new ScriptReader(parent == null ? Path.of("") : parent, start, kinds, problems);
     List<Source> sources = Sources.of(List.of(file.toString()), InputStream.nullInputStream(), problems);
     var steps = new ArrayList<Script.Step>();
     for (Source source : sources) {
-      for (StepReader.Step step : StepReader.read(source, Set.of("create", "apply"), "with", problems)) {
+      for (StepReader.Step step : StepReader.read(source, Set.of("create", "apply"), "with", problems, kinds)) {
         reader.step(step).ifPresent(steps::add);
       }
     }
@@ -166,7 +177,7 @@ public final class ScriptReader {
     if (problems.errorCount() > before) {
       error(field.origin(), verb, "names the file " + file + ", which cannot be read", "name a file beside the script");
     }
-    new ManifestReader(inventory, problems, (source, bytes, objects) -> {}).read(sources);
+    new ManifestReader(inventory, problems, (source, bytes, objects) -> {}, kinds).read(sources);
     return new Action.Put(inventory.manifests(), verb.equals("apply"));
   }
 
@@ -189,7 +200,7 @@ public final class ScriptReader {
       return null;
     }
     if (target.kind().isWorkload()) {
-      error(step.origin(), "patch", target + " cannot be patched", "patch pods and nodes; scale workloads");
+      error(step.origin(), "patch", target + " cannot be patched", "patch pods, nodes and what plugins read; scale workloads");
     }
     return new Action.Patch(target, with.patch());
   }
@@ -211,21 +222,38 @@ public final class ScriptReader {
     if (node && parts.length == 1 && !text.isBlank()) {
       return new Target(TargetKind.NODE, "", text);
     }
-    TargetKind kind = null;
-    for (TargetKind candidate : TargetKind.values()) {
-      String word = parts[0].toLowerCase(Locale.ROOT);
-      kind = word.equals(candidate.word()) || word.equals(candidate.word() + "s") ? candidate : kind;
+    String word = parts[0].toLowerCase(Locale.ROOT);
+    TargetKind kind =
+        Arrays.stream(TargetKind.values())
+            .filter(each -> word.equals(each.word()) || word.equals(each.word() + "s"))
+            .findFirst()
+            .orElse(TargetKind.OTHER);
+    List<ResourceKind<?>> named = kind == TargetKind.OTHER ? kinds.stream().filter(each -> isCalled(each, word)).toList() : List.of();
+    if (named.size() > 1) {
+      error(origin, verb, "\"" + word + "\" can mean " + named, "add the API group, as in " + word + "." + named.get(1).group());
+      return null;
     }
-    boolean namespaced = parts.length == 3 && kind != TargetKind.NODE;
-    if (kind == null || !(parts.length == 2 || namespaced) || parts[parts.length - 1].isBlank()) {
-      error(origin, verb, "\"" + text + "\" names no object", "write it like pod/web-0, pod/shop/web-0 or node/node-a; a star stands for any letters");
+    ResourceKind<?> watched = named.isEmpty() ? null : named.get(0);
+    boolean clusterScoped = watched == null ? kind == TargetKind.NODE : !watched.namespaced();
+    boolean namespaced = parts.length == 3 && !clusterScoped;
+    boolean unknown = kind == TargetKind.OTHER && watched == null;
+    if (unknown || !(parts.length == 2 || namespaced) || parts[parts.length - 1].isBlank()) {
+      String advice = "write it like pod/web-0, pod/shop/web-0 or node/node-a; a star stands for any letters";
+      String cause = unknown && parts.length > 1 ? "; no enabled plugin reads the kind " + word : "";
+      error(origin, verb, "\"" + text + "\" names no object", advice + cause);
       return null;
     }
     if (node && kind != TargetKind.NODE) {
       error(origin, verb, "\"" + text + "\" is no node", "name a node");
       return null;
     }
-    return new Target(kind, kind == TargetKind.NODE ? "" : namespaced ? parts[1] : "default", parts[parts.length - 1]);
+    return new Target(kind, clusterScoped ? "" : namespaced ? parts[1] : "default", parts[parts.length - 1], watched);
+  }
+
+  /** Returns whether the word is the kind's singular or plural, with or without its API group, as kubectl accepts them. */
+  private static boolean isCalled(ResourceKind<?> kind, String word) {
+    return Stream.of(kind.kind().toLowerCase(Locale.ROOT), kind.plural())
+        .anyMatch(name -> word.equals(name) || word.equals(name + "." + kind.group()));
   }
 
   private void error(Origin origin, String field, String what, String advice) {

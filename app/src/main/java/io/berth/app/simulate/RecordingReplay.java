@@ -41,10 +41,17 @@ final class RecordingReplay implements RecordingPlayer.Listener {
     this.start = world.time().now();
   }
 
-  /** Runs it to its end, on a world without anything in it. */
-  static ReplayReport run(Recording recording, Mode mode, World world, Console console, Problems problems) {
+  /** Runs it to its end, on a world without anything in it; returns {@code null} after reporting an error. */
+  static @Nullable ReplayReport run(Recording recording, Mode mode, World world, Console console, Problems problems) {
     var replay = new RecordingReplay(mode, world, console);
-    var player = new RecordingPlayer(recording, world.cluster(), mode, replay::served);
+    RecordingPlayer player;
+    try {
+      player = new RecordingPlayer(recording, world.cluster(), mode, replay::served, world.pluginInputs());
+    } catch (IllegalArgumentException e) {
+      problems.error(new Problem(null, "--replay", "", String.valueOf(e.getMessage()), "use the version of the plugin that recorded it"));
+      return null;
+    }
+    Recordings.compareKinds(recording, world.pluginInputs().kinds(), problems);
     player.prepare(replay);
     world.start();
     player.play(world.time(), replay);

@@ -20,6 +20,7 @@ import io.berth.framework.Profile;
 import io.berth.plugins.volumes.UnsupportedVolumes;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingPlayer;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -159,6 +161,7 @@ public class SimulateCommand implements Callable<Integer> {
   private final Console console;
   private final PluginRegistry plugins;
   private @Nullable PageOutput page;
+  private @Nullable PluginInputs pluginInputs;
 
   /** A command that reads and writes there. */
   public SimulateCommand(Console console) {
@@ -179,9 +182,24 @@ public class SimulateCommand implements Callable<Integer> {
     Recorder recorder = world == null ? null : recorder(world);
     boolean usable = world != null && run(world, recorder, problems);
     console.out().flush();
+    print(problems);
+    return usable ? ExitCodes.OK : ExitCodes.UNUSABLE;
+  }
+
+  private void print(Problems problems) {
     problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
     problems.errors().forEach(error -> console.err().println("error: " + error));
-    return usable ? ExitCodes.OK : ExitCodes.UNUSABLE;
+  }
+
+  /** Returns what the enabled plugins read; empty after reporting an invalid configuration. Creates the plugins if no simulation has. */
+  protected Optional<PluginInputs> pluginInputs() {
+    if (pluginInputs != null) {
+      return Optional.of(pluginInputs);
+    }
+    var problems = new Problems();
+    World world = world(problems);
+    print(problems);
+    return Optional.ofNullable(world).map(World::pluginInputs);
   }
 
   /** The names of what is read. */
@@ -204,6 +222,7 @@ public class SimulateCommand implements Callable<Integer> {
   }
 
   private boolean run(World world, @Nullable Recorder recorder, Problems problems) {
+    pluginInputs = world.pluginInputs();
     world.beforeStart(() -> beforeStart(world.cluster(), world.time()));
     if (replay != null) {
       return replayRecording(replay, world, recorder, problems);
@@ -216,7 +235,7 @@ public class SimulateCommand implements Callable<Integer> {
 
   private boolean simulate(World world, @Nullable Recorder recorder, Problems problems) {
     Plan plan = plan(world, recorder, problems);
-    SimulationInput input = InputReader.read(inputs, console, problems);
+    SimulationInput input = InputReader.read(inputs, world.kinds(), console, problems);
     if (input == null) {
       return false;
     }
@@ -285,7 +304,7 @@ public class SimulateCommand implements Callable<Integer> {
 
   private Plan plan(World world, @Nullable Recorder recorder, Problems problems) {
     Instant start = world.time().now();
-    Script steps = script == null ? Script.EMPTY : ScriptReader.read(script, start, problems);
+    Script steps = script == null ? Script.EMPTY : ScriptReader.read(script, start, world.kinds(), problems);
     return new Plan(steps, until(start), text -> {
       if (recorder != null) {
         recorder.step(text);
@@ -320,6 +339,9 @@ public class SimulateCommand implements Callable<Integer> {
       return false;
     }
     ReplayReport report = RecordingReplay.run(recording, replayMode, world, console, problems);
+    if (report == null) {
+      return false;
+    }
     write(recorder, report::text, report::tree);
     return writePage(problems);
   }

@@ -78,7 +78,7 @@ final class Simulation {
     if (usesDevices(wishes.plan.script())) {
       world.runDevices();
     }
-    var player = new ScriptPlayer(world.cluster(), input.workloads(), problems);
+    var player = new ScriptPlayer(world.cluster(), input.workloads(), world.kinds(), problems);
     wishes.plan.run(world, player, () -> progress.show(this::progressText));
     world.check();
     player.createdNodes().stream().filter(name -> !nodes.contains(name)).forEach(nodes::add);

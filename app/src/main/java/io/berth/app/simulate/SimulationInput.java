@@ -5,6 +5,7 @@ import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.WorkloadExpansion;
+import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
@@ -22,6 +23,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -49,8 +51,8 @@ record SimulationInput(
     int fromWorkloads) {
 
   /** Sorts an inventory; what is left out becomes a warning. */
-  static SimulationInput of(Inventory inventory, Problems problems) {
-    var sorter = new Sorter(inventory, problems);
+  static SimulationInput of(Inventory inventory, Collection<ResourceKind<?>> watched, Problems problems) {
+    var sorter = new Sorter(inventory, watched, problems);
     var expansion = WorkloadExpansion.expand(inventory, problems);
     expansion.manifests().forEach(sorter::add);
     if (sorter.nodes.isEmpty()) {
@@ -70,6 +72,7 @@ record SimulationInput(
 
   private static final class Sorter {
     final Inventory inventory;
+    final Collection<ResourceKind<?>> watched;
     final Problems problems;
     final List<Manifest> classes = new ArrayList<>();
     final List<Manifest> others = new ArrayList<>();
@@ -79,7 +82,8 @@ record SimulationInput(
     final List<Manifest> unknownNode = new ArrayList<>();
     final List<Manifest> finished = new ArrayList<>();
 
-    Sorter(Inventory inventory, Problems problems) {
+    Sorter(Inventory inventory, Collection<ResourceKind<?>> watched, Problems problems) {
+      this.watched = watched;
       this.inventory = inventory;
       this.problems = problems;
     }
@@ -102,7 +106,8 @@ record SimulationInput(
           || object instanceof DeviceTaintRule
           || object instanceof ResourceClaim
           || object instanceof ResourceClaimTemplate
-          || object instanceof ResourceSlice) {
+          || object instanceof ResourceSlice
+          || watched.stream().anyMatch(kind -> kind.describes(object))) {
         others.add(manifest);
       }
     }

@@ -5,11 +5,12 @@ import io.berth.app.timeline.Recorder;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.Explanation;
-import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.PendingPod;
+import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerInvariants;
 import io.berth.scheduler.SchedulerOptions;
@@ -23,6 +24,7 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
 import io.berth.simulator.controllers.OwnerGarbageCollector;
 import io.berth.simulator.controllers.ResourceClaimController;
+import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.RecordingPlayer;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,6 +102,7 @@ final class World {
                     .build());
     configuration.profiles().forEach(profile -> builder.profile(heldDevices.watched(profile)));
     scheduler = builder.build();
+    kinds().forEach(cluster::register);
     preemptions = new Preemptions(cluster, time);
     cluster.watch(ResourceKind.PODS, preemptions);
     departures = watching ? null : new Departures(cluster, time);
@@ -281,5 +284,15 @@ final class World {
   /** The names of the schedulers that are simulated. */
   Set<String> schedulerNames() {
     return schedulerNames;
+  }
+
+  /** Returns the kinds that the scheduler and its enabled plugins watch. */
+  List<ResourceKind<?>> kinds() {
+    return scheduler.watches().stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
+  }
+
+  /** Returns what the enabled plugins read beyond the default content of a recording. */
+  PluginInputs pluginInputs() {
+    return PluginInputs.of(scheduler.watches());
   }
 }

@@ -113,6 +113,11 @@ public record ResourceKind<T extends HasMetadata>(
     return group.isEmpty() ? version : group + "/" + version;
   }
 
+  /** Returns whether the object's {@code apiVersion} and {@code kind} are those of this kind. */
+  public boolean describes(HasMetadata object) {
+    return kind.equals(object.getKind()) && apiVersion().equals(object.getApiVersion());
+  }
+
   /** The resource under which plugins register events of this kind; for pods and nodes use {@link EventResource}'s constants. */
   public EventResource<T> events() {
     return new EventResource<>(group.isEmpty() ? kind : group + "/" + kind, type);

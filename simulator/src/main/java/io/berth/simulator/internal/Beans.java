@@ -1,6 +1,7 @@
 package io.berth.simulator.internal;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * its lists and maps cannot be changed; a {@linkplain #shallow shallow} one is a new outer object around the same content.
  *
  * <p>Classes of the JDK, enums and records count as values and are shared, as are objects of classes that have final fields or no
- * constructor without parameters.
+ * constructor without parameters. API objects are copied despite final fields, which fabric8's {@code CustomResource} has.
  */
 public final class Beans {
   private static final ClassValue<Shape> SHAPES =
@@ -41,7 +42,7 @@ public final class Beans {
       try {
         Constructor<?> constructor = type.getDeclaredConstructor();
         Field[] fields = fieldsOf(type);
-        if (Arrays.stream(fields).anyMatch(field -> Modifier.isFinal(field.getModifiers()))) {
+        if (!HasMetadata.class.isAssignableFrom(type) && Arrays.stream(fields).anyMatch(field -> Modifier.isFinal(field.getModifiers()))) {
           return new Shape(null, new Field[0]);
         }
         constructor.setAccessible(true);
@@ -180,7 +181,9 @@ public final class Beans {
           continue;
         }
         Object value = field.get(original);
-        field.set(copy, value == null || !freeze ? value : frozenValue(value));
+        Object frozen = value == null || !freeze ? value : frozenValue(value);
+        // A field declared as, say, a TreeMap cannot hold an unmodifiable map.
+        field.set(copy, frozen == value || field.getType().isInstance(frozen) ? frozen : value);
       }
       return copy;
     } catch (ReflectiveOperationException e) {

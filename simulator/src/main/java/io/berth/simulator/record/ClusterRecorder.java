@@ -5,6 +5,7 @@ import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
@@ -13,10 +14,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -47,13 +47,13 @@ public final class ClusterRecorder {
   private volatile boolean begun;
   private long changes;
 
-  private ClusterRecorder(InstantSource clock, Executor executor, RecordingWriter writer, Options options) {
+  private ClusterRecorder(InstantSource clock, Executor executor, RecordingWriter writer, Options options, PluginInputs inputs) {
     this.clock = clock;
     this.executor = executor;
     this.writer = writer;
     this.names = options.anonymise() ? new Anonymiser() : Names.PLAIN;
-    this.recorded = RecordedKind.of(options.devices());
-    this.unsynced = recorded.size();
+    this.recorded = inputs.recorded(options);
+    this.unsynced = recorded.stream().mapToInt(kind -> inputs.scopes(kind.kind()).size()).sum();
     this.start = clock.instant();
   }
 
@@ -74,8 +74,15 @@ public final class ClusterRecorder {
    */
   public static ClusterRecorder start(ClusterEvents cluster, InstantSource clock, Executor executor, OutputStream out, Options options)
       throws IOException {
-    var recorder = new ClusterRecorder(clock, executor, new RecordingWriter(out), options);
-    recorder.recorded.forEach(kind -> recorder.watch(cluster, kind));
+    return start(cluster, clock, executor, out, options, PluginInputs.NONE);
+  }
+
+  /** Starts to record the default kinds and the inputs of plugins. */
+  public static ClusterRecorder start(
+      ClusterEvents cluster, InstantSource clock, Executor executor, OutputStream out, Options options, PluginInputs inputs)
+      throws IOException {
+    var recorder = new ClusterRecorder(clock, executor, new RecordingWriter(out), options, inputs);
+    recorder.recorded.forEach(kind -> recorder.watch(cluster, kind, inputs));
     return recorder;
   }
 
@@ -85,10 +92,11 @@ public final class ClusterRecorder {
     return start(cluster, clock, executor, out, new Options(anonymise, true));
   }
 
-  private <T extends HasMetadata> void watch(ClusterEvents cluster, RecordedKind<T> kind) {
-    var kept = new Kept<>(kind);
+  private <T extends HasMetadata> void watch(ClusterEvents cluster, RecordedKind<T> kind, PluginInputs inputs) {
+    List<WatchScope<T>> scopes = inputs.scopes(kind.kind());
+    var kept = new Kept<>(kind, scopes.size() > 1);
     kinds.add(kept);
-    watches.add(cluster.watch(kind.kind(), kept));
+    scopes.forEach(scope -> watches.add(cluster.watch(scope, new Feed<>(kept))));
   }
 
   /** How many changes have been written. On the executor. */
@@ -149,50 +157,37 @@ public final class ClusterRecorder {
 
   private void begin() throws IOException {
     start = clock.instant();
-    writer.header(start, names.hidden());
+    writer.header(start, names.hidden(), recorded);
     for (Kept<?> kind : kinds) {
       kind.begin();
     }
     begun = true;
   }
 
-  /** The objects of one kind, by namespace and name. */
-  private final class Kept<T extends HasMetadata> implements EventSink<T> {
-    final RecordedKind<T> kind;
-    final Map<String, T> initial = new TreeMap<>();
+  /** The events of one watch. */
+  private final class Feed<T extends HasMetadata> implements EventSink<T> {
+    final Kept<T> kept;
 
-    /** As they were written last. */
-    final Map<String, Map<String, Object>> written = new TreeMap<>();
-
-    /** Whether the start of the recording still waits for this kind. */
+    /** Whether the start of the recording still waits for this watch. */
     boolean awaited = true;
 
-    Kept(RecordedKind<T> kind) {
-      this.kind = kind;
-    }
-
-    void begin() throws IOException {
-      for (Map.Entry<String, T> object : initial.entrySet()) {
-        Map<String, Object> tree = kind.reduced(object.getValue(), names);
-        writer.initial(kind.kind(), tree);
-        written.put(object.getKey(), tree);
-      }
-      initial.clear();
+    Feed(Kept<T> kept) {
+      this.kept = kept;
     }
 
     @Override
     public void added(T object) {
-      executor.execute(() -> guarded(() -> changed(object)));
+      executor.execute(() -> guarded(() -> kept.entered(object)));
     }
 
     @Override
     public void updated(T oldObject, T newObject) {
-      executor.execute(() -> guarded(() -> changed(newObject)));
+      executor.execute(() -> guarded(() -> kept.changed(newObject)));
     }
 
     @Override
     public void deleted(T last, boolean finalStateUnknown) {
-      executor.execute(() -> guarded(() -> gone(last)));
+      executor.execute(() -> guarded(() -> kept.gone(last)));
     }
 
     @Override
@@ -213,7 +208,7 @@ public final class ClusterRecorder {
           () -> {
             if (!awaited || !failure.isKindUnavailable()) {
               EventSink.super.interrupted(failure);
-            } else if (kind.kind().equals(ResourceKind.PODS) || kind.kind().equals(ResourceKind.NODES)) {
+            } else if (kept.kind.kind().equals(ResourceKind.PODS) || kept.kind.kind().equals(ResourceKind.NODES)) {
               fail(failure.message());
             } else {
               LoggerFactory.getLogger(ClusterRecorder.class).warn("{}; recording without this kind", failure.message());
@@ -225,8 +220,43 @@ public final class ClusterRecorder {
     @Override
     public void stopped(@Nullable Throwable cause) {
       if (cause != null) {
-        executor.execute(() -> fail("the watch of " + kind.kind().plural() + " has ended: " + cause.getMessage()));
+        executor.execute(() -> fail("the watch of " + kept.kind.kind().plural() + " has ended: " + cause.getMessage()));
       }
+    }
+  }
+
+  /** The objects of one kind, by namespace and name. */
+  private final class Kept<T extends HasMetadata> {
+    final RecordedKind<T> kind;
+    final Map<String, T> initial = new TreeMap<>();
+
+    /** As they were written last. */
+    final Map<String, Map<String, Object>> written = new TreeMap<>();
+
+    /** For a kind with several watches, whose scopes may overlap: how many of them contain each object. */
+    final Map<String, Integer> watchedBy = new HashMap<>();
+
+    final boolean severalWatches;
+
+    Kept(RecordedKind<T> kind, boolean severalWatches) {
+      this.kind = kind;
+      this.severalWatches = severalWatches;
+    }
+
+    void begin() throws IOException {
+      for (Map.Entry<String, T> object : initial.entrySet()) {
+        Map<String, Object> tree = kind.reduced(object.getValue(), names);
+        writer.initial(kind.kind(), tree);
+        written.put(object.getKey(), tree);
+      }
+      initial.clear();
+    }
+
+    private void entered(T object) throws IOException {
+      if (severalWatches) {
+        watchedBy.merge(key(object), 1, Integer::sum);
+      }
+      changed(object);
     }
 
     private void changed(T object) throws IOException {
@@ -244,12 +274,15 @@ public final class ClusterRecorder {
 
     private void gone(T last) throws IOException {
       String key = key(last);
+      if (watchedBy.computeIfPresent(key, (k, count) -> count == 1 ? null : count - 1) != null) {
+        return;
+      }
       initial.remove(key);
       Map<String, Object> before = written.remove(key);
       if (before != null) {
-        Map<String, Object> meta = new LinkedHashMap<>(metadata(before));
-        meta.keySet().retainAll(List.of("name", "namespace", "uid"));
-        write(Type.DELETE, Map.of("metadata", meta));
+        before.keySet().retainAll(List.of("apiVersion", "kind", "metadata"));
+        RecordedKind.fieldsOf(before.get("metadata")).keySet().retainAll(List.of("name", "namespace", "uid"));
+        write(Type.DELETE, before);
       }
     }
 
@@ -257,11 +290,6 @@ public final class ClusterRecorder {
       writer.change(offset(), type, kind.kind(), tree);
       changes++;
     }
-  }
-
-  @SuppressWarnings("unchecked") // metadata is an object
-  private static Map<String, Object> metadata(Map<String, Object> tree) {
-    return (Map<String, Object>) Objects.requireNonNull(tree.get("metadata"));
   }
 
   private static String key(HasMetadata object) {

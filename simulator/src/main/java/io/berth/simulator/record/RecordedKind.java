@@ -2,11 +2,16 @@ package io.berth.simulator.record;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A kind that is recorded. */
@@ -34,7 +39,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
   /** What each kind needs from others is before it: the order in which they are created. */
   static final List<RecordedKind<?>> ALL = Stream.concat(DEVICES.stream(), OTHERS.stream()).toList();
 
-  static final JsonMapper JSON = JsonMapper.builder().build();
+  static final JsonMapper JSON = JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
 
   /** Those that are recorded. */
   static List<RecordedKind<?>> of(boolean devices) {
@@ -46,15 +51,44 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
     return ALL.stream().filter(each -> each.kind.toString().equals(text)).findFirst();
   }
 
+  /** Returns a kind whose objects are recorded with their type and all fields, except the bookkeeping of API server and kubectl. */
+  static <T extends HasMetadata> RecordedKind<T> whole(ResourceKind<T> kind) {
+    return new RecordedKind<>(kind, (value, names) -> {
+      Map<String, Object> tree = fieldsOf(value);
+      tree.put("apiVersion", kind.apiVersion());
+      tree.put("kind", kind.kind());
+      Map<String, Object> metadata = fieldsOf(tree.get("metadata"));
+      metadata.keySet().removeAll(Set.of("resourceVersion", "managedFields"));
+      fieldsOf(metadata.get("annotations")).remove("kubectl.kubernetes.io/last-applied-configuration");
+      return tree;
+    });
+  }
+
+  /** Returns this kind with some annotations added to its recorded fields. */
+  RecordedKind<T> withAnnotations(Set<String> keys) {
+    return new RecordedKind<>(kind, (value, names) -> {
+      Map<String, Object> tree = fieldsOf(fields.copy(value, names));
+      Map<String, Object> kept = new TreeMap<>(fieldsOf(fieldsOf(fieldsOf(value).get("metadata")).get("annotations")));
+      kept.keySet().retainAll(keys);
+      if (!kept.isEmpty()) {
+        Map<String, Object> metadata = fieldsOf(tree.get("metadata"));
+        kept.putAll(fieldsOf(metadata.get("annotations")));
+        metadata.put("annotations", kept);
+      }
+      return tree;
+    });
+  }
+
+  /** Returns the mutable fields of an object in a tree; none if it is absent. */
+  @SuppressWarnings("unchecked") // JSON objects have text as keys
+  static Map<String, Object> fieldsOf(@Nullable Object tree) {
+    return tree == null ? new LinkedHashMap<>() : (Map<String, Object>) tree;
+  }
+
   /** What is recorded of an object. */
   @SuppressWarnings("unchecked") // every kind is an object with fields
   Map<String, Object> reduced(T object, Names names) {
     Map<?, ?> whole = JSON.convertValue(object, Map.class);
     return (Map<String, Object>) Objects.requireNonNull(fields.copy(whole, names));
-  }
-
-  /** The object of a tree. */
-  T object(Object tree) {
-    return JSON.convertValue(tree, kind.type());
   }
 }

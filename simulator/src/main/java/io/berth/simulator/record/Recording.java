@@ -6,7 +6,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What happened in a cluster while it was recorded. The objects are borrowed, and never change.
+ * What happened in a cluster while it was recorded. The objects are borrowed, and never change. Objects that were recorded as
+ * {@link PluginInputs} are {@code GenericKubernetesResource}s; {@link RecordingPlayer} converts them to the classes that plugins read.
  *
  * @param start when the recording started
  * @param anonymised whether names were replaced

@@ -74,7 +74,17 @@ public final class RecordingPlayer {
    * @param served whether the pod asks for a scheduler whose decisions are of interest; all others follow the recording
    */
   public RecordingPlayer(Recording recording, InMemoryCluster cluster, Mode mode, Predicate<Pod> served) {
-    this.recording = recording;
+    this(recording, cluster, mode, served, PluginInputs.NONE);
+  }
+
+  /**
+   * Creates a player that also plays the recorded objects that these plugins read; those of other plugins are left out.
+   *
+   * @throws IllegalArgumentException if a recorded object does not fit the class of its kind
+   */
+  public RecordingPlayer(Recording recording, InMemoryCluster cluster, Mode mode, Predicate<Pod> served, PluginInputs inputs) {
+    inputs.kinds().forEach(cluster::register);
+    this.recording = TypedObjects.of(recording, inputs.kinds());
     this.cluster = cluster;
     this.mode = mode;
     this.served = served;

@@ -2,6 +2,7 @@ package io.berth.simulator.record;
 
 import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.BufferedReader;
 import java.io.EOFException;
@@ -31,6 +32,7 @@ public final class RecordingReader {
 
   private final List<HasMetadata> initial = new ArrayList<>();
   private final List<Change> changes = new ArrayList<>();
+  private List<?> declaredKinds = List.of();
   private long lines;
   private boolean cut;
   private Duration last = Duration.ZERO;
@@ -92,6 +94,7 @@ public final class RecordingReader {
           "is a recording of version " + version + ", and this berth reads version " + Recording.VERSION + "; use the berth that wrote it");
     }
     lines = 1;
+    declaredKinds = header.get("kinds") instanceof List<?> kinds ? kinds : List.of();
     Instant start = start(header);
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       Duration end = read(line);
@@ -153,17 +156,18 @@ public final class RecordingReader {
 
   private HasMetadata object(String kind, Map<?, ?> line) throws UnreadableRecordingException {
     RecordedKind<?> recorded = RecordedKind.of(kind).orElse(null);
-    if (recorded == null) {
+    if (recorded == null && !declaredKinds.contains(kind)) {
       throw damaged("has the kind " + kind + ", which is not recorded");
     }
+    Class<? extends HasMetadata> type = recorded == null ? GenericKubernetesResource.class : recorded.kind().type();
     try {
-      HasMetadata object = line.get("object") instanceof Map<?, ?> tree ? recorded.object(tree) : null;
+      HasMetadata object = line.get("object") instanceof Map<?, ?> tree ? RecordedKind.JSON.convertValue(tree, type) : null;
       if (object == null || object.getMetadata() == null || object.getMetadata().getName() == null) {
         throw damaged("has no object with a name");
       }
       return object;
     } catch (JacksonException | IllegalArgumentException e) {
-      throw damaged("has an object that is no " + recorded.kind().kind());
+      throw damaged("has an object that is no " + (recorded == null ? kind : recorded.kind().kind()));
     }
   }
 

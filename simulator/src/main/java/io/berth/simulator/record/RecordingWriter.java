@@ -10,8 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +27,12 @@ final class RecordingWriter {
     this.out = new BufferedWriter(new OutputStreamWriter(new GZIPOutputStream(out), StandardCharsets.UTF_8));
   }
 
-  void header(Instant start, boolean anonymised) throws IOException {
+  void header(Instant start, boolean anonymised, List<RecordedKind<?>> recorded) throws IOException {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("berthRecording", Recording.VERSION);
     line.put("start", start.toString());
     line.put("anonymised", anonymised);
-    line.put("kinds", RecordedKind.ALL.stream().map(each -> each.kind().toString()).toList());
+    line.put("kinds", Stream.concat(RecordedKind.ALL.stream(), recorded.stream()).map(each -> each.kind().toString()).distinct().toList());
     write(line);
   }
 

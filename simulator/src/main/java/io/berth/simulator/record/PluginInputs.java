@@ -1,0 +1,64 @@
+package io.berth.simulator.record;
+
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Objects and annotations that plugins read and that a recording does not contain by default. Immutable.
+ *
+ * <p>These objects are recorded whole, because the recorder cannot know which fields matter. For the same reason it cannot anonymise them:
+ * an anonymised recording contains no plugin inputs. Secrets are never recorded.
+ */
+public final class PluginInputs {
+  /** No additional objects or annotations. */
+  public static final PluginInputs NONE = new PluginInputs(List.of(), Set.of());
+
+  private final List<WatchScope<?>> scopes;
+  private final Set<String> annotations;
+
+  private PluginInputs(List<WatchScope<?>> scopes, Set<String> annotations) {
+    this.scopes = scopes;
+    this.annotations = annotations;
+  }
+
+  /** Returns the inputs of a scheduler with these watches. Kinds that recordings contain by default are ignored. */
+  public static PluginInputs of(Collection<WatchScope<?>> watches) {
+    return new PluginInputs(watches.stream().filter(scope -> RecordedKind.of(scope.kind().toString()).isEmpty()).toList(), Set.of());
+  }
+
+  /** Returns a copy with which these annotations of pods, nodes and the other default kinds are recorded. */
+  public PluginInputs withAnnotations(Collection<String> keys) {
+    return new PluginInputs(scopes, Set.copyOf(keys));
+  }
+
+  /** Returns the additional kinds. */
+  public List<ResourceKind<?>> kinds() {
+    return scopes.stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
+  }
+
+  /** Returns the additional kinds that a recording with these options leaves out for privacy. */
+  public List<ResourceKind<?>> withheld(ClusterRecorder.Options options) {
+    return kinds().stream().filter(kind -> options.anonymise() || (kind.group().isEmpty() && kind.kind().equals("Secret"))).toList();
+  }
+
+  /** Returns all kinds to record, in an order in which their objects can be created. */
+  List<RecordedKind<?>> recorded(ClusterRecorder.Options options) {
+    List<RecordedKind<?>> all = new ArrayList<>();
+    List<ResourceKind<?>> withheld = withheld(options);
+    kinds().stream().filter(kind -> !withheld.contains(kind)).forEach(kind -> all.add(RecordedKind.whole(kind)));
+    RecordedKind.of(options.devices()).forEach(kind -> all.add(options.anonymise() ? kind : kind.withAnnotations(annotations)));
+    return all;
+  }
+
+  /** Returns the watches that record a kind. */
+  @SuppressWarnings("unchecked") // equal kinds have the same class
+  <T extends HasMetadata> List<WatchScope<T>> scopes(ResourceKind<T> kind) {
+    List<WatchScope<T>> ofKind = scopes.stream().filter(scope -> scope.kind().equals(kind)).map(scope -> (WatchScope<T>) scope).toList();
+    return ofKind.isEmpty() || ofKind.contains(kind.all()) ? List.of(kind.all()) : ofKind;
+  }
+}
