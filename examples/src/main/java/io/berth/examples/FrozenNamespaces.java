@@ -14,7 +14,6 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Starts no pods in namespaces with the label {@code frozen=true}, until it is taken off. */
@@ -32,14 +31,8 @@ public final class FrozenNamespaces implements FilterPlugin, EnqueueExtensions {
   }
 
   @Override
-  public Set<ResourceKind<?>> reads() {
-    return Set.of(ResourceKind.NAMESPACES);
-  }
-
-  @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
-    return List.of(
-        ClusterEventWithHint.of(ResourceKind.NAMESPACES.events(), ActionType.ADD.or(ActionType.UPDATE), FrozenNamespaces::thawed));
+    return List.of(ResourceKind.NAMESPACES.on(ActionType.ADD, ActionType.UPDATE).hint(FrozenNamespaces::thawed));
   }
 
   private static QueueingHint thawed(PodInfo pod, @Nullable Namespace before, @Nullable Namespace after) {
@@ -49,7 +42,7 @@ public final class FrozenNamespaces implements FilterPlugin, EnqueueExtensions {
 
   @Override
   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
-    return isFrozen(namespaces.get("", pod.namespace())) ? Status.unschedulable("the namespace is frozen") : Status.SUCCESS;
+    return isFrozen(namespaces.get(pod.namespace())) ? Status.unschedulable("the namespace is frozen") : Status.SUCCESS;
   }
 
   private static boolean isFrozen(@Nullable Namespace namespace) {

@@ -23,7 +23,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the framework gives a plugin. One handle a plugin. Unless said otherwise, methods are for the scheduler's own thread.
+ * A plugin's access to the scheduler. Each plugin has its own handle. Unless said otherwise, methods are for the scheduler's own thread.
+ *
+ * <ul>
+ *   <li>To read the cluster: {@link #lister(ResourceKind) lister}, {@link #informer(ResourceKind) informer}, {@link #snapshot},
+ *       {@link #pod}, {@link #usage}, {@link #effectiveRequests}.
+ *   <li>To hold and retry pods: {@link #activate}, {@link #publisher}, {@link #waitingPod}, {@link #podWaits}, {@link #queueOrder}.
+ *   <li>To call services and write: {@link #blocking(Callable) blocking}, {@link #writes}, {@link #timers}, {@link #schedulingExecutor}.
+ *   <li>To report to people: {@link #explainWait}, {@link #eventRecorder} (Kubernetes Events), {@link #metrics}.
+ *   <li>To preempt and plan: {@link #planning}, {@link #runner}, {@link #nominator}, {@link #podInPreBind}, {@link #nodeChanges}.
+ *   <li>For setup: {@link #profileName}, {@link #featureGates}, {@link #shared}, {@link #random}.
+ * </ul>
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.37.2.
  */
@@ -147,7 +157,7 @@ public interface Handle {
   /** Events for people. Any thread. */
   EventRecorder eventRecorder();
 
-  /** Tells the queue that something happened which no watched object shows. */
+  /** The same as {@link #publisher()}, the preferred name. Kubernetes Events are written with {@link #eventRecorder()}. */
   EventPublisher events();
 
   /** Returns the publisher of cluster events that no watched object shows. The queue retries the pods that wait for them. */

@@ -3,6 +3,7 @@ package io.berth.framework;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -93,5 +94,18 @@ final class CycleStateTest {
     copy.skipFilterPlugins(Set.of());
     assertThat(copy.skipScorePlugins()).containsExactly("ImageLocality");
     assertThat(base.skipFilterPlugins()).containsExactly("NodePorts");
+  }
+
+  @Test
+  void copiesShareImmutableValuesAndDeleteThemIndependently() {
+    StateKey.Immutable<List<String>> zones = StateKey.ofImmutable("Zones");
+    var original = new CycleState();
+    original.write(zones, List.of("a"));
+    CycleState copy = original.copy();
+    assertThat(copy.read(zones)).isSameAs(original.read(zones));
+    copy.delete(zones);
+    assertThat(copy.find(zones)).isNull();
+    assertThatThrownBy(() -> copy.read(zones)).hasMessageContaining("Zones");
+    assertThat(original.find(zones)).containsExactly("a");
   }
 }

@@ -41,4 +41,13 @@ final class ProfileTest {
         .hasMessage("plugin b is not enabled; enabled: [a]");
     assertThatThrownBy(() -> Profile.builder("mine").percentageOfNodesToScore(101)).hasMessageContaining("between 0 and 100");
   }
+
+  @Test
+  void replaceKeepsPositionAndWeightAndNeedsAnEnabledName() {
+    PluginFactory other = handle -> () -> "A";
+    Profile.Builder builder = Profile.builder("s").enable("A", handle -> () -> "A", 3).enable("B", handle -> () -> "B");
+    assertThat(builder.replace("A", other).build().plugins()).hasSize(2).startsWith(new Profile.EnabledPlugin("A", other, 3));
+    assertThatThrownBy(() -> builder.replace("C", other)).hasMessage("plugin C is not enabled; enabled: [A, B]");
+    assertThatThrownBy(() -> builder.enable("", other)).hasMessageContaining("name is empty");
+  }
 }

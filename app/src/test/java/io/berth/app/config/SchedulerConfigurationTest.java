@@ -178,4 +178,11 @@ class SchedulerConfigurationTest {
     assertThat(SchedulerConfiguration.read(dir.resolve("nowhere.yaml"), problems)).isNull();
     assertThat(problems.errors()).last().asString().endsWith("nowhere.yaml: does not exist; check the spelling");
   }
+
+  @Test
+  void anExplicitZeroPercentageOverridesTheGlobalOne() throws IOException {
+    var configuration =
+        read(HEAD + "percentageOfNodesToScore: 50\nprofiles: [{schedulerName: a, percentageOfNodesToScore: 0}, {schedulerName: b}]");
+    assertThat(configuration.profiles()).extracting(Profile::percentageOfNodesToScore).containsExactly(0, null);
+  }
 }
