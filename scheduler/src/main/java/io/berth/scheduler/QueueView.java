@@ -1,5 +1,7 @@
 package io.berth.scheduler;
 
+import io.berth.framework.PodWait;
+import io.berth.framework.guard.HandleGuard;
 import io.berth.scheduler.internal.queue.QueueContents;
 import io.berth.scheduler.internal.queue.QueueEntry;
 import io.berth.scheduler.internal.queue.QueuePlace;
@@ -9,13 +11,30 @@ import java.util.Optional;
 /** Where each pod waits. Reading changes nothing. For the scheduler's own thread. */
 public final class QueueView {
   private final QueueContents queue;
+  private final PodWaits waits;
+  private final HandleGuard guard;
 
-  QueueView(QueueContents queue) {
+  QueueView(QueueContents queue, PodWaits waits, HandleGuard guard) {
+    this.guard = guard;
     this.queue = queue;
+    this.waits = waits;
+  }
+
+  /** Returns why each pod waits: the pods of {@link #pods()} in their order, then those in PreBind and Bind. */
+  public List<PodWait> waits() {
+    guard.checkThread("QueueView.waits");
+    return waits.list();
+  }
+
+  /** Returns why the pod with this {@code namespace/name} waits, if it does. */
+  public Optional<PodWait> waitOf(String key) {
+    guard.checkThread("QueueView.waitOf");
+    return Optional.ofNullable(waits.findByKey(key));
   }
 
   /** All pods that wait: active ones in the order of their turn, then backoff, unschedulable and gated, in flight. */
   public List<PendingPod> pods() {
+    guard.checkThread("QueueView.pods");
     return queue.entries().stream().map(QueueView::pod).toList();
   }
 
@@ -31,11 +50,13 @@ public final class QueueView {
 
   /** How many pods wait in a place. */
   public int count(PendingPod.Place place) {
+    guard.checkThread("QueueView.count");
     return queue.count(QueuePlace.valueOf(place.name()));
   }
 
   /** How many pods wait in all. */
   public int size() {
+    guard.checkThread("QueueView.size");
     int size = 0;
     for (QueuePlace place : QueuePlace.values()) {
       size += queue.count(place);

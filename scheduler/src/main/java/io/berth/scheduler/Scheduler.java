@@ -23,7 +23,7 @@ public final class Scheduler implements AutoCloseable {
 
   Scheduler(Engine engine) {
     this.engine = engine;
-    this.queue = new QueueView(engine.queue().view());
+    this.queue = new QueueView(engine.queue().view(), engine.waits(), engine.guard());
   }
 
   /** Starts to build one. */
@@ -94,6 +94,7 @@ public final class Scheduler implements AutoCloseable {
 
   /** The cluster as the last cycle saw it. */
   public Snapshot snapshot() {
+    engine.guard().checkThread("Scheduler.snapshot");
     return engine.parts().cache().snapshot();
   }
 

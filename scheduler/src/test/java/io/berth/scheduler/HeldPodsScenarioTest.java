@@ -87,7 +87,7 @@ class HeldPodsScenarioTest {
   }
 
   private PodWait state() {
-    return handle.podWaits().get(0);
+    return harness.scheduler().queue().waitOf("default/p").orElseThrow();
   }
 
   private void retry() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.assertj.core.api.AbstractAssert;
 
 /**
@@ -64,6 +65,12 @@ public final class OutcomeAssert extends AbstractAssert<OutcomeAssert, Outcome> 
   /** The pod waits behind the gate of this plugin. */
   public OutcomeAssert isGatedBy(String plugin) {
     return holds("to be gated by " + plugin, sight -> sight.waiting() != null && plugin.equals(sight.waiting().gatedBy()));
+  }
+
+  /** The pod is held in PreEnqueue, Permit or PreBind, and the message with its plugins and their reasons contains each of these. */
+  public OutcomeAssert isHeldBecause(String... words) {
+    return holds(
+        "to be held because of " + List.of(words), sight -> !sight.hold().isEmpty() && Stream.of(words).allMatch(sight.hold()::contains));
   }
 
   /** The pod has had so many attempts, and waits. */

@@ -1,5 +1,6 @@
 package io.berth.scenario;
 
+import io.berth.framework.PodWait;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.PendingPod;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param object the pod, or {@code null} when the cluster does not have it
  * @param waiting how it waits, or {@code null} when it does not
  * @param removed the names of the pods that the scheduler has evicted or deleted so far, in order
- * @param verdicts what the plugins say of it on each node, for people
+ * @param verdicts why it is held, if it is; then what the plugins say of it on each node, for people
  * @param story what has happened so far
  */
 public record Sight(
@@ -43,12 +44,19 @@ public record Sight(
     Pod pod = world.cluster().get(ResourceKind.PODS, key.substring(0, slash), key.substring(slash + 1));
     Scheduler scheduler = world.scheduler();
     Optional<PendingPod> waiting = scheduler == null ? Optional.empty() : scheduler.queue().pod(key);
+    List<String> verdicts = new ArrayList<>();
+    if (scheduler != null) {
+      scheduler.queue().waitOf(key).filter(PodWait::isHeld).ifPresent(wait -> verdicts.add(wait.message()));
+    }
+    if (waiting.isPresent() && waiting.get().place() != PendingPod.Place.IN_FLIGHT) {
+      verdicts.addAll(verdicts(scheduler, key));
+    }
     return new Sight(
         order,
         pod,
         waiting.orElse(null),
         world.removed(),
-        waiting.isPresent() && waiting.get().place() != PendingPod.Place.IN_FLIGHT ? verdicts(scheduler, key) : List.of(),
+        verdicts,
         story);
   }
 
@@ -96,6 +104,11 @@ public record Sight(
     return "";
   }
 
+  /** Returns why plugins hold the pod; empty if none does. */
+  String hold() {
+    return verdicts.stream().findFirst().filter(line -> line.startsWith("held in ")).orElse("");
+  }
+
   Sight withStory(String told) {
     return new Sight(order, object, waiting, removed, verdicts, told);
   }
@@ -115,7 +128,7 @@ public record Sight(
         text.append(", rejected by ").append(String.join(", ", waiting.rejectedBy()));
       }
     } else {
-      text.append(" and does not wait");
+      text.append(hold().isEmpty() ? " and does not wait" : ", is " + hold());
     }
     if (!nominatedNode().isEmpty()) {
       text.append(", is nominated to ").append(nominatedNode());

@@ -5,9 +5,10 @@ import io.berth.webhook.http.WebServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Answers {@code /healthz}, {@code /livez}, {@code /readyz} and {@code /metrics} over plain HTTP. */
+/** Answers {@code /healthz}, {@code /livez}, {@code /readyz}, {@code /waiting} and {@code /metrics} over plain HTTP. */
 final class Endpoints implements AutoCloseable {
   private final WebServer server;
 
@@ -21,8 +22,13 @@ final class Endpoints implements AutoCloseable {
    * @param problem why the scheduler cannot do its work any more, if it cannot
    * @param waitsFor what it still waits for before it begins, if anything
    * @param metrics the text of {@code /metrics}
+   * @param waitingPods the reply to a path at or below {@code /waiting}
    */
-  record Answers(Supplier<Optional<String>> problem, Supplier<Optional<String>> waitsFor, Supplier<String> metrics) {}
+  record Answers(
+      Supplier<Optional<String>> problem,
+      Supplier<Optional<String>> waitsFor,
+      Supplier<String> metrics,
+      Function<String, Reply> waitingPods) {}
 
   /**
    * Begins to listen.
@@ -37,6 +43,7 @@ final class Endpoints implements AutoCloseable {
             .get("/livez", request -> Reply.probe(answers.problem().get()))
             .get("/readyz", request -> Reply.probe(answers.problem().get().or(answers.waitsFor())))
             .get("/metrics", request -> Reply.metrics(answers.metrics().get()))
+            .get(WaitingPodsEndpoint.PATH, request -> answers.waitingPods().apply(request.path()))
             .start());
   }
 

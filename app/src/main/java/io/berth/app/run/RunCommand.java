@@ -9,12 +9,14 @@ import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
+import io.berth.framework.config.GoDurations;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -73,7 +75,8 @@ public final class RunCommand implements Callable<Integer> {
       names = "--address",
       paramLabel = "ADDRESS",
       defaultValue = "127.0.0.1",
-      description = "Where to serve /healthz, /livez, /readyz and /metrics (default: ${DEFAULT-VALUE}; 0.0.0.0 for a pod's probes).")
+      description = "Where to serve /healthz, /livez, /readyz, /waiting and /metrics (default: ${DEFAULT-VALUE}; "
+          + "0.0.0.0 for a pod's probes).")
   private String address = "127.0.0.1";
 
   @Option(
@@ -82,6 +85,12 @@ public final class RunCommand implements Callable<Integer> {
       defaultValue = "10251",
       description = "On which port; 0 takes any free one, -1 serves nothing (default: ${DEFAULT-VALUE}).")
   private int port;
+
+  @Option(
+      names = "--prebind-timeout",
+      paramLabel = "DURATION",
+      description = "Retry a pod whose PreBind plugins take longer than this, such as 15m (default: no limit).")
+  private String preBindTimeout = "0s";
 
   @Spec private CommandSpec spec;
 
@@ -103,6 +112,7 @@ public final class RunCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     LogTimes.show();
+    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log.io.berth.scheduler.HeldPods", "info");
     OptionChecks.refuseEmpty(spec);
     SchedulerConfiguration configuration = configuration();
     if (configuration == null) {
@@ -117,7 +127,7 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private int run(SchedulerConfiguration configuration, Termination termination) throws InterruptedException {
-    try (RunningScheduler running = RunningScheduler.start(configuration, kubeconfig, process, endpoint())) {
+    try (RunningScheduler running = RunningScheduler.start(configuration, preBindTimeout(), kubeconfig, process, endpoint())) {
       say("serving pods that ask for " + names(configuration) + " on " + running.describe());
       while (!termination.awaitRequest(BETWEEN_LOOKS)) {
         String problem = running.end().orElse(null);
@@ -132,6 +142,13 @@ public final class RunCommand implements Callable<Integer> {
       console.err().println("error: " + e.getMessage());
       return ExitCodes.UNUSABLE;
     }
+  }
+
+  private Duration preBindTimeout() {
+    String invalid = "--prebind-timeout " + preBindTimeout + " is invalid; give a duration such as 90s or 15m, or 0s for no limit.";
+    return Optional.ofNullable(GoDurations.parse(preBindTimeout))
+        .filter(limit -> !limit.isNegative())
+        .orElseThrow(() -> new ParameterException(spec.commandLine(), invalid));
   }
 
   private @Nullable Endpoint endpoint() {

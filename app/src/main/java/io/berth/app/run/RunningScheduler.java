@@ -14,6 +14,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -35,11 +36,12 @@ final class RunningScheduler implements AutoCloseable {
   private final String where;
   private final Scheduler scheduler;
 
-  private RunningScheduler(SchedulerConfiguration configuration, KubernetesClient client, @Nullable Endpoint endpoint)
+  private RunningScheduler(
+      SchedulerConfiguration configuration, Duration preBindTimeout, KubernetesClient client, @Nullable Endpoint endpoint)
       throws UnusableException {
     closing.push(client::close);
     bindMachineMetrics();
-    this.scheduler = scheduler(configuration, Fabric8Cluster.of(client));
+    this.scheduler = scheduler(configuration, preBindTimeout, Fabric8Cluster.of(client));
     closing.push(this::closeScheduler);
     WatchMetrics.register(scheduler, registry);
     String server = client.getMasterUrl().toString();
@@ -48,18 +50,24 @@ final class RunningScheduler implements AutoCloseable {
 
   /** Connects, and starts a scheduler when the cluster answers. */
   static RunningScheduler start(
-      SchedulerConfiguration configuration, @Nullable Path kubeconfig, ProcessSettings process, @Nullable Endpoint endpoint)
+      SchedulerConfiguration configuration,
+      Duration preBindTimeout,
+      @Nullable Path kubeconfig,
+      ProcessSettings process,
+      @Nullable Endpoint endpoint)
       throws UnusableException {
     KubernetesClient client = ClusterAccess.connect(kubeconfig, process, System.getenv());
-    RunningScheduler running = new RunningScheduler(configuration, client, endpoint);
+    RunningScheduler running = new RunningScheduler(configuration, preBindTimeout, client, endpoint);
     running.scheduler.start();
     return running;
   }
 
-  private Scheduler scheduler(SchedulerConfiguration configuration, Fabric8Cluster cluster) throws UnusableException {
+  private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Fabric8Cluster cluster)
+      throws UnusableException {
     var builder =
         Scheduler.builder()
             .cluster(cluster)
+            .preBindTimeout(preBindTimeout)
             .metrics(new MicrometerSchedulerMetrics(registry))
             .featureGates(configuration.gates())
             .options(
@@ -80,9 +88,9 @@ final class RunningScheduler implements AutoCloseable {
   private String listen(Endpoint endpoint) throws UnusableException {
     String host = endpoint.address().getHostAddress();
     try {
-      Endpoints endpoints =
-          Endpoints.listen(
-              endpoint.address(), endpoint.port(), new Endpoints.Answers(this::problem, scheduler::notReadyReason, registry::scrape));
+      var waiting = new WaitingPodsEndpoint(scheduler);
+      var answers = new Endpoints.Answers(this::problem, scheduler::notReadyReason, registry::scrape, waiting::answer);
+      Endpoints endpoints = Endpoints.listen(endpoint.address(), endpoint.port(), answers);
       closing.push(endpoints::close);
       return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + endpoints.port();
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.berth.app.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.webhook.http.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -25,7 +26,9 @@ final class EndpointsTest {
   void listen() throws IOException {
     endpoints =
         Endpoints.listen(
-            InetAddress.getLoopbackAddress(), 0, new Endpoints.Answers(() -> problem, () -> waitsFor, () -> "pods 3\n"));
+            InetAddress.getLoopbackAddress(),
+            0,
+            new Endpoints.Answers(() -> problem, () -> waitsFor, () -> "pods 3\n", path -> Reply.text(200, path)));
   }
 
   @AfterEach

@@ -2,6 +2,7 @@ package io.berth.app.run;
 
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
+import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +42,7 @@ final class RunningSchedulerTest {
           pod("ours").schedulerName("berth").req("cpu", "1").obj());
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
-      try (RunningScheduler running = RunningScheduler.start(BERTH, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+      try (RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
         assertThat(server.nextWrite("/binding").getUtf8Body()).contains("\"name\":\"ours\"", "\"name\":\"n1\"");
         String base = running.describe().replaceFirst(".*; ", "").replaceFirst("/metrics$", "");
         assertThat(get(base + "/readyz")).isEqualTo("200 ok");
@@ -61,7 +62,7 @@ final class RunningSchedulerTest {
       server.serve("/api/v1/pods", pod("ours").schedulerName("berth").obj());
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
-      try (RunningScheduler running = RunningScheduler.start(BERTH, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+      try (RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
         server.nextWrite("/ours/binding");
         String base = running.describe().replaceFirst(".*; ", "").replaceFirst("/metrics$", "");
         assertThat(get(base + "/readyz")).isEqualTo("200 ok");
@@ -95,7 +96,7 @@ final class RunningSchedulerTest {
       server.serve("/api/v1/pods", pods);
       var gpu = new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build();
       server.serve("/apis/resource.k8s.io/v1/deviceclasses", gpu);
-      try (RunningScheduler running = RunningScheduler.start(BERTH, server.kubeconfig(folder), ProcessSettings.DEFAULT, null)) {
+      try (RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null)) {
         assertThat(running.end()).isEmpty();
         return server.nextWrite("/status").getUtf8Body();
       }
@@ -109,7 +110,7 @@ final class RunningSchedulerTest {
       Path kubeconfig = server.kubeconfig(folder);
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), taken.getLocalPort());
 
-      assertThatThrownBy(() -> RunningScheduler.start(BERTH, kubeconfig, ProcessSettings.DEFAULT, endpoint))
+      assertThatThrownBy(() -> RunningScheduler.start(BERTH, ZERO, kubeconfig, ProcessSettings.DEFAULT, endpoint))
           .isInstanceOf(UnusableException.class)
           .hasMessageMatching("cannot serve on 127.0.0.1, port \\d+: .*; choose another with --port");
     }

@@ -1,0 +1,58 @@
+package io.berth.app.run;
+
+import io.berth.framework.PodWait;
+import io.berth.scheduler.Scheduler;
+import io.berth.webhook.http.Reply;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/** {@code /waiting[/NAMESPACE[/NAME]]}: the pods that are not bound yet and what each waits for, as JSON. */
+final class WaitingPodsEndpoint {
+  static final String PATH = "/waiting";
+  private static final long TIMEOUT_SECONDS = 5;
+
+  private final Scheduler scheduler;
+  private final KubernetesSerialization json = new KubernetesSerialization();
+
+  WaitingPodsEndpoint(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** Blocks until the scheduler's thread has copied the list. */
+  Reply answer(String path) {
+    String filter = path.substring(PATH.length()).replaceAll("^/|/$", "");
+    try {
+      List<PodWait> waits =
+          CompletableFuture.supplyAsync(() -> select(filter), scheduler.schedulingExecutor())
+              .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+              .join();
+      return Reply.of(200, "application/json", json.asJson(Map.of("pods", waits.stream().map(WaitingPodsEndpoint::entry).toList())));
+    } catch (CompletionException e) {
+      return Reply.text(503, "the scheduler's thread does not answer (" + e.getCause() + "); the log names a plugin that blocks it");
+    }
+  }
+
+  private List<PodWait> select(String filter) {
+    return filter.contains("/")
+        ? scheduler.queue().waitOf(filter).stream().toList()
+        : scheduler.queue().waits().stream().filter(wait -> filter.isEmpty() || wait.pod().namespace().equals(filter)).toList();
+  }
+
+  private static Map<String, Object> entry(PodWait wait) {
+    Map<String, Object> entry = new LinkedHashMap<>();
+    entry.put("namespace", wait.pod().namespace());
+    entry.put("name", wait.pod().name());
+    entry.put("stage", wait.stage().toString());
+    entry.put("since", wait.since().truncatedTo(ChronoUnit.SECONDS).toString());
+    entry.put("holds", wait.holds());
+    entry.put("rejectedBy", wait.rejectedBy());
+    entry.put("message", wait.message());
+    return entry;
+  }
+}
