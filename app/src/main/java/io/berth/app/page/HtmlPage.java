@@ -1,6 +1,8 @@
 package io.berth.app.page;
 
 import io.berth.app.timeline.History;
+import io.berth.app.timeline.internal.Note;
+import io.berth.app.timeline.internal.Timeline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,7 +17,8 @@ import java.util.regex.Pattern;
 /** Puts a history into a page: markup, style, program and data in one file. */
 public final class HtmlPage {
 
-  private static final List<String> SCRIPTS = List.of("model.js", "text.js", "cluster.js", "curves.js", "panels.js", "main.js");
+  private static final List<String> SCRIPTS =
+      List.of("dom.js", "model.js", "text.js", "cluster.js", "curves.js", "cards.js", "topics.js", "panels.js", "main.js");
 
   private static final Pattern PLACE = Pattern.compile("\\{\\{(\\w+)}}");
 
@@ -28,19 +31,33 @@ public final class HtmlPage {
    * @throws IOException when the file cannot be written
    */
   public static void write(Path file, String title, History history, Explanations explanations) throws IOException {
-    Files.writeString(file, of(title, history, explanations));
+    Files.writeString(file, of(title, Timeline.of(history), explanations));
   }
 
-  static String of(String title, History history, Explanations explanations) {
+  /** Returns the page of a run. For Berth's own commands. */
+  public static String of(String title, Timeline timeline, Explanations explanations) {
+    return fill("page.html", SCRIPTS, title, PageData.of(title, timeline, explanations));
+  }
+
+  /** Returns a page of one moment: the notes without a card as paragraphs, then the cards as a tree. For Berth's own commands. */
+  public static String ofNotes(String title, List<Note> notes) {
+    JsonText json = new JsonText().open('{').key("paragraphs").open('[');
+    notes.stream().filter(note -> note.card() == null).forEach(note -> json.texts(List.of(CardData.cssClass(note.tone()), note.text())));
+    json.close(']').key("cards").open('[');
+    notes.stream().filter(note -> note.card() != null).forEach(note -> CardData.write(json, note.card(), note.tone()));
+    return fill("sheet.html", List.of("dom.js", "cards.js", "sheet.js"), title, json.close(']').close('}').toString());
+  }
+
+  private static String fill(String template, List<String> scriptNames, String title, String data) {
     var scripts = new StringBuilder();
-    SCRIPTS.forEach(name -> scripts.append(resource(name)));
+    scriptNames.forEach(name -> scripts.append(resource(name)));
     Map<String, String> parts =
         Map.of(
             "title", escaped(title),
             "style", resource("page.css"),
             "program", scripts.toString(),
-            "data", PageData.of(title, history, explanations));
-    return PLACE.matcher(resource("page.html")).replaceAll(place -> Matcher.quoteReplacement(parts.get(place.group(1))));
+            "data", data);
+    return PLACE.matcher(resource(template)).replaceAll(place -> Matcher.quoteReplacement(parts.get(place.group(1))));
   }
 
   private static String escaped(String text) {

@@ -5,6 +5,8 @@ import io.berth.app.timeline.History;
 import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.NodeState;
 import io.berth.app.timeline.PodFacts;
+import io.berth.app.timeline.internal.Note;
+import io.berth.app.timeline.internal.Timeline;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import java.util.ArrayList;
@@ -25,15 +27,18 @@ final class PageData {
   private static final Set<Moment.What> NUMBERED =
       EnumSet.of(Moment.What.CYCLE, Moment.What.POOL_CHANGED, Moment.What.PREEMPTED, Moment.What.HELD, Moment.What.HOLD_ENDED);
 
+  private final Timeline timeline;
   private final History history;
+  private final Numbered<List<Number>> requests = new Numbered<>();
   private final Explanations explanations;
   private final JsonText json = new JsonText();
   private final Numbered<String> texts = new Numbered<>();
   private final Map<String, Integer> nodes = new HashMap<>();
   private final List<ResourceName> resources;
 
-  private PageData(History history, Explanations explanations) {
-    this.history = history;
+  private PageData(Timeline timeline, Explanations explanations) {
+    this.timeline = timeline;
+    this.history = timeline.history();
     this.explanations = explanations;
     texts.of("");
     for (String node : history.nodes()) {
@@ -42,8 +47,8 @@ final class PageData {
     resources = resources(history);
   }
 
-  static String of(String title, History history, Explanations explanations) {
-    return new PageData(history, explanations).write(title);
+  static String of(String title, Timeline timeline, Explanations explanations) {
+    return new PageData(timeline, explanations).write(title);
   }
 
   /** CPU, memory and pods first, then what any node has or any pod asks for. */
@@ -72,6 +77,7 @@ final class PageData {
       json.open('[').text(name.name()).number(unit).close(']');
     }
     json.close(']').key("nodes").texts(history.nodes());
+    notes();
     pods();
     devices();
     moments();
@@ -93,8 +99,22 @@ final class PageData {
     return amount == Long.MAX_VALUE || amount == Long.MIN_VALUE ? from.getExact(name) : (Number) amount;
   }
 
+  /** For each: topic, name, tone, the pod's new requests or -1, and its card if it has one. */
+  private void notes() {
+    json.key("notes").open('[');
+    for (Timeline.Entry entry : timeline.notes()) {
+      Note note = entry.note();
+      json.open('[').text(note.topic()).text(note.what()).text(CardData.cssClass(note.tone()));
+      json.number(note.requests() == null ? -1 : requests.of(amounts(note.requests(), 1)));
+      if (note.card() != null) {
+        CardData.write(json, note.card(), note.tone());
+      }
+      json.close(']');
+    }
+    json.close(']');
+  }
+
   private void pods() {
-    var requests = new Numbered<List<Number>>();
     List<PodFacts> pods = history.pods();
     json.key("pods").open('{');
     json.key("name").texts(pods.stream().map(PodFacts::name).toList());
@@ -133,12 +153,9 @@ final class PageData {
       columns.add(new ArrayList<>(history.moments().size()));
     }
     long last = 0;
-    for (Moment moment : history.moments()) {
-      long at = moment.at().toMillis();
-      boolean stated = moment.what() == Moment.What.NODE_JOINED || moment.what() == Moment.What.NODE_CHANGED;
-      boolean numbered = moment.what().ofClaim() || NUMBERED.contains(moment.what());
-      long extra = stated ? states.of(plain(history.states().get(moment.number()))) : numbered ? moment.number() : moment.node();
-      long[] values = {at - last, moment.what().ordinal(), moment.subject(), extra, texts.of(moment.text())};
+    for (long[] values : timeline.map(moment -> row(moment, states), this::row)) {
+      long at = values[0];
+      values[0] = at - last;
       for (int i = 0; i < values.length; i++) {
         columns.get(i).add(values[i]);
       }
@@ -148,7 +165,7 @@ final class PageData {
     for (Moment.What what : Moment.What.values()) {
       json.text(what.word());
     }
-    json.close(']').key("moments").open('[');
+    json.text("note").close(']').key("moments").open('[');
     columns.forEach(json::numbers);
     json.close(']').key("states").open('[');
     for (NodeState state : states.values()) {
@@ -156,6 +173,18 @@ final class PageData {
       json.texts(state.labels().entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList()).close(']');
     }
     json.close(']');
+  }
+
+  private long[] row(Moment moment, Numbered<NodeState> states) {
+    boolean stated = moment.what() == Moment.What.NODE_JOINED || moment.what() == Moment.What.NODE_CHANGED;
+    boolean numbered = moment.what().ofClaim() || NUMBERED.contains(moment.what());
+    long extra = stated ? states.of(plain(history.states().get(moment.number()))) : numbered ? moment.number() : moment.node();
+    return new long[] {moment.at().toMillis(), moment.what().ordinal(), moment.subject(), extra, texts.of(moment.text())};
+  }
+
+  /** The n-th such row belongs to the n-th note. */
+  private long[] row(Timeline.Entry entry) {
+    return new long[] {entry.at().toMillis(), Moment.What.values().length, entry.pod(), 0, texts.of(entry.note().text())};
   }
 
   private static NodeState plain(NodeState state) {

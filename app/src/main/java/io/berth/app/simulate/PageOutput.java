@@ -9,6 +9,7 @@ import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimelineText;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class PageOutput {
   boolean write(String title, Problems problems) {
     explanations.end();
     try {
-      HtmlPage.write(file, title, recorder.history(), explanations);
+      Files.writeString(file, HtmlPage.of(title, recorder.timeline(), explanations));
       return true;
     } catch (IOException e) {
       problems.error(unwritable(file, IoReason.ofWriting(file, e)));

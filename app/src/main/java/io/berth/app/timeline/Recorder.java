@@ -1,8 +1,11 @@
 package io.berth.app.timeline;
 
 import io.berth.app.timeline.Moment.What;
+import io.berth.app.timeline.internal.Note;
+import io.berth.app.timeline.internal.Timeline;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.NominationLoss;
+import io.berth.framework.PodWait;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
@@ -35,7 +38,7 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
 
   private final Timers timers;
   private final Instant start;
-  private final EffectiveRequests requests = EffectiveRequests.upstream();
+  private final EffectiveRequests requests;
   private final Consumer<Moment> live;
   private final List<String> nodeNames = new ArrayList<>();
   private final Map<String, Integer> nodes = new HashMap<>();
@@ -45,7 +48,9 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
   private final Map<String, Integer> podIndexes = new HashMap<>();
   private final Map<String, Integer> latestPods = new HashMap<>();
   private final List<Moment> moments = new ArrayList<>();
+  private final List<Timeline.Entry> notes = new ArrayList<>();
   private final DeviceRecorder devices;
+  private Consumer<Timeline.Entry> liveNotes = entry -> {};
   private @Nullable Moment lastChange;
 
   /**
@@ -54,6 +59,12 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
    * @param live hears each moment at once; of a cycle before it begins
    */
   public Recorder(Timers timers, Consumer<Moment> live) {
+    this(timers, EffectiveRequests.upstream(), live);
+  }
+
+  /** Creates a recorder that counts the requests of pods by the scheduler's rule. */
+  public Recorder(Timers timers, EffectiveRequests requests, Consumer<Moment> live) {
+    this.requests = requests;
     this.timers = timers;
     this.live = live;
     start = timers.now();
@@ -86,6 +97,26 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
   /** A step of the script begins. */
   public void step(String text) {
     add(What.STEP, -1, -1, 0, text);
+  }
+
+  /** Records an event of a feature. For Berth's own commands. */
+  public void note(Note note) {
+    var entry = new Timeline.Entry(now(), moments.size(), latestPods.getOrDefault(note.pod(), -1), note);
+    notes.add(entry);
+    liveNotes.accept(entry);
+    if (note.requests() != null) {
+      lastChange = null; // pods that wake up next do so for this change
+    }
+  }
+
+  /** Sets the listener that is called with each note at once. For Berth's own commands. */
+  public void onNote(Consumer<Timeline.Entry> listener) {
+    liveNotes = listener;
+  }
+
+  /** Returns the history so far, with the notes. For Berth's own commands. */
+  public Timeline timeline() {
+    return new Timeline(history(), notes);
   }
 
   /** What was written so far. */
@@ -140,6 +171,7 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
       add(What.POD_ARRIVED, index, -1, 0, "");
     } else {
       lastChange = add(What.POD_RUNNING, index, nodes.getOrDefault(info.nodeName(), -1), 0, "");
+      ResizeNotes.ofNew(info).forEach(this::note);
     }
   }
 
@@ -153,6 +185,8 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
       add(What.NOMINATED, index, nodes.getOrDefault(nomination(pod), -1), 0, "");
     } else if (!ended(before) && ended(pod)) {
       lastChange = add(What.ENDED, index, -1, 0, pod.getStatus().getPhase());
+    } else {
+      ResizeNotes.ofUpdate(before, pod, requests).forEach(this::note);
     }
   }
 
@@ -170,6 +204,11 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
       int other = latestPods.getOrDefault(preemptor, -1);
       add(What.PREEMPTED, victim, nodes.getOrDefault(node, -1), other, "for " + preemptor + note);
     }
+  }
+
+  @Override
+  public void held(PodWait wait) {
+    note(Note.of("", "heldBack", wait.pod().key() + " is " + wait.message()).about(wait.pod().key()).tone(Note.Tone.HOLD));
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.berth.app.timeline;
 
+import io.berth.app.manifest.Printable;
+import io.berth.app.timeline.internal.Timeline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,8 +44,22 @@ public final class TimelineText {
 
   /** One line, without its end: when, and what. */
   public String line(Moment moment) {
-    String time = TimeText.of(moment.at());
-    return " ".repeat(Math.max(0, TIME_WIDTH - time.length())) + time + "  " + sentence(moment);
+    return line(moment.at(), sentence(moment));
+  }
+
+  /** Returns the line of a note. */
+  public static String noteLine(Timeline.Entry entry) {
+    return line(entry.at(), entry.note().text());
+  }
+
+  /** Returns a line for each moment and each note. */
+  public static List<String> lines(Timeline timeline) {
+    return timeline.map(of(timeline.history())::line, TimelineText::noteLine);
+  }
+
+  private static String line(Duration at, String sentence) {
+    String time = TimeText.of(at);
+    return " ".repeat(Math.max(0, TIME_WIDTH - time.length())) + time + "  " + Printable.line(sentence);
   }
 
   /** The whole, a line each. */
@@ -101,7 +118,28 @@ public final class TimelineText {
 
   /** For programs: a list of maps. */
   public static List<Map<String, Object>> tree(History history) {
-    return history.moments().stream().map(moment -> tree(moment, history)).toList();
+    return entries(Timeline.of(history));
+  }
+
+  /** Returns a map for each moment and each note. */
+  public static List<Map<String, Object>> entries(Timeline timeline) {
+    History history = timeline.history();
+    return timeline.map(moment -> tree(moment, history), entry -> tree(entry, history));
+  }
+
+  private static Map<String, Object> tree(Timeline.Entry entry, History history) {
+    var tree = new LinkedHashMap<String, Object>();
+    tree.put("seconds", entry.at().toMillis() / 1000.0);
+    tree.put("what", entry.note().what());
+    if (entry.pod() >= 0) {
+      tree.put("namespace", history.pods().get(entry.pod()).namespace());
+      tree.put("pod", history.pods().get(entry.pod()).name());
+    }
+    if (entry.note().card() != null) {
+      tree.put("name", entry.note().card().id());
+    }
+    tree.put("text", entry.note().text());
+    return tree;
   }
 
   private static Map<String, Object> tree(Moment moment, History history) {

@@ -19,7 +19,24 @@ const times = new Float64Array(M + 1);
 for (let i = 0, t = 0; i < M; i++) { t += deltas[i]; times[i] = t; }
 times[M] = D.length;
 const podKey = p => D.texts[D.pods.namespace[p]] + "/" + D.pods.name[p];
-const request = (p, r) => D.requests[D.pods.request[p]][r];
+// The events of features, by position.
+const notes = new Map();
+for (let i = 0; i < M; i++) {
+  if (what[i] !== W.note) continue;
+  const [topic, word, tone, size, card] = D.notes[notes.size];
+  notes.set(i, {topic, word, tone, size, card});
+}
+// By pod, its requests at the moment; a resize changes them.
+const sizes = Int32Array.from(D.pods.request);
+const request = (p, r) => D.requests[sizes[p]][r];
+
+// Applies a note that changes its pod's size; `used` holds the sums that count the pod, if there are any.
+function resizePod(i, used) {
+  const p = subject[i], size = notes.get(i).size;
+  if (p < 0 || size < 0) return;
+  for (let r = 0; used && r < R; r++) used[r] += D.requests[size][r] - request(p, r);
+  sizes[p] = size;
+}
 const ABSENT = 0, PENDING = 1, PLACED = 2, GONE = 3, ENDED = 4;
 
 const state = {
@@ -114,7 +131,13 @@ function apply(i) {
     case W.running: case W.bound: put(s, extra[i]); break;
     case W.ended: take(s, ENDED); break;
     case W.gone: take(s, GONE); break;
-    case W.rejected: case W.error: case W.gated: case W.preempted: if (s >= 0) state.podSaid[s] = i; break;
+    case W.rejected: case W.error: case W.preempted: if (s >= 0) state.podSaid[s] = i; break;
+    // The note before it has the plugin and the reason.
+    case W.gated: if (s >= 0 && what[state.podSaid[s]] !== W.note) state.podSaid[s] = i; break;
+    case W.note:
+      if (s >= 0 && notes.get(i).word === "heldBack") state.podSaid[s] = i;
+      resizePod(i, state.used[state.podNode[s]]);
+      break;
     case W.held: hold(s, extra[i]); break;
     // What is held anew has taken the place of the old already.
     case W.holdEnded: if (state.holds.has(s) && same(state.holds.get(s), extra[i])) hold(s, -1); break;
@@ -132,7 +155,7 @@ function goTo(pos) {
     state.pos = 0; state.pod.fill(ABSENT); state.podNode.fill(-1); state.podSaid.fill(-1); state.node.fill(-1);
     state.nodePods.forEach(list => list.length = 0); state.used.forEach(u => u.fill(0));
     state.pending.clear(); state.placed = 0; state.nodes = 0;
-    state.pool.fill(-1); state.claim.fill(-1); state.holds.clear();
+    state.pool.fill(-1); state.claim.fill(-1); state.holds.clear(); sizes.set(D.pods.request);
     for (const lists of [state.nodeDevices, state.claimPods, state.holders, state.heldFor]) lists.forEach(list => list.length = 0);
   }
   while (state.pos < pos) apply(state.pos++);
@@ -176,6 +199,7 @@ for (let r = 0; r < A; r++) { totals.used.push(new Float64Array(M + 1)); totals.
         if (extra[i] >= 0) { on[s] = 2; for (let r = 0; r < R; r++) used[r] += request(s, r); }
         break;
       case W.ended: case W.gone: leave(s); break;
+      case W.note: resizePod(i, on[s] === 2 ? used : null); break;
       case W.poolChanged:
         for (const v of pools[s] < 0 ? [] : D.poolStates[pools[s]]) has[R + deviceDriver[v]]--;
         for (const v of D.poolStates[pools[s] = extra[i]]) has[R + deviceDriver[v]]++;
@@ -188,6 +212,7 @@ for (let r = 0; r < A; r++) { totals.used.push(new Float64Array(M + 1)); totals.
     if (placed > most) { most = placed; totals.peak = i + 1; }
   }
   totals.last = placed;
+  sizes.set(D.pods.request);
   // Where an instant ends: what is between is no state that lasts.
   totals.settled = new Int32Array(M + 1);
   for (let i = M; i >= 0; i--) totals.settled[i] = i > 0 && i < M && times[i] === times[i - 1] ? totals.settled[i + 1] : i;
@@ -221,7 +246,7 @@ const anyHolds = what.some(w => w === W.held);
 // Where stepping stops: after each thing that one can see.
 const stops = [];
 {
-  const seen = new Set([W.step, W.nodeJoined, W.nodeChanged, W.nodeLeft, W.arrived, W.running, W.rejected, W.error, W.bound, W.nominated, W.preempted, W.held, W.holdEnded, W.ended, W.gone, W.poolChanged, W.claimAllocated, W.claimDeallocated]);
+  const seen = new Set([W.step, W.note, W.nodeJoined, W.nodeChanged, W.nodeLeft, W.arrived, W.running, W.rejected, W.error, W.bound, W.nominated, W.preempted, W.held, W.holdEnded, W.ended, W.gone, W.poolChanged, W.claimAllocated, W.claimDeallocated]);
   for (let i = 0; i < M; i++) if (seen.has(what[i])) stops.push(i + 1);
 }
 

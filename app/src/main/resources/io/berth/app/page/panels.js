@@ -1,7 +1,7 @@
 // The side panel: who waits and why, nodes as text, what happened, and everything about one pod or node.
 let tab = "pending", nodesShown = 100;
 // Where nobody is ever preempted nothing is said of it.
-const tabs = ["pending", "preempted", "nodes", "events", "details"].filter(t => t !== "preempted" || preemptions.length);
+const tabs = ["pending", "preempted", ...topics.keys(), "nodes", "events", "details"].filter(t => t !== "preempted" || preemptions.length);
 const podLink = p => el("button", {type: "button", class: "link", onclick: () => select({pod: p})}, podKey(p));
 const nodeLink = n => n < 0 ? "an unknown node" : el("button", {type: "button", class: "link", onclick: () => select({node: n})}, D.nodes[n]);
 const podDot = p => el("i", {class: "dot", style: "background:" + shade(groupings[view.colour].of(p))});
@@ -20,18 +20,21 @@ function showTab(name, focus) {
 function showPanel() {
   $("tab-pending").textContent = "Pending " + state.pending.size.toLocaleString("en");
   if (preemptions.length) $("tab-preempted").textContent = "Preempted " + preempted().toLocaleString("en");
-  const content = {pending: pendingPanel, preempted: preemptedPanel, nodes: nodesPanel, events: eventsPanel, details: detailsPanel}[tab]();
+  const content = topics.has(tab) ? topicPanel(tab)
+    : {pending: pendingPanel, preempted: preemptedPanel, nodes: nodesPanel, events: eventsPanel, details: detailsPanel}[tab]();
   const panel = $("panel"), top = panel.scrollTop;
   panel.replaceChildren(...content);
   panel.scrollTop = top;
 }
+
+const whyPending = (i, p) => what[i] === W.gated || what[i] === W.note ? ownSentence(i, p).replace(/^is /, "") : D.texts[textOf[i]];
 
 function pendingPanel() {
   if (!state.pending.size) return [el("p", {class: "dim"}, state.pos ? "No pod waits at this moment." : "Nothing has happened yet.")];
   const groups = new Map();
   for (const p of state.pending) {
     const i = state.podSaid[p];
-    const said = i < 0 ? "has not been tried yet" : what[i] === W.gated ? "is held back by a gate" : D.texts[textOf[i]];
+    const said = i < 0 ? "has not been tried yet" : whyPending(i, p);
     if (!groups.has(said)) groups.set(said, []);
     groups.get(said).push(p);
   }
@@ -104,6 +107,10 @@ const storyLine = (i, later, own) => el("li", {class: (later ? "later " : "") + 
 function eventsPanel() {
   const items = [];
   for (let i = state.pos - 1; i >= 0 && items.length < 150; i--) items.push(i);
+  return eventList(items, state.pos);
+}
+
+function eventList(items, count) {
   const list = el("ol", {class: "story"}, ...items.map(i => {
     const line = storyLine(i, false), s = subject[i];
     const reserved = (what[i] === W.claimReserved || what[i] === W.claimReleased) && extra[i] >= 0;
@@ -111,7 +118,7 @@ function eventsPanel() {
     if (target) line.lastChild.replaceChildren(el("button", {type: "button", class: "link", onclick: () => select(target)}, sentence(i)));
     return line;
   }));
-  return [el("p", {class: "dim"}, plural(state.pos, "event") + " so far, the latest first" + (state.pos > 150 ? "; the last 150 are shown" : "")), list];
+  return [el("p", {class: "dim"}, plural(count, "event") + " so far, the latest first" + (count > 150 ? "; the last 150 are shown" : "")), list];
 }
 
 function detailsPanel() {
@@ -146,7 +153,7 @@ function podPanel(p) {
       ...[...claims].filter(c => state.claimPods[c].includes(p)).map(c => ["devices", devicesText(c), " ", el("span", {class: "dim"}, "claim " + D.texts[D.claims.name[c]])]),
     ]),
     ...preemptionFacts(p),
-    status === PENDING && said >= 0 ? el("p", {class: "bad"}, D.texts[textOf[said]] || "is held back by a gate") : null,
+    status === PENDING && said >= 0 ? el("p", {class: "bad"}, whyPending(said, p)) : null,
     section("story", shown.length <= 12, "What happened to it: " + plural(story.length, "event"),
       el("ol", {class: "story"}, ...shown.map(i => storyLine(i, i >= state.pos, p))),
       story.length > shown.length ? el("p", {class: "dim"}, plural(story.length - shown.length, "event") + " in the middle are left out") : null),

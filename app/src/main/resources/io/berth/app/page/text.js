@@ -1,17 +1,4 @@
 // Words and small pieces of the page.
-const $ = id => document.getElementById(id);
-
-// An element: text never becomes markup.
-function el(tag, attributes, ...children) {
-  const e = document.createElement(tag);
-  for (const [key, value] of Object.entries(attributes || {})) {
-    if (key.startsWith("on")) e.addEventListener(key.slice(2), value);
-    else if (value !== false && value != null) e.setAttribute(key, value === true ? "" : value);
-  }
-  e.append(...children.filter(c => c != null));
-  return e;
-}
-
 function duration(ms) {
   const s = Math.floor(ms / 1000), d = Math.floor(s / 86400), h = Math.floor(s / 3600) % 24, m = Math.floor(s / 60) % 60;
   if (d) return d + "d " + h + "h" + (d < 10 && m ? " " + m + "m" : "");
@@ -51,6 +38,7 @@ function sentence(i) {
   const name = s < 0 ? "" : NODE.has(w) ? D.nodes[s] : ofPod(i) ? podKey(s) : "";
   const node = n => n < 0 ? "an unknown node" : D.nodes[n];
   switch (w) {
+    case W.note: return said;
     case W.step: return "script: " + said;
     case W.nodeJoined: return "node " + name + " joins: " + said;
     case W.nodeChanged: return "node " + name + " changes: " + said;
@@ -81,7 +69,8 @@ function sentence(i) {
   }
   return "";
 }
-const tone = i => what[i] === W.rejected || what[i] === W.error || what[i] === W.preempted ? "bad" : what[i] === W.held || what[i] === W.holdEnded ? "hold" : what[i] === W.bound ? "good" : what[i] === W.step ? "step" : "";
+const tone = i => what[i] === W.note ? notes.get(i).tone
+  : what[i] === W.rejected || what[i] === W.error || what[i] === W.preempted ? "bad" : what[i] === W.held || what[i] === W.holdEnded ? "hold" : what[i] === W.bound ? "good" : what[i] === W.step ? "step" : "";
 
 const LIGHT = ["#2f6fb7", "#c2571a", "#2e8b57", "#8a4fbf", "#b03a6f", "#7a6a12", "#1f8a94", "#a3413b", "#5560c8", "#5f7f1c", "#93582b"];
 const DARK = ["#6fb0f5", "#f29a5c", "#6fce97", "#c39bf0", "#f08ab8", "#d9c44f", "#5fd0da", "#f0877f", "#9aa4ff", "#abcf5c", "#d9a06f"];
@@ -95,7 +84,7 @@ function grouping(label, of) {
   for (let p = 0; p < P; p++) counts.set(of(p), (counts.get(of(p)) || 0) + 1);
   const order = [...counts].sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1)).map(e => e[0]);
   const rank = new Map(order.map((name, i) => [name, i < LIGHT.length ? i : -1]));
-  return {label, size: order.length, names: order.slice(0, LIGHT.length), more: order.length > LIGHT.length, of: p => rank.get(of(p))};
+  return {label, size: order.length, names: order.slice(0, LIGHT.length), more: order.length > LIGHT.length, of: p => rank.get(of(p)) ?? -1};
 }
 const sizeName = p => D.resources.slice(0, R).map(([name], r) => r === 2 || !request(p, r) ? "" : amount(r, request(p, r)) + " " + name.replace(/^.*\//, "")).filter(Boolean).join(", ") || "nothing";
 // A Deployment's ReplicaSets differ by a hash, which tells people nothing.

@@ -8,6 +8,7 @@ import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.Moment.What;
 import io.berth.app.timeline.NodeState;
 import io.berth.app.timeline.PodFacts;
+import io.berth.app.timeline.internal.Timeline;
 import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class HtmlPageTest {
 
   @Test
   void momentsAreColumnsWithDifferencesOfTime() {
-    String json = PageData.of("t", history("n1"), Explanations.none());
+    String json = PageData.of("t", Timeline.of(history("n1")), Explanations.none());
     assertThat(json)
         .contains("\"length\":5000")
         .contains("\"resources\":[[\"cpu\",0],[\"memory\",1],[\"pods\",2]]")
@@ -50,7 +51,7 @@ class HtmlPageTest {
 
   @Test
   void noNameCanLeaveTheData() {
-    String page = HtmlPage.of(EVIL, history(EVIL), Explanations.none());
+    String page = HtmlPage.of(EVIL, Timeline.of(history(EVIL)), Explanations.none());
     assertThat(page.split("</script>", -1)).as("the page's own two elements").hasSize(3);
     assertThat(page)
         .doesNotContain("<script>alert")
@@ -61,12 +62,13 @@ class HtmlPageTest {
 
   @Test
   void aPlaceholderInANameStaysAName() {
-    assertThat(HtmlPage.of("{{data}}", history("{{program}}"), Explanations.none())).contains("<title>{{data}} · Berth</title>");
+    assertThat(HtmlPage.of("{{data}}", Timeline.of(history("{{program}}")), Explanations.none()))
+        .contains("<title>{{data}} · Berth</title>");
   }
 
   @Test
   void nothingIsFetchedFromElsewhere() {
-    assertThat(HtmlPage.of("t", history("n1"), Explanations.none()))
+    assertThat(HtmlPage.of("t", Timeline.of(history("n1")), Explanations.none()))
         .contains("default-src 'none'")
         .doesNotContainPattern("(src|href)=\"(https?:)?//")
         .doesNotContain("@import")
@@ -75,6 +77,7 @@ class HtmlPageTest {
 
   @Test
   void theSameHistoryGivesTheSamePage() {
-    assertThat(HtmlPage.of("t", history("n1"), Explanations.none())).isEqualTo(HtmlPage.of("t", history("n1"), Explanations.none()));
+    assertThat(HtmlPage.of("t", Timeline.of(history("n1")), Explanations.none()))
+        .isEqualTo(HtmlPage.of("t", Timeline.of(history("n1")), Explanations.none()));
   }
 }

@@ -1,0 +1,36 @@
+// Draws cards, the state of a feature's objects, as a tree. Amounts are thousandths of a bar; -1 stands for none.
+function gauge([label, text, exceeded, used, added, quota, limit]) {
+  const part = (name, width) => el("i", {class: name, style: "width:" + width / 10 + "%"});
+  const mark = (name, at) => at < 0 ? null : el("b", {class: name, style: "left:" + at / 10 + "%"});
+  // Without a mark a bar has no scale.
+  const bar = quota < 0 && limit < 0 ? null
+    : el("div", {class: "track", "aria-hidden": "true"}, part("used", used), part("added", added), mark("quota", quota), mark("limit", limit));
+  return el("div", {class: exceeded ? "gauge over" : "gauge"}, label + " ", el("span", {class: exceeded ? "bad" : "dim"}, text), bar);
+}
+
+function cardBox([id, , status, tone, lines, meters], depth) {
+  return el("div", {class: "card state " + tone, style: "--depth:" + Math.min(depth, 8)},
+    el("p", {}, el("b", {}, id), " ", el("span", {class: tone || "dim"}, status)),
+    el("div", {class: "gauges"}, ...meters.map(gauge)),
+    ...lines.map(line => el("p", {}, line)));
+}
+
+function gaugeKey(cards) {
+  const meters = cards.flatMap(card => card[5]);
+  const names = [["used", "in use"], meters.some(m => m[4] > 0) && ["added", "asked for"], ["quota", "quota"], ["limit", "limit"]];
+  const entry = ([name, text]) => el("span", {}, el("i", {class: name}), text);
+  return meters.length ? [el("p", {class: "key dim"}, ...names.filter(Boolean).map(entry))] : [];
+}
+
+// Each card below its parent; a card whose parent is unknown is a root.
+function cardTree(cards, most) {
+  const children = new Map(cards.map(card => [card[0], []])), roots = [], boxes = [];
+  for (const card of cards) (children.get(card[1]) || roots).push(card);
+  const stack = roots.reverse().map(card => [card, 0]);
+  while (stack.length && boxes.length < most) {
+    const [card, depth] = stack.pop();
+    boxes.push(cardBox(card, depth));
+    for (const child of children.get(card[0]).reverse()) stack.push([child, depth + 1]);
+  }
+  return [...gaugeKey(cards), ...boxes];
+}
