@@ -3,6 +3,7 @@ package io.berth.conformance;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -35,8 +36,17 @@ final class CaseFile implements AutoCloseable {
    * @throws UnusableInput when this is no case file
    */
   static CaseFile open(InputStream in) {
+    return parse(in, MAPPER::createParser);
+  }
+
+  /** Reads a whole file of another layout and converts it. */
+  static CaseFile open(InputStream in, Function<JsonNode, ObjectNode> conversion) {
+    return parse(in, json -> MAPPER.treeAsTokens(conversion.apply(MAPPER.readTree(json))));
+  }
+
+  private static CaseFile parse(InputStream in, Function<InputStream, JsonParser> parser) {
     try {
-      var file = new CaseFile(MAPPER.createParser(decompressed(in)));
+      var file = new CaseFile(parser.apply(decompressed(in)));
       file.readHeader();
       return file;
     } catch (JacksonException e) {

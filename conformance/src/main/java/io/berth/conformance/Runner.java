@@ -20,7 +20,7 @@ final class Runner {
    * @throws UnusableInput when it is no case file of this suite
    */
   void run(InputStream in) {
-    try (CaseFile file = CaseFile.open(in)) {
+    try (CaseFile file = kind.read(in)) {
       if (!file.suite().equals(kind.suiteName())) {
         throw new UnusableInput("is of the suite \"" + file.suite() + "\", not " + kind.suiteName());
       }

@@ -54,19 +54,18 @@ final class HeldPods {
     return byKey.containsKey(pod.key());
   }
 
-  /** Records the result of a pod's check, {@code null} if it passed. Returns whether the pod is held for a new reason. */
-  boolean set(PodInfo pod, @Nullable Hold hold) {
+  /** Records the result of a pod's check, {@code null} if it passed. */
+  void set(PodInfo pod, @Nullable Hold hold) {
     String key = pod.key();
     Held old = byKey.remove(key);
     if (old != null) {
       keysByQueue.computeIfPresent(old.hold().queue(), (queue, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
     }
     if (hold == null || accounting.pod(key) == null) {
-      return false;
+      return;
     }
     byKey.put(key, new Held(pod, hold, old == null ? nextSequence++ : old.sequence()));
     keysByQueue.computeIfAbsent(hold.queue(), queue -> new HashSet<>()).add(key);
-    return old == null || !old.hold().equals(hold);
   }
 
   void roomReleased(String queue) {

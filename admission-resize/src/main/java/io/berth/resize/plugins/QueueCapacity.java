@@ -56,6 +56,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   private final QueueAccounting accounting;
   private final CapacityCheck capacity;
   private final HeldPods held;
+  private boolean preEnqueueEnabled;
 
   private record Factory(boolean writeQueueStatus) implements PluginFactory {
     @Override
@@ -104,11 +105,6 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   }
 
   @Override
-  public Set<ResourceKind<?>> reads() {
-    return Set.of(KaiQueue.KIND, KaiPodGroup.KIND, QueueAccounting.PRIORITY_CLASSES, ResourceKind.RESOURCE_CLAIMS);
-  }
-
-  @Override
   public Set<ResourceKind<?>> optionalKinds() {
     return Set.of(ResourceKind.RESOURCE_CLAIMS);
   }
@@ -116,7 +112,8 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   /** A nominated pod passes, because only a failed cycle releases the node's room that its nomination holds. */
   @Override
   public Status preEnqueue(PodInfo pod) {
-    if (!pod.nominatedNodeName().isEmpty() || handle.nominator().nominatedNode(pod.uid()) != null) {
+    preEnqueueEnabled = true;
+    if (isNominated(pod)) {
       return Status.SUCCESS;
     }
     QueuePod pending = pending(pod);
@@ -133,13 +130,20 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
       return PreFilterDecision.SKIP;
     }
     Hold hold = capacity.hold(pending);
-    if (isInItsCycle(pod) && held.set(pod, hold)) {
-      handle.activate(pod); // returns the pod to PreEnqueue, whose reason does not make an autoscaler add nodes
+    if (isInItsCycle(pod)) {
+      held.set(pod, hold);
+      if (hold != null && preEnqueueEnabled && !isNominated(pod)) {
+        handle.activate(pod); // returns the pod to PreEnqueue, whose reason does not make an autoscaler add nodes
+      }
     }
     if (hold != null) {
       return PreFilterDecision.reject(status(hold));
     }
     return pending.demandDependsOnNode() ? PreFilterDecision.ALL_NODES : PreFilterDecision.SKIP;
+  }
+
+  private boolean isNominated(PodInfo pod) {
+    return !pod.nominatedNodeName().isEmpty() || handle.nominator().nominatedNode(pod.uid()) != null;
   }
 
   /** Explanations and trials run PreFilter too, and must leave no trace. */

@@ -13,6 +13,7 @@ final class Themes {
 
   static {
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
+    ALL.put(QueuesTheme.NAME, QueuesTheme::new);
   }
 
   private Themes() {}

@@ -1,0 +1,88 @@
+package io.berth.resize.plugins;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.RequestRule;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.testkit.FakeHandle;
+import io.berth.testkit.FakeInformer;
+import io.berth.testkit.Fixtures;
+import io.berth.testkit.RecordingMetrics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class SchedulerQueuesTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final FakeHandle handle = new FakeHandle().effectiveRequests(EffectiveRequests.perContainer());
+  private final FakeInformer<KaiQueue> queues = handle.objects(KaiQueue.KIND);
+
+  @Test
+  void gaugesFollowAQueueUntilItIsDeleted() {
+    QueueCapacity.factory().create(handle);
+    KaiQueue queue = KaiQueue.of("q", "").withQuota("cpu", 1000).withLimit("memory", 2);
+    queues.add(queue);
+    handle.objects(ResourceKind.PODS).add(Fixtures.pod("p").label("kai.scheduler/queue", "q").cpu("1500m").on("n").obj());
+    handle.time().advance(SECOND);
+
+    RecordingMetrics metrics = handle.recordedMetrics();
+    assertThat(metrics.value("queue_allocated_cpu_cores", "q")).isEqualTo(1.5);
+    assertThat(metrics.value("queue_allocated_non_preemptible_cpu_cores", "q")).isZero();
+    assertThat(metrics.value("queue_limit_memory_bytes", "q")).isEqualTo(2_000_000);
+    assertThat(metrics.value("queue_deserved_gpus", "q")).isEqualTo(-1);
+    assertThat(metrics.value("queue_condition", "q", "OverQuota")).isOne();
+    assertThat(metrics.value("berth_effective_requests_rule", "perContainer")).isOne();
+
+    queues.delete(queue);
+    handle.time().advance(MINUTE);
+    assertThat(metrics.value("queue_allocated_cpu_cores", "q")).isNaN();
+    assertThat(handle.time().waitingTimers()).isZero();
+  }
+
+  @Test
+  void onlyALastingProblemIsReportedAndOnlyOnceForAllProfiles() {
+    QueueCapacity.factory().create(handle);
+    QueueCapacity.factory().create(handle);
+    queues.add(KaiQueue.of("early", "late")).add(KaiQueue.of("orphan", "never"));
+    handle.time().advance(SECOND.multipliedBy(6));
+    queues.add(KaiQueue.of("late", ""));
+    handle.time().advance(MINUTE);
+    queues.add(KaiQueue.of("unrelated", ""));
+    handle.time().advance(MINUTE);
+
+    assertThat(handle.recordedEvents().events()).singleElement().asString().contains("Orphan", "\"never\" does not exist");
+  }
+
+  @Test
+  void aFailedStatusWriteIsRetried() {
+    QueueCapacity.factory(Map.of("writeQueueStatus", true)).create(handle);
+    handle.recordedWrites().next(new WriteOutcome.Failed<>("forbidden", null));
+    queues.add(KaiQueue.of("q", ""));
+    handle.time().advance(SECOND);
+    assertThat(handle.recordedWrites().requests()).hasSize(1);
+
+    handle.time().advance(MINUTE);
+    assertThat(handle.recordedWrites().requests()).hasSize(2);
+  }
+
+  @Test
+  void oneRuleHoldsForAllProfiles() {
+    Profile plain = Profile.builder("plain").build();
+    Profile queued = Profile.builder("queued").enable(QueueCapacity.NAME, QueueCapacity.factory()).build();
+    Profile upstream = plain.toBuilder().requestRule(RequestRule.UPSTREAM).build();
+    Profile perContainer = queued.toBuilder().requestRule(RequestRule.PER_CONTAINER).build();
+
+    assertThat(Profile.requestRule(List.of(plain))).isEqualTo(RequestRule.UPSTREAM);
+    assertThat(Profile.requestRule(List.of(plain, queued))).isEqualTo(RequestRule.PER_CONTAINER);
+    assertThat(Profile.requestRule(List.of(upstream, queued))).isEqualTo(RequestRule.UPSTREAM);
+    assertThatThrownBy(() -> Profile.requestRule(List.of(upstream, perContainer))).hasMessageContaining("set the same requestRule");
+  }
+}

@@ -1,0 +1,72 @@
+package io.berth.conformance.histories;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Profile;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueResource;
+import io.berth.scenario.KnownCluster;
+import io.berth.scenario.World;
+import io.berth.scenario.WorldObserver;
+import io.berth.scheduler.PendingPod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of histories with queues. Through {@link #objection}, no placement exceeds a bound, no pod is rejected that fits, and no
+ * victim is protected. At rest, no pod with room in its queue is held, and the status of each queue shows its usage.
+ */
+final class QueuesRun implements ThemeRun, WorldObserver {
+  private final NaiveFit reader = new NaiveFit(List.of());
+  private @Nullable World world;
+
+  @Override
+  public void enable(Profile.Builder profile) {
+    profile.enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("writeQueueStatus", true)));
+  }
+
+  @Override
+  public void begin(World begun) {
+    world = begun;
+    begun.observe(this);
+  }
+
+  @Override
+  public @Nullable String objection(Question question) {
+    List<PodInfo> reserved = new ArrayList<>(question.seen().chosen());
+    KnownCluster known = world == null ? null : world.known();
+    if (known != null && question.surely() && question.seen().isSchedulers()) {
+      reserved.addAll(known.leaving()); // the scheduler may still count them
+    }
+    var queues = new NaiveQueues(question.seen(), reserved, reader);
+    return queues.mayEvict(question.pod(), question.gone()) ? queues.objection(question.pod()) : "a victim is protected by its queue";
+  }
+
+  @Override
+  public boolean mayWake(String plugin, PodInfo pod, KnownCluster.@Nullable Told told) {
+    return plugin.equals(QueueCapacity.NAME);
+  }
+
+  @Override
+  public void atRest(World here) {
+    var queues = new NaiveQueues(Seen.in(here), List.of(), reader);
+    for (PendingPod pod : requireNonNull(here.scheduler()).queue().pods()) {
+      if (QueueCapacity.NAME.equals(pod.gatedBy()) && queues.objection(pod.pod().pod()) == null) {
+        here.violated("held in vain", "pod " + pod.key() + " has room in its queue, but is held");
+      }
+    }
+    for (KaiQueue queue : here.cluster().list(KaiQueue.KIND)) {
+      String name = queue.getMetadata().getName();
+      long shown = QueueInfo.of(queue).reportedUsage().allocated().get(QueueResource.CPU).longValueExact();
+      long used = queues.used(name, "cpu", false);
+      if (!queues.path(name).isEmpty() && shown != used) {
+        here.violated("queue status", "queue " + name + " shows " + shown + "m of CPU, but its pods take " + used + "m");
+      }
+    }
+  }
+}
