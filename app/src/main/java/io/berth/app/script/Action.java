@@ -2,6 +2,7 @@ package io.berth.app.script;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.MergePatch;
+import io.berth.app.resize.internal.ResizeRequest;
 import io.berth.framework.cluster.ResourceKind;
 import java.util.Arrays;
 import java.util.List;
@@ -89,6 +90,9 @@ sealed interface Action {
 
   /** A node takes no more pods, and the pods on it go; those of workloads come again. */
   record Drain(Target target) implements Action {}
+
+  /** Pods are resized in place. */
+  record Resize(Target target, ResizeRequest request) implements Action {}
 
   /** A workload has so many pods from now on. */
   record Scale(Target target, int replicas) implements Action {}

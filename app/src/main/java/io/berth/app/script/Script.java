@@ -24,6 +24,11 @@ public record Script(List<Step> steps) {
     return steps.stream().flatMap(step -> step.action() instanceof Action.Put put ? put.manifests().stream() : Stream.of()).toList();
   }
 
+  /** Returns whether a step resizes pods. */
+  public boolean resizes() {
+    return steps.stream().anyMatch(step -> step.action() instanceof Action.Resize);
+  }
+
   /**
    * One change.
    *

@@ -6,6 +6,8 @@ import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.PatchReader;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.resize.internal.ResizeRequest;
+import io.berth.app.resize.internal.ResizeSimulation;
 import io.berth.app.script.Action.Target;
 import io.berth.app.script.Action.TargetKind;
 import io.berth.app.workload.WorkloadExpansion;
@@ -45,6 +47,7 @@ public final class ScriptPlayer {
   private final List<Manifest> createdPods = new ArrayList<>();
   private final Set<String> createdNodes = new LinkedHashSet<>();
   private @Nullable KubernetesSerialization serialization;
+  private @Nullable ResizeSimulation resizes;
 
   /**
    * A player.
@@ -75,6 +78,11 @@ public final class ScriptPlayer {
     return List.copyOf(createdNodes);
   }
 
+  /** Sends resizes through this simulation instead of storing them unchecked. For Berth's own commands. */
+  public void resizeThrough(ResizeSimulation simulation) {
+    resizes = simulation;
+  }
+
   /** Does one step now. */
   public void play(Script.Step step) {
     Action action = step.action();
@@ -93,6 +101,8 @@ public final class ScriptPlayer {
         nodes(drain.target(), step.origin()).forEach(node -> drain(node, step.origin()));
       } else if (action instanceof Action.Scale scale) {
         scale(scale, step.origin());
+      } else if (action instanceof Action.Resize resize) {
+        pods(resize.target(), step.origin()).forEach(pod -> resize(pod, resize.request(), step.origin()));
       }
     } catch (RefusedException e) {
       error(step.origin(), "an API server would refuse it: " + e.getMessage(), "correct the step");
@@ -219,6 +229,18 @@ public final class ScriptPlayer {
 
   private void finish(Pod pod, String phase) {
     cluster.update(new PodBuilder(pod).editOrNewStatus().withPhase(phase).endStatus().build());
+  }
+
+  private void resize(Pod pod, ResizeRequest request, Origin origin) {
+    try {
+      if (resizes == null) {
+        cluster.update(request.applyTo(pod));
+      } else {
+        resizes.resize(pod, request, problems);
+      }
+    } catch (IllegalArgumentException e) {
+      error(origin, String.valueOf(e.getMessage()), "name one of spec.containers in the field container");
+    }
   }
 
   private void cordon(Node node, boolean on) {

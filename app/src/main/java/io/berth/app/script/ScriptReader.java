@@ -9,10 +9,12 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Source;
 import io.berth.app.manifest.Sources;
 import io.berth.app.manifest.StepReader;
+import io.berth.app.resize.internal.ResizeRequest;
 import io.berth.app.script.Action.Target;
 import io.berth.app.script.Action.TargetKind;
 import io.berth.app.timeline.TimeText;
 import io.berth.framework.cluster.ResourceKind;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -48,6 +51,7 @@ public final class ScriptReader {
     VERBS.put("uncordon", Set.of());
     VERBS.put("drain", Set.of());
     VERBS.put("scale", Set.of("replicas"));
+    VERBS.put("resize", Set.of("container", "requests", "limits"));
   }
 
   private final Path folder;
@@ -121,7 +125,7 @@ public final class ScriptReader {
     if (action instanceof Action.Scale scale) {
       return verb + " " + value + " to " + scale.replicas();
     }
-    return verb + " " + value;
+    return verb + " " + value + (action instanceof Action.Resize resize ? " to " + resize.request() : "");
   }
 
   private @Nullable Duration at(StepReader.Step step) {
@@ -156,6 +160,7 @@ public final class ScriptReader {
       case "patch" -> patch(target, step);
       case "cordon", "uncordon" -> new Action.Cordon(target, verb.equals("cordon"));
       case "drain" -> new Action.Drain(target);
+      case "resize" -> resize(target, step);
       default -> scale(target, step);
     };
   }
@@ -215,6 +220,33 @@ public final class ScriptReader {
       return null;
     }
     return new Action.Scale(target, count.intValue());
+  }
+
+  private Action resize(Target target, StepReader.Step step) {
+    if (target.kind() != TargetKind.POD) {
+      error(step.origin(), "resize", target + " is not a pod", "name a workload's pods with a star, as in pod/shop/web-*");
+    }
+    if (!step.fields().containsKey("requests") && !step.fields().containsKey("limits")) {
+      error(step.origin(), "requests", "is missing", "give requests or limits, such as requests: {cpu: 2}");
+    }
+    StepReader.Field container = step.fields().get("container");
+    String name = container == null ? "" : Objects.toString(container.value(), "");
+    return new Action.Resize(target, new ResizeRequest(name, amounts(step, "requests"), amounts(step, "limits")));
+  }
+
+  private Map<String, Quantity> amounts(StepReader.Step step, String name) {
+    StepReader.Field field = step.fields().get(name);
+    String advice = "write it like {cpu: 500m, memory: 2Gi}";
+    if (field != null && field.value() instanceof Map<?, ?> given && !given.isEmpty()) {
+      try {
+        return ResizeRequest.amounts(given);
+      } catch (IllegalArgumentException e) {
+        error(field.origin(), name, String.valueOf(e.getMessage()), advice);
+      }
+    } else if (field != null) {
+      error(field.origin(), name, "names no resources", advice);
+    }
+    return Map.of();
   }
 
   private @Nullable Target target(String text, boolean node, Origin origin, String verb) {

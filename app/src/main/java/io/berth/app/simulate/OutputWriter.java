@@ -9,7 +9,7 @@ import java.util.Map;
  * Writes a tree of maps, lists, text, numbers and truth values as JSON or as YAML. Text that YAML could take for something else is put into
  * the quotes of JSON, which YAML reads alike.
  */
-final class OutputWriter {
+public final class OutputWriter {
 
   private final PrintWriter out;
 
@@ -17,12 +17,12 @@ final class OutputWriter {
     this.out = out;
   }
 
-  static void json(Object tree, PrintWriter out) {
+  public static void json(Object tree, PrintWriter out) {
     new OutputWriter(out).json(tree, 0);
     out.append('\n');
   }
 
-  static void yaml(Map<String, ?> tree, PrintWriter out) {
+  public static void yaml(Map<String, ?> tree, PrintWriter out) {
     new OutputWriter(out).yamlMap(tree, 0, false);
   }
 

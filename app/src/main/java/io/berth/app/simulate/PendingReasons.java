@@ -4,18 +4,19 @@ import io.berth.app.ProgressLine;
 import io.berth.app.simulate.Report.PendingPod;
 import io.berth.app.simulate.Report.Rejection;
 import io.berth.dynamicresources.DynamicResources;
+import io.berth.framework.PodWait;
 import io.berth.framework.Status;
+import io.berth.opsche.plan.Verdict;
+import io.berth.plugins.schedulinggates.SchedulingGates;
 import io.berth.scheduler.Explanation;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
-import io.fabric8.kubernetes.api.model.PodSchedulingGate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,14 +43,13 @@ final class PendingReasons {
    * @param all whether every group of pods is looked at
    */
   List<PendingPod> of(List<Pod> pods, boolean all) {
-    var queued = world.queued();
     var pending = new ArrayList<PendingPod>(pods.size());
     for (Pod pod : pods) {
       progress.show(() -> "asking why " + pods.size() + " pods stay pending: " + pending.size() + " done");
       String namespace = pod.getMetadata().getNamespace();
       String key = namespace + "/" + pod.getMetadata().getName();
       String message = conditionMessage(pod);
-      String waiting = whyNotTried(pod, queued.get(key));
+      String waiting = whyNotTried(pod, key);
       if (waiting != null) {
         pending.add(new PendingPod(namespace, pod.getMetadata().getName(), waiting, List.of()));
       } else {
@@ -59,8 +59,8 @@ final class PendingReasons {
     return pending;
   }
 
-  /** Why a pod was not tried at all; {@code null} when it was. */
-  private @Nullable String whyNotTried(Pod pod, io.berth.scheduler.@Nullable PendingPod queued) {
+  /** Returns why a pod waits for something other than a node, or {@code null}. */
+  private @Nullable String whyNotTried(Pod pod, String key) {
     String name = pod.getSpec().getSchedulerName();
     if (name != null && !world.schedulerNames().contains(name)) {
       String served = String.join(", ", world.schedulerNames());
@@ -69,14 +69,21 @@ final class PendingReasons {
     if (pod.getMetadata().getDeletionTimestamp() != null) {
       return "is being deleted";
     }
-    if (queued == null || queued.gatedBy() == null) {
-      return null;
+    return world.holdOf(key).map(hold -> describe(pod, hold)).orElse(null);
+  }
+
+  private String describe(Pod pod, PodWait hold) {
+    if (hold.stage() != PodWait.Stage.PRE_ENQUEUE) {
+      return "is " + hold.message();
     }
-    String gates =
-        DynamicResources.NAME.equals(queued.gatedBy())
-            ? ClaimReasons.of(pod, world.cluster())
-            : pod.getSpec().getSchedulingGates().stream().map(PodSchedulingGate::getName).collect(Collectors.joining(", "));
-    return "is held back by " + queued.gatedBy() + (gates.isEmpty() ? "" : ": " + gates);
+    String plugin = hold.holds().keySet().iterator().next();
+    // A simulation also sees claim templates, which the plugin does not.
+    String detail = DynamicResources.NAME.equals(plugin) ? ClaimReasons.of(pod, world.cluster()) : "";
+    if (SchedulingGates.NAME.equals(plugin)) {
+      detail = String.join(", ", hold.pod().schedulingGates());
+    }
+    String reason = detail.isEmpty() ? hold.holds().get(plugin) : detail;
+    return "is held back by " + plugin + (reason.isEmpty() ? "" : ": " + reason);
   }
 
   /** What the scheduler wrote into the condition; empty when it wrote nothing. */

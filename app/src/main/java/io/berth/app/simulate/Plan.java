@@ -27,6 +27,10 @@ record Plan(Script script, @Nullable Duration until, Consumer<String> steps) {
    */
   void run(World world, ScriptPlayer player, Runnable look) {
     Instant start = world.time().now();
+    if (script.resizes()) {
+      world.resizes().startKubelets();
+      player.resizeThrough(world.resizes());
+    }
     world.start();
     for (Script.Step step : script.steps()) {
       if (until != null && step.at().compareTo(until) > 0) {

@@ -11,11 +11,11 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.script.Script;
 import io.berth.app.script.ScriptReader;
-import io.berth.app.timeline.History;
 import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.TimelineText;
+import io.berth.app.timeline.internal.Timeline;
 import io.berth.framework.Profile;
 import io.berth.plugins.volumes.UnsupportedVolumes;
 import io.berth.simulator.InMemoryCluster;
@@ -244,7 +244,7 @@ public class SimulateCommand implements Callable<Integer> {
     if (report == null) {
       return false;
     }
-    write(recorder, () -> TableReport.of(report), () -> ReportTree.of(report));
+    write(recorder, () -> TableReport.of(report, world.resizes().text()), () -> world.resizes().addTo(ReportTree.of(report)));
     return writePage(problems);
   }
 
@@ -260,10 +260,10 @@ public class SimulateCommand implements Callable<Integer> {
 
   /** Before a table, the timeline; in a tree, behind everything else. */
   private void write(@Nullable Recorder recorder, Supplier<String> table, Supplier<Map<String, Object>> tree) {
-    History history = timeline && recorder != null ? recorder.history() : null;
+    Timeline history = timeline && recorder != null ? recorder.timeline() : null;
     if (format == Format.TABLE) {
       if (history != null && speed == null) {
-        console.out().print(Printable.lines("Timeline\n" + TimelineText.of(history, "") + "\n"));
+        console.out().print("Timeline\n" + String.join("\n", TimelineText.lines(history)) + "\n\n");
       } else if (history != null) {
         console.out().println();
       }
@@ -272,7 +272,7 @@ public class SimulateCommand implements Callable<Integer> {
     }
     var all = new LinkedHashMap<>(tree.get());
     if (history != null) {
-      all.put("timeline", TimelineText.tree(history));
+      all.put("timeline", TimelineText.entries(history));
     }
     if (format == Format.JSON) {
       OutputWriter.json(all, console.out());
@@ -286,20 +286,23 @@ public class SimulateCommand implements Callable<Integer> {
       return null;
     }
     var listeners = new ArrayList<Consumer<Moment>>();
-    var recorder = new Recorder(world.time(), moment -> listeners.forEach(listener -> listener.accept(moment)));
+    var recorder = new Recorder(world.time(), world.requests(), moment -> listeners.forEach(listener -> listener.accept(moment)));
     if (html != null) {
       page = new PageOutput(html, world, recorder);
       listeners.add(page::hear);
     }
     TimelineText text = recorder.text();
     if (timeline && speed != null && format == Format.TABLE) {
-      listeners.add(moment -> {
-        console.out().println(text.line(moment));
-        console.out().flush();
-      });
+      listeners.add(moment -> printNow(text.line(moment)));
+      recorder.onNote(entry -> printNow(TimelineText.noteLine(entry)));
     }
     world.record(recorder);
     return recorder;
+  }
+
+  private void printNow(String line) {
+    console.out().println(line);
+    console.out().flush();
   }
 
   private Plan plan(World world, @Nullable Recorder recorder, Problems problems) {

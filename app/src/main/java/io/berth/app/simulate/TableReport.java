@@ -26,11 +26,17 @@ final class TableReport {
 
   /** The whole report; the last line has the numbers. */
   static String of(Report report) {
+    return of(report, "");
+  }
+
+  /** Returns the report with the sections of features after those on pods. */
+  static String of(Report report, String sections) {
     var table = new TableReport(report);
     table.placements();
     table.pending();
     table.preempted();
     table.leftOut();
+    table.out.append(sections);
     report.explanations().forEach(e -> table.out.append(ExplanationText.of(e)).append('\n'));
     table.out.append(DeviceTable.of(report.devicesBefore(), report.devicesAfter()));
     table.utilisation();

@@ -5,18 +5,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Columns of text, each as wide as it needs to be, two blanks apart. */
-final class TextTable {
+/** Columns of text, each as wide as it needs to be, two blanks apart. For Berth's own commands. */
+public final class TextTable {
 
   private final List<String[]> rows = new ArrayList<>();
 
   /** A table with a header. */
-  TextTable(String... header) {
+  public TextTable(String... header) {
     rows.add(header);
   }
 
   /** Adds a row; it may be shorter than the header. */
-  TextTable row(String... cells) {
+  public TextTable row(String... cells) {
     rows.add(Arrays.stream(cells).map(Printable::line).toArray(String[]::new));
     return this;
   }

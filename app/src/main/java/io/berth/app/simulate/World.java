@@ -1,15 +1,16 @@
 package io.berth.app.simulate;
 
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.resize.internal.ResizeSimulation;
 import io.berth.app.timeline.Recorder;
 import io.berth.dynamicresources.DeviceHolds;
+import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.Explanation;
-import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerInvariants;
@@ -58,6 +59,7 @@ final class World {
   /** Within this time every pod that backs off is tried. */
   private final Duration patience;
   private final EffectiveRequests requests;
+  private final ResizeSimulation resizes;
 
   private final Pace pace;
 
@@ -116,6 +118,7 @@ final class World {
             new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned),
             DeviceReadiness.on(time, cluster, Duration.ofSeconds(1)));
     requests = configuration.effectiveRequests();
+    resizes = new ResizeSimulation(cluster, time, requests);
     patience = configuration.podMaxBackoff().multipliedBy(2).plusSeconds(1);
     schedulerNames = configuration.profiles().stream().map(Profile::schedulerName).collect(Collectors.toCollection(TreeSet::new));
   }
@@ -171,6 +174,11 @@ final class World {
     }
 
     @Override
+    public void held(PodWait wait) {
+      observer.held(wait);
+    }
+
+    @Override
     public void cycleBegins(PodInfo pod, int attempt) {
       observer.cycleBegins(pod, attempt);
     }
@@ -185,6 +193,7 @@ final class World {
   void record(Recorder recorder) {
     observer = recorder;
     preemptions.record(recorder);
+    resizes.record(recorder::note);
     heldDevices.listen(recorder);
     recorder.watch(cluster);
   }
@@ -192,6 +201,10 @@ final class World {
   /** Lets time pass until then, and everything happen that is due. */
   void goTo(Instant instant) {
     pace.pass(time, instant);
+  }
+
+  ResizeSimulation resizes() {
+    return resizes;
   }
 
   VirtualTime time() {
@@ -213,6 +226,7 @@ final class World {
   /** Starts the scheduler on what is there; nothing runs yet. */
   void start() {
     beforeStart.run();
+    resizes.watch(kinds());
     scheduler.start();
   }
 
@@ -274,11 +288,9 @@ final class World {
     return scheduler.explain(key);
   }
 
-  /** The pods that wait in the queue, by {@code namespace/name}. */
-  Map<String, PendingPod> queued() {
-    var queued = new HashMap<String, PendingPod>();
-    scheduler.queue().pods().forEach(pod -> queued.put(pod.key(), pod));
-    return queued;
+  /** Returns the hold on the pod with this {@code namespace/name}, if plugins hold it. */
+  Optional<PodWait> holdOf(String key) {
+    return scheduler.queue().waitOf(key).filter(PodWait::isHeld);
   }
 
   /** The names of the schedulers that are simulated. */
@@ -286,9 +298,9 @@ final class World {
     return schedulerNames;
   }
 
-  /** Returns the kinds that the scheduler and its enabled plugins watch. */
+  /** Returns the kinds that the scheduler and its enabled plugins watch, and those that decide on resizes. */
   List<ResourceKind<?>> kinds() {
-    return scheduler.watches().stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
+    return ResizeSimulation.kinds(scheduler.watches().stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList());
   }
 
   /** Returns what the enabled plugins read beyond the default content of a recording. */

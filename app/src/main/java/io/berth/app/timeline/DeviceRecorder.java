@@ -1,6 +1,7 @@
 package io.berth.app.timeline;
 
 import io.berth.app.timeline.Moment.What;
+import io.berth.app.timeline.internal.Changes;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.cluster.Cluster;

@@ -1,12 +1,12 @@
-package io.berth.app.timeline;
+package io.berth.app.timeline.internal;
 
 import io.berth.framework.cluster.EventSink;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A sink in three pieces. */
-record Changes<T>(Consumer<T> add, BiConsumer<T, T> update, Consumer<T> delete) implements EventSink<T> {
+/** An event sink made of three callbacks, for a cluster whose watches never fail. */
+public record Changes<T>(Consumer<T> add, BiConsumer<T, T> update, Consumer<T> delete) implements EventSink<T> {
   @Override
   public void added(T object) {
     add.accept(object);

@@ -1,0 +1,99 @@
+package io.berth.app.resize.internal;
+
+import io.berth.app.Console;
+import io.berth.app.manifest.Inventory;
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.ManifestReader;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.Sources;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.kai.KaiConfig;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueResource;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The objects that {@code berth resize check} reads. A pod counts whether or not its node is among them, as it does for the webhook. */
+final class CheckInput {
+  private static final List<ResourceKind<?>> KINDS = List.of(KaiQueue.KIND, KaiPodGroup.KIND, KaiConfig.KIND);
+
+  private final List<HasMetadata> objects;
+
+  private CheckInput(List<HasMetadata> objects) {
+    this.objects = objects;
+  }
+
+  static CheckInput read(List<String> files, Console console, Problems problems) {
+    var inventory = new Inventory(problems);
+    new ManifestReader(inventory, problems, (source, bytes, count) -> {}, KINDS).read(Sources.of(files, console.in(), problems));
+    var input = new CheckInput(inventory.manifests().stream().map(Manifest::object).toList());
+    if (!problems.hasErrors()) {
+      input.all(Pod.class).flatMap(pod -> ResizeRequest.containers(pod).stream()).forEach(CheckInput::defaultRequests);
+    }
+    return input;
+  }
+
+  /** A manifest that no API server has seen may give limits only. */
+  private static void defaultRequests(Container container) {
+    var resources = ResizeRequest.resources(container);
+    Map<String, Quantity> requests = new LinkedHashMap<>(resources.getRequests());
+    resources.getLimits().forEach(requests::putIfAbsent);
+    resources.setRequests(requests);
+  }
+
+  <T> Stream<T> all(Class<T> type) {
+    return objects.stream().filter(type::isInstance).map(type::cast);
+  }
+
+  <T extends HasMetadata> Optional<T> named(Class<T> type, @Nullable String name) {
+    return all(type).filter(object -> object.getMetadata().getName().equals(name)).findFirst();
+  }
+
+  /**
+   * Returns the pod called {@code name} or {@code namespace/name}.
+   *
+   * @throws IllegalArgumentException unless there is exactly one
+   */
+  Pod pod(String name) {
+    List<Pod> found = all(Pod.class).filter(pod -> ("/" + ResizeRequest.key(pod)).endsWith("/" + name)).toList();
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException("there is no pod " + name + " in the input; add it as kubectl get pod -o yaml prints it");
+    }
+    if (found.size() > 1) {
+      throw new IllegalArgumentException(name + " can mean " + found.stream().map(ResizeRequest::key).toList() + "; add the namespace");
+    }
+    return found.get(0);
+  }
+
+  /** Counts the objects, and warns of whatever makes the count doubtful. */
+  QueueAccounting accounting(EffectiveRequests rule, Problems problems) {
+    var accounting = new QueueAccounting();
+    objects.forEach(object -> accounting.put(object, rule));
+    if (accounting.tree().queues().isEmpty()) {
+      problems.error(new Problem(null, "", "", "the input has no queues", "add those of kubectl get queues.scheduling.run.ai -o yaml"));
+    }
+    accounting.findings().forEach(finding -> problems.warning(finding.reason(), new Problem(null, "", "", finding.message(), "")));
+    for (QueueInfo queue : accounting.tree().queues()) {
+      QueueAmounts missing = queue.reportedUsage().allocated().minus(accounting.tree().usage(queue.name()).allocated());
+      if (missing.get(QueueResource.CPU).signum() > 0 || missing.get(QueueResource.MEMORY).signum() > 0) {
+        String what = "the status of queue " + queue.name() + " reports more than its pods in the input use";
+        problems.warning("pods missing", new Problem(null, "", "", what, "only pods count, so give all pods and PodGroups"));
+      }
+    }
+    return accounting;
+  }
+}

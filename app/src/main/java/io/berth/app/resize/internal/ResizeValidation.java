@@ -1,0 +1,110 @@
+package io.berth.app.resize.internal;
+
+import static io.berth.app.resize.internal.ResizeRequest.RESIZABLE;
+
+import io.berth.app.timeline.AmountText;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.ExactQuantity;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of amounts that an API server makes on a resize before it calls a webhook.
+ *
+ * <p>Source: pkg/apis/core/validation/validation.go (ValidatePodResize) and plugin/pkg/admission/podresize, v1.37.2.
+ */
+final class ResizeValidation {
+  private ResizeValidation() {}
+
+  /** Returns why the API server refuses the resize; empty if it does not. Both pods have the same containers. */
+  static List<String> errors(Pod old, Pod proposed, @Nullable Node node, EffectiveRequests rule) {
+    List<String> errors = new ArrayList<>();
+    List<Container> before = ResizeRequest.containers(old);
+    List<Container> after = ResizeRequest.containers(proposed);
+    for (int i = 0; i < after.size(); i++) {
+      checkContainer(before.get(i), after.get(i), errors);
+    }
+    if (errors.isEmpty() && !qosClass(old).equals(qosClass(proposed))) {
+      errors.add("the QoS class may not change from " + qosClass(old) + " to " + qosClass(proposed));
+    }
+    if (errors.isEmpty() && node != null) {
+      checkNode(rule.of(proposed).incoming(), NodeInfo.of(node), errors);
+    }
+    return errors;
+  }
+
+  private static void checkContainer(Container before, Container after, List<String> errors) {
+    ResourceRequirements was = ResizeRequest.resources(before);
+    ResourceRequirements is = ResizeRequest.resources(after);
+    Consumer<String> error = text -> errors.add("container " + after.getName() + ": " + text);
+    checkChanges("request", was.getRequests(), is.getRequests(), error);
+    checkChanges("limit", was.getLimits(), is.getLimits(), error);
+    for (String name : RESIZABLE) {
+      ExactQuantity request = amount(is.getRequests(), name);
+      if (is.getLimits().containsKey(name) && request.compareTo(amount(is.getLimits(), name)) > 0) {
+        error.accept("the " + name + " request " + request + " is above the limit " + is.getLimits().get(name) + ", so set both");
+      }
+    }
+  }
+
+  private static void checkChanges(String field, Map<String, Quantity> was, Map<String, Quantity> is, Consumer<String> error) {
+    Set<String> names = new TreeSet<>(was.keySet());
+    names.addAll(is.keySet());
+    for (String name : names) {
+      if (!is.containsKey(name)) {
+        error.accept("the " + name + " " + field + " cannot be removed");
+      } else if (!RESIZABLE.contains(name) && amount(was, name).compareTo(amount(is, name)) != 0) {
+        error.accept("the " + name + " " + field + " cannot be resized, only cpu and memory can");
+      }
+    }
+  }
+
+  private static void checkNode(Resources wanted, NodeInfo node, List<String> errors) {
+    for (ResourceName name : List.of(ResourceName.CPU, ResourceName.MEMORY)) {
+      if (!wanted.fits(name, node.allocatable(), Resources.EMPTY)) {
+        errors.add(
+            name.name() + " " + AmountText.exact(name, wanted.getExact(name)) + " is more than the "
+                + AmountText.exact(name, node.allocatable().getExact(name)) + " that node " + node.name() + " can allocate");
+      }
+    }
+  }
+
+  private static String qosClass(Pod pod) {
+    ResourceRequirements podLevel = pod.getSpec().getResources();
+    List<ResourceRequirements> all =
+        podLevel != null && !isBestEffort(podLevel)
+            ? List.of(podLevel)
+            : ResizeRequest.containers(pod).stream().map(ResizeRequest::resources).toList();
+    if (all.stream().allMatch(ResizeValidation::isBestEffort)) {
+      return "BestEffort";
+    }
+    return all.stream().allMatch(each -> RESIZABLE.stream().allMatch(name -> isGuaranteed(each, name))) ? "Guaranteed" : "Burstable";
+  }
+
+  private static boolean isBestEffort(ResourceRequirements resources) {
+    return RESIZABLE.stream().allMatch(name -> amount(resources.getRequests(), name).plus(amount(resources.getLimits(), name)).isZero());
+  }
+
+  private static boolean isGuaranteed(ResourceRequirements resources, String name) {
+    ExactQuantity limit = amount(resources.getLimits(), name);
+    return !limit.isZero() && limit.compareTo(amount(resources.getRequests(), name)) == 0;
+  }
+
+  private static ExactQuantity amount(Map<String, Quantity> amounts, String name) {
+    Quantity amount = amounts.get(name);
+    return amount == null ? ExactQuantity.ZERO : ExactQuantity.of(amount);
+  }
+}

@@ -1,0 +1,82 @@
+package io.berth.app.resize.internal;
+
+import io.berth.app.timeline.internal.Note;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.admission.ResizeAdmission;
+import io.berth.resize.admission.ResizeDecision;
+import io.berth.resize.admission.ResizePolicy;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to a resize, from the API server and then the webhook.
+ *
+ * @param pod {@code namespace/name}
+ * @param member the pod's queue
+ * @param invalid the API server's objections
+ * @param decision the webhook's decision
+ */
+record Verdict(String pod, Membership member, List<String> invalid, ResizeDecision decision) {
+  static Verdict of(Pod old, Pod proposed, @Nullable Node node, QueueAccounting accounting, EffectiveRequests rule, ResizePolicy policy) {
+    return new Verdict(
+        ResizeRequest.key(old),
+        accounting.membership(QueuePod.of(old, rule)),
+        ResizeValidation.errors(old, proposed, node, rule),
+        new ResizeAdmission(accounting, rule, policy).review(old, proposed));
+  }
+
+  boolean allowed() {
+    return invalid.isEmpty() && decision.allowed();
+  }
+
+  String reason() {
+    return invalid.isEmpty() ? decision.reason() : "Invalid";
+  }
+
+  String message() {
+    if (!invalid.isEmpty()) {
+      return "resize refused for pod " + pod + " by the API server: " + String.join("; ", invalid);
+    }
+    if (!decision.allowed()) {
+      return decision.message();
+    }
+    String growth =
+        Stream.of(QueueResource.values())
+            .filter(resource -> decision.delta().get(resource).signum() > 0)
+            .map(resource -> resource + " " + QueueReport.text(resource, decision.delta().get(resource)))
+            .collect(Collectors.joining(" and "));
+    return "resize allowed for pod " + pod + ": " + (growth.isEmpty() ? "it does not grow" : "it grows by " + growth)
+        + (reason().equals("ValidationOff") ? "; validateQuota is off" : "");
+  }
+
+  Note note() {
+    return Note.of("Resizes", allowed() ? "resizeAllowed" : "resizeRefused", message())
+        .about(pod)
+        .tone(allowed() ? Note.Tone.GOOD : Note.Tone.BAD);
+  }
+
+  Map<String, Object> tree() {
+    Map<String, Object> delta = new LinkedHashMap<>();
+    for (QueueResource resource : List.of(QueueResource.CPU, QueueResource.MEMORY)) {
+      delta.put(resource.key(), resource.format(decision.delta().get(resource)));
+    }
+    Map<String, Object> tree = new LinkedHashMap<>();
+    tree.put("pod", pod);
+    tree.put("queue", member.queue());
+    tree.put("allowed", allowed());
+    tree.put("reason", reason());
+    tree.put("message", message());
+    tree.put("delta", delta);
+    return tree;
+  }
+}
