@@ -93,7 +93,7 @@ final class Engine {
         new PlanningService(
             new PlanningService.Parts(parts.cache(), snapshots, parts.usage(), profiles, parts.runnerServices(SchedulerMetrics.NONE)),
             () -> watches.allSynced() && !closed,
-            cycle::pinsSnapshot);
+            cycle);
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
     List<Plugin> plugins = profiles.values().stream().flatMap(runner -> runner.plugins().all().stream()).toList();

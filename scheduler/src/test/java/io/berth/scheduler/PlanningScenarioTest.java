@@ -134,4 +134,15 @@ class PlanningScenarioTest {
     }
     assertThat(start(new OnlySecondNode("Only", restricts)).given(pod("p").nominatedNodeName("n1").obj()).nodeOf("p")).isEqualTo(bound);
   }
+
+  @Test
+  void aNominationAndItsWithdrawalReachThePodStatus() {
+    SchedulerHarness harness = start().given(pod("big").cpu("4").obj());
+    handle.planning().nominate(known("big"), "n1", List.of());
+    handle.planning().withdraw(known("big"), "n2", List.of());
+    assertThat(harness.run().cluster.pod("big").getStatus().getNominatedNodeName()).isEqualTo("n1");
+
+    handle.planning().withdraw(known("big"), "n1", List.of());
+    assertThat(harness.run().cluster.pod("big").getStatus().getNominatedNodeName()).isNullOrEmpty();
+  }
 }

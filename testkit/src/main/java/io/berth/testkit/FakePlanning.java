@@ -58,6 +58,16 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins) implements Planning
     return status;
   }
 
+  @Override
+  public void withdraw(PodInfo pod, String nodeName, List<PodInfo> spared) {
+    if (!spared.isEmpty()) {
+      handle.runner().runNominationExtensionsVictimsSpared(pod, nodeName, spared);
+    }
+    if (nodeName.equals(handle.nominator().nominatedNode(pod.uid()))) {
+      handle.nominator().deleteNominatedPodIfExists(pod);
+    }
+  }
+
   private Status filter(CycleState state, PodInfo pod, String nodeName) {
     Snapshot snapshot = currentSnapshot();
     NodeInfo node = snapshot.node(nodeName);

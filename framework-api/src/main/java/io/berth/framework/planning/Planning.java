@@ -26,10 +26,17 @@ public interface Planning {
 
   /**
    * Nominates a pending pod to a node, so that its room and its devices are held against pods of equal or lower priority. The nomination is
-   * not written to the pod. It ends like any other, or by {@link io.berth.framework.PodNominator#deleteNominatedPodIfExists}.
+   * written to the pod's status. It ends like any other, or by {@link #withdraw}.
    *
    * @param victims the pods that leave the node for it; the caller evicts them
    * @return success, or why nothing is held
    */
   Status nominate(PodInfo pod, String nodeName, List<PodInfo> victims);
+
+  /**
+   * Clears the pod's nomination if it is to this node, also in its status. This method takes no snapshot.
+   *
+   * @param spared the nomination's victims that stay after all
+   */
+  void withdraw(PodInfo pod, String nodeName, List<PodInfo> spared);
 }

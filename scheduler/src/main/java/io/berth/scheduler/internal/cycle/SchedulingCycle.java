@@ -74,6 +74,15 @@ public final class SchedulingCycle {
     return running && occupation == null;
   }
 
+  /** Records a pending pod's nomination and writes it to its status, in order with other patches. An empty name clears it. */
+  public void nominate(PodInfo pod, String nodeName) {
+    PodInfo latest = context.pods().get(pod.key());
+    if (latest != null && latest.uid().equals(pod.uid()) && latest.nodeName().isEmpty() && !bindings.isClosed()) {
+      context.queue().nominator().addNominatedPod(latest, NominatingInfo.override(nodeName));
+      statuses.nominated(latest, nodeName);
+    }
+  }
+
   /** The binding cycles under way. */
   public BindingCycles bindings() {
     return bindings;

@@ -1,13 +1,13 @@
 package io.berth.scheduler.internal.planning;
 
 import io.berth.framework.CycleState;
-import io.berth.framework.NominatingInfo;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
 import io.berth.framework.planning.Trial;
 import io.berth.scheduler.internal.cache.SchedulerCache;
+import io.berth.scheduler.internal.cycle.SchedulingCycle;
 import io.berth.scheduler.internal.cycle.SnapshotFeed;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.scheduler.internal.runtime.RunnerServices;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public final class PlanningService implements Planning {
   private final Parts parts;
   private final BooleanSupplier synced;
-  private final BooleanSupplier snapshotPinned;
+  private final SchedulingCycle cycle;
   private final Queue<Runnable> deferred = new ArrayDeque<>();
   private boolean inTrial;
 
@@ -40,11 +40,11 @@ public final class PlanningService implements Planning {
     }
   }
 
-  /** Creates the service; {@code snapshotPinned} returns whether a cycle is using the snapshot. */
-  public PlanningService(Parts parts, BooleanSupplier synced, BooleanSupplier snapshotPinned) {
+  /** Creates the service. */
+  public PlanningService(Parts parts, BooleanSupplier synced, SchedulingCycle cycle) {
     this.parts = parts;
     this.synced = synced;
-    this.snapshotPinned = snapshotPinned;
+    this.cycle = cycle;
   }
 
   @Override
@@ -114,15 +114,25 @@ public final class PlanningService implements Planning {
       status = profile.runNominationExtensionsAddNominatedPod(state, pod, nodeName, victims);
     }
     if (status.isSuccess()) {
-      parts.quiet().nominator().addNominatedPod(pod, NominatingInfo.override(nodeName));
+      cycle.nominate(pod, nodeName);
     } else {
       profile.runNominationExtensionsVictimsSpared(pod, nodeName, victims);
     }
     return status;
   }
 
+  @Override
+  public void withdraw(PodInfo pod, String nodeName, List<PodInfo> spared) {
+    if (!spared.isEmpty()) {
+      parts.profileOf(pod).runNominationExtensionsVictimsSpared(pod, nodeName, spared);
+    }
+    if (nodeName.equals(parts.quiet().nominator().nominatedNode(pod.uid()))) {
+      cycle.nominate(pod, "");
+    }
+  }
+
   private void checkAvailable() {
-    if (inTrial || snapshotPinned.getAsBoolean()) {
+    if (inTrial || cycle.pinsSnapshot()) {
       throw new IllegalStateException(
           "planning is not available inside a " + (inTrial ? "trial" : "scheduling cycle")
               + "; call it in PostFilter or in a task of handle.schedulingExecutor()");
