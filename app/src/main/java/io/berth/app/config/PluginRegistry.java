@@ -3,6 +3,8 @@ package io.berth.app.config;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.framework.config.InvalidArgsException;
+import io.berth.opsche.Opsche;
+import io.berth.opsche.config.OpscheArgs;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.QueueCapacity;
 import java.util.LinkedHashMap;
@@ -32,7 +34,7 @@ public final class PluginRegistry {
       registry = registry.with(name, args -> DefaultProfile.factory(name, args)).withWeight(name, DefaultProfile.weight(name));
     }
     registry = registry.with(QueueCapacity.NAME, QueueCapacity::factory).offByDefault(QueueCapacity.NAME);
-    return registry;
+    return registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);
   }
 
   /**

@@ -5,10 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A cancellation that its owner fires. Thread-safe. */
-final class StopSignal implements Cancellation {
+public final class StopSignal implements Cancellation {
   private final CompletableFuture<String> fired = new CompletableFuture<>();
 
-  void fire(String reason) {
+  /** Creates a signal that has not fired. */
+  public StopSignal() {}
+
+  /** Fires the signal; later calls have no effect. */
+  public void fire(String reason) {
     fired.complete(reason);
   }
 

@@ -1,0 +1,80 @@
+package io.berth.conformance.opsche;
+
+import static io.berth.opsche.enforce.PlanState.EVICTING;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.dynamicresources.DeviceHolds;
+import io.berth.framework.FeatureGates;
+import io.berth.simulator.controllers.ResourceClaimController;
+import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.PodResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+/** A pod needs both devices of n1, so the pod that has one of them must move to n2. */
+class PlannedClaimsScenarioTest {
+  private final PlanWorld w = new PlanWorld();
+  private ResourceClaimController controller;
+
+  private void start(boolean gate) {
+    w.gates = w.gates.with(FeatureGates.DRA_PREEMPTION, gate);
+    w.start(node("n1"), node("n2"));
+    controller = ResourceClaimController.on(w.world.time(), w.world.cluster());
+    controller.start();
+    w.world.cluster().create(new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build());
+    publish("n1", "a", "b");
+    w.workload(claiming("small", 1), "").after(5);
+    publish("n2", "a");
+    w.create(claiming("big", 2)).after(5);
+  }
+
+  private void publish(String node, String... devices) {
+    w.world.cluster().create(new ResourceSliceBuilder().withNewMetadata().withName(node).endMetadata()
+        .withNewSpec().withDriver("gpu.example.com").withNodeName(node).withNewPool(1L, node, 1L)
+        .withDevices(Arrays.stream(devices).map(name -> new DeviceBuilder().withName(name).build()).toList()).endSpec().build());
+  }
+
+  private PodFixture claiming(String name, long count) {
+    w.world.cluster().create(new ResourceClaimTemplateBuilder().withNewMetadata().withNamespace("default").withName(name).endMetadata()
+        .withNewSpec().withNewSpec().withNewDevices().addNewRequest().withName("gpu")
+        .withNewExactly().withDeviceClassName("gpu").withAllocationMode("ExactCount").withCount(count).endExactly()
+        .endRequest().endDevices().endSpec().endSpec().build());
+    return pod(name).podResourceClaims(new PodResourceClaim("gpu", null, name));
+  }
+
+  @Test
+  void evictionsLastUntilTheClaimsAreReleasedAndTheDevicesAreHeld() {
+    start(true);
+    controller.stop();
+    assertThat(w.after(15).world.cluster().pod("small-0")).isNull();
+    assertThat(w.plugin.state()).isEqualTo(EVICTING);
+    assertThat(DeviceHolds.of(w.handle).all()).singleElement().satisfies(hold -> assertThat(hold.devices()).hasSize(2));
+
+    controller.start();
+    assertThat(w.settle().firstEnd()).isEqualTo("done: ");
+    assertThat(w.nodesOf("big")).containsExactly("n1");
+    assertThat(w.nodesOf("small")).containsExactly("n2");
+  }
+
+  @Test
+  void aTimeOutReturnsTheHeldDevices() {
+    start(true);
+    controller.stop();
+
+    assertThat(w.after(31).firstEnd()).contains("still waiting for claim default/small-0");
+    assertThat(DeviceHolds.of(w.holdsNothing().handle).all()).isEmpty();
+  }
+
+  @Test
+  void withoutTheGateNoPodWithAClaimIsMoved() {
+    start(false);
+    assertThat(w.settle().firstEnd()).startsWith("no plan");
+    assertThat(w.world.removed()).isEmpty();
+  }
+}

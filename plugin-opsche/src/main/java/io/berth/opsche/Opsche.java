@@ -1,0 +1,195 @@
+package io.berth.opsche;
+
+import io.berth.framework.Cancellation;
+import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.Handle;
+import io.berth.framework.NodeToStatus;
+import io.berth.framework.PluginFactory;
+import io.berth.framework.PostFilterPlugin;
+import io.berth.framework.PostFilterResult;
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.ReservePlugin;
+import io.berth.framework.Snapshot;
+import io.berth.framework.StateKey;
+import io.berth.framework.Status;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.Enforcer;
+import io.berth.opsche.enforce.Enforcer.Restriction;
+import io.berth.opsche.enforce.PlanObserver;
+import io.berth.opsche.enforce.PlanState;
+import io.berth.opsche.snapshot.Pods;
+import io.berth.opsche.snapshot.SnapshotReader;
+import io.berth.opsche.solver.LocalSearch;
+import io.berth.opsche.solver.ProcessSolver;
+import io.berth.opsche.solver.Solver;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Places pending pods by moving running ones: a solver proposes a cluster-wide plan, and the plugin validates and enforces it. This class
+ * translates the state of the {@link Enforcer} to extension points. Its methods are for the scheduler's thread.
+ */
+public final class Opsche
+    implements PreEnqueuePlugin, EnqueueExtensions, PreFilterPlugin, FilterPlugin, PostFilterPlugin, ReservePlugin, PreemptionExtensions {
+  /** The name under which the plugin is configured. */
+  public static final String NAME = SnapshotReader.PLUGIN;
+
+  private static final String NODE_IN_PLAN = "node(s) were reserved for a placement plan";
+  private static final Status CLOSED_NODE = Status.unresolvable(NODE_IN_PLAN).withPlugin(NAME);
+  private static final PreemptionEligibility NO_VICTIM = PreemptionEligibility.notEligible(NODE_IN_PLAN);
+  private static final PreemptionEligibility NO_PREEMPTOR = PreemptionEligibility.notEligible("not eligible due to a placement plan.");
+  private static final StateKey.Immutable<Restriction> RESTRICTION = StateKey.ofImmutable(NAME);
+
+  private final Handle handle;
+  private final SharedParts parts;
+  private final Enforcer enforcer;
+
+  private Opsche(Handle handle, SharedParts parts) {
+    this.handle = handle;
+    this.parts = parts;
+    this.enforcer = parts.enforcer();
+  }
+
+  /** Returns a factory of the plugin, with the solver that the arguments name. */
+  public static PluginFactory factory(OpscheArgs args) {
+    return factory(args, PlanObserver.NONE);
+  }
+
+  /** As {@link #factory(OpscheArgs)}, with an observer of each run. */
+  public static PluginFactory factory(OpscheArgs args, PlanObserver observer) {
+    return factory(args, args.solverCommand().isEmpty() ? new LocalSearch() : new ProcessSolver(args.solverCommand()), observer);
+  }
+
+  /** Returns a factory of the plugin with the given solver. Profiles of one scheduler share the first profile's solver and observer. */
+  public static PluginFactory factory(OpscheArgs args, Solver solver, PlanObserver observer) {
+    Objects.requireNonNull(args, "args");
+    Objects.requireNonNull(solver, "solver");
+    Objects.requireNonNull(observer, "observer");
+    return handle -> new Opsche(handle, SharedParts.join(handle, args, solver, observer));
+  }
+
+  /** Returns the state of the scheduler's run, or {@link PlanState#IDLE}. */
+  public PlanState state() {
+    return enforcer.state();
+  }
+
+  /**
+   * Returns whether a run is in progress, or will start without a further change of the cluster. Retries after three failures in a row do
+   * not count, so that a simulation ends. May take a snapshot: call it between cycles.
+   */
+  public boolean isPlanDue() {
+    return state() != PlanState.IDLE || parts.trigger().isDue();
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return Set.of(ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES, ResourceKind.DEVICE_CLASSES);
+  }
+
+  @Override
+  public List<ClusterEventWithHint<?>> eventsToRegister() {
+    return List.of(ClusterEventWithHint.of(Enforcer.RELEASED.resource(), ActionType.DELETE),
+        ClusterEventWithHint.of(EventResource.NODE, ActionType.ADD));
+  }
+
+  @Override
+  public Status preEnqueue(PodInfo pod) {
+    return enforcer.restrictionOf(pod) instanceof Restriction.Held held ? held.status() : Status.SUCCESS;
+  }
+
+  /** Repeats the decision of PreEnqueue, which a pod that is already queued or backing off does not pass again. */
+  @Override
+  public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+    parts.trigger().podAttempted();
+    Restriction restriction = enforcer.restrictionOf(pod);
+    if (restriction instanceof Restriction.None) {
+      return PreFilterDecision.SKIP;
+    }
+    if (restriction instanceof Restriction.Held held) {
+      return PreFilterDecision.reject(held.status());
+    }
+    state.write(RESTRICTION, restriction);
+    return restriction instanceof Restriction.OneNode one ? PreFilterDecision.only(Set.of(one.node())) : PreFilterDecision.ALL_NODES;
+  }
+
+  @Override
+  public boolean restrictsNominatedNode() {
+    return true;
+  }
+
+  @Override
+  public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+    return enforcer.touches(node.name()) && state.find(RESTRICTION) instanceof Restriction.OtherNodes ? CLOSED_NODE : Status.SUCCESS;
+  }
+
+  @Override
+  public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
+    if (Pods.isProtected(pod)) {
+      return CompletableFuture.completedStage(PostFilterResult.unschedulable());
+    }
+    enforcer.unfit(pod);
+    if (state() == PlanState.IDLE) {
+      withdrawStaleNomination(pod);
+    }
+    return parts.trigger().podFailed(pod, cancellation);
+  }
+
+  /** A plan that a restart interrupted leaves nominations in pods' statuses. Without DefaultPreemption nothing else would clear them. */
+  private void withdrawStaleNomination(PodInfo pod) {
+    String name = handle.nominator().nominatedNode(pod.uid());
+    if (name == null) {
+      return;
+    }
+    NodeInfo node = handle.snapshot().node(name);
+    boolean awaitsVictims = node != null && node.pods().stream().anyMatch(PodInfo::terminating);
+    if (!awaitsVictims && handle.runner().runNominationExtensionsPodEligibleToPreempt(pod, name).equals(PreemptionEligibility.ELIGIBLE)) {
+      handle.planning().withdraw(pod, name, List.of());
+    }
+  }
+
+  @Override
+  public Status reserve(CycleState state, PodInfo pod, String nodeName) {
+    return enforcer.reserve(pod, nodeName);
+  }
+
+  @Override
+  public void unreserve(CycleState state, PodInfo pod, String nodeName) {
+    enforcer.unreserve(pod);
+  }
+
+  @Override
+  public PreemptionEligibility mayPreempt(PodInfo preemptor) {
+    Restriction restriction = enforcer.restrictionOf(preemptor);
+    return restriction instanceof Restriction.Held || restriction instanceof Restriction.OneNode
+        ? NO_PREEMPTOR
+        : PreemptionEligibility.ELIGIBLE;
+  }
+
+  @Override
+  public VictimEligibility victimsOf(PodInfo preemptor) {
+    return state().isActive()
+        ? (pod, victim, node) -> enforcer.touches(node.name()) ? NO_VICTIM : PreemptionEligibility.ELIGIBLE
+        : VictimEligibility.ALL;
+  }
+}

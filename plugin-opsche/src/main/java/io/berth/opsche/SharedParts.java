@@ -1,0 +1,42 @@
+package io.berth.opsche;
+
+import io.berth.framework.FeatureGates;
+import io.berth.framework.Handle;
+import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.Enforcer;
+import io.berth.opsche.enforce.PlanObserver;
+import io.berth.opsche.snapshot.SnapshotReader;
+import io.berth.opsche.solver.Planner;
+import io.berth.opsche.solver.Solver;
+import io.berth.opsche.trigger.Trigger;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The parts that the plugins of all profiles share, so that a scheduler has at most one run and one active plan. */
+record SharedParts(OpscheArgs args, Set<String> profiles, SnapshotReader reader, Enforcer enforcer, Trigger trigger) {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedParts.class);
+
+  /** Adds the handle's profile. The first profile's solver and observer serve all of them. */
+  static SharedParts join(Handle handle, OpscheArgs args, Solver solver, PlanObserver observer) {
+    SharedParts parts = handle.shared(SharedParts.class, () -> create(handle, args, solver, observer));
+    if (!parts.args.equals(args)) {
+      throw new IllegalArgumentException(
+          "profile " + handle.profileName() + " gives " + Opsche.NAME + " other arguments than " + String.join(", ", parts.profiles)
+              + "; all profiles share one planner, so give them the same arguments");
+    }
+    parts.profiles.add(handle.profileName());
+    return parts;
+  }
+
+  private static SharedParts create(Handle handle, OpscheArgs args, Solver solver, PlanObserver observer) {
+    if (!handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION)) {
+      LOG.warn("{} moves no pod that has a resource claim; enable the feature gate DRAPreemption to allow it", Opsche.NAME);
+    }
+    Set<String> profiles = new LinkedHashSet<>();
+    SnapshotReader reader = new SnapshotReader(handle, profiles::contains, args.movable());
+    Enforcer enforcer = Enforcer.create(handle, args, new Planner(handle, reader, solver), observer);
+    return new SharedParts(args, profiles, reader, enforcer, Trigger.create(handle, args, reader, enforcer));
+  }
+}

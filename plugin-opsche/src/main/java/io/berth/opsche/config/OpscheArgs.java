@@ -1,0 +1,284 @@
+package io.berth.opsche.config;
+
+import io.berth.framework.config.Problems;
+import io.berth.opsche.snapshot.Pin;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The arguments of the OPSche plugin. Immutable. */
+public final class OpscheArgs {
+  static final String KIND = "OPScheArgs";
+  static final List<Pin> MOVABLE = Pin.LIFTABLE.stream().filter(pin -> !pin.equals(Pin.STANDALONE)).toList();
+
+  /** Scheduling-failure mode, not blocking, with the local search. */
+  public static final OpscheArgs DEFAULT = builder().build();
+
+  private final Mode mode;
+  private final boolean blocking;
+  private final Hold hold;
+  private final int maxMoves;
+  private final Set<Pin> movable;
+  private final List<String> solverCommand;
+  private final Map<Timing, Duration> timings;
+
+  private OpscheArgs(Builder builder) {
+    mode = builder.mode;
+    blocking = builder.blocking;
+    hold = builder.hold;
+    maxMoves = builder.maxMoves;
+    movable = builder.movable;
+    solverCommand = builder.solverCommand;
+    timings = new EnumMap<>(builder.timings);
+  }
+
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /**
+   * Reads the {@code args} of a profile's {@code pluginConfig}.
+   *
+   * @throws io.berth.framework.config.InvalidArgsException naming every invalid field
+   */
+  public static OpscheArgs read(Map<String, ?> args) {
+    return new OpscheArgsReader(args).read();
+  }
+
+  /** Returns a builder with these values. */
+  public Builder toBuilder() {
+    Builder builder = builder().mode(mode).blocking(blocking).hold(hold).maxMoves(maxMoves).movable(movable).solverCommand(solverCommand);
+    timings.forEach(builder::set);
+    return builder;
+  }
+
+  /** Returns the trigger. */
+  public Mode mode() {
+    return mode;
+  }
+
+  /** Returns whether unprotected pods wait while the solver runs. */
+  public boolean blocking() {
+    return blocking;
+  }
+
+  /** Returns the restriction on pods outside of an active plan. */
+  public Hold hold() {
+    return hold;
+  }
+
+  /** Returns the largest number of pods that one plan may move or evict. */
+  public int maxMoves() {
+    return maxMoves;
+  }
+
+  /** Returns the kinds of pods that may be moved although they stay by default. */
+  public Set<Pin> movable() {
+    return movable;
+  }
+
+  /** Returns the solver program with its arguments; empty for the local search. */
+  public List<String> solverCommand() {
+    return solverCommand;
+  }
+
+  /** Returns the time limit of one solver run. */
+  public Duration solverTimeout() {
+    return get(Timing.SOLVER_TIMEOUT);
+  }
+
+  /** Returns the time between two ticks in periodic mode. */
+  public Duration periodicInterval() {
+    return get(Timing.PERIODIC_INTERVAL);
+  }
+
+  /** Returns how long the pending pods must stay the same in stable-queue mode. */
+  public Duration stableIdleWindow() {
+    return get(Timing.STABLE_IDLE_WINDOW);
+  }
+
+  /** Returns how often the pending pods are compared in stable-queue mode. */
+  public Duration stablePollInterval() {
+    return get(Timing.STABLE_POLL_INTERVAL);
+  }
+
+  /** Returns how often a plan checks whether its victims are gone. */
+  public Duration evictionPollInterval() {
+    return get(Timing.EVICTION_POLL_INTERVAL);
+  }
+
+  /** Returns the time limit of a plan's evictions; zero stands for the victims' longest grace period plus 5 s. */
+  public Duration evictionTimeout() {
+    return get(Timing.EVICTION_TIMEOUT);
+  }
+
+  /** Returns how often a plan checks whether its pods are bound. */
+  public Duration convergenceInterval() {
+    return get(Timing.CONVERGENCE_INTERVAL);
+  }
+
+  /** Returns the time from activation within which a plan's pods must be bound. */
+  public Duration planTimeout() {
+    return get(Timing.PLAN_TIMEOUT);
+  }
+
+  /** Returns how long after activation a plan waits for a controller to create a replacement. */
+  public Duration replacementTimeout() {
+    return get(Timing.REPLACEMENT_TIMEOUT);
+  }
+
+  /** Returns the pause after a run that failed or timed out; it doubles with each further one, up to 64 times. */
+  public Duration failureBackoff() {
+    return get(Timing.FAILURE_BACKOFF);
+  }
+
+  private Duration get(Timing timing) {
+    return timings.getOrDefault(timing, timing.byDefault);
+  }
+
+  private List<Object> values() {
+    return List.of(mode, blocking, hold, maxMoves, movable, solverCommand, Arrays.stream(Timing.values()).map(this::get).toList());
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof OpscheArgs args && values().equals(args.values());
+  }
+
+  @Override
+  public int hashCode() {
+    return values().hashCode();
+  }
+
+  /** A builder of {@link OpscheArgs}. */
+  public static final class Builder {
+    private final Map<Timing, Duration> timings = new EnumMap<>(Timing.class);
+    private Mode mode = Mode.SCHEDULING_FAILURE;
+    private boolean blocking;
+    private Hold hold = Hold.PLAN_NODES;
+    private int maxMoves = Integer.MAX_VALUE;
+    private Set<Pin> movable = Set.of();
+    private List<String> solverCommand = List.of();
+
+    private Builder() {}
+
+    /** Sets {@link OpscheArgs#mode()}. */
+    public Builder mode(Mode value) {
+      mode = Objects.requireNonNull(value, "mode");
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#blocking()}. */
+    public Builder blocking(boolean value) {
+      blocking = value;
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#hold()}. */
+    public Builder hold(Hold value) {
+      hold = Objects.requireNonNull(value, "hold");
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#maxMoves()}. */
+    public Builder maxMoves(int value) {
+      maxMoves = value;
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#movable()}. */
+    public Builder movable(Set<Pin> value) {
+      movable = Set.copyOf(value);
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#solverCommand()}. */
+    public Builder solverCommand(List<String> value) {
+      solverCommand = List.copyOf(value);
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#solverTimeout()}. */
+    public Builder solverTimeout(Duration value) {
+      return set(Timing.SOLVER_TIMEOUT, value);
+    }
+
+    /** Sets {@link OpscheArgs#periodicInterval()}. */
+    public Builder periodicInterval(Duration value) {
+      return set(Timing.PERIODIC_INTERVAL, value);
+    }
+
+    /** Sets {@link OpscheArgs#stableIdleWindow()}. */
+    public Builder stableIdleWindow(Duration value) {
+      return set(Timing.STABLE_IDLE_WINDOW, value);
+    }
+
+    /** Sets {@link OpscheArgs#stablePollInterval()}. */
+    public Builder stablePollInterval(Duration value) {
+      return set(Timing.STABLE_POLL_INTERVAL, value);
+    }
+
+    /** Sets {@link OpscheArgs#evictionPollInterval()}. */
+    public Builder evictionPollInterval(Duration value) {
+      return set(Timing.EVICTION_POLL_INTERVAL, value);
+    }
+
+    /** Sets {@link OpscheArgs#evictionTimeout()}. */
+    public Builder evictionTimeout(Duration value) {
+      return set(Timing.EVICTION_TIMEOUT, value);
+    }
+
+    /** Sets {@link OpscheArgs#convergenceInterval()}. */
+    public Builder convergenceInterval(Duration value) {
+      return set(Timing.CONVERGENCE_INTERVAL, value);
+    }
+
+    /** Sets {@link OpscheArgs#planTimeout()}. */
+    public Builder planTimeout(Duration value) {
+      return set(Timing.PLAN_TIMEOUT, value);
+    }
+
+    /** Sets {@link OpscheArgs#replacementTimeout()}. */
+    public Builder replacementTimeout(Duration value) {
+      return set(Timing.REPLACEMENT_TIMEOUT, value);
+    }
+
+    /** Sets {@link OpscheArgs#failureBackoff()}. */
+    public Builder failureBackoff(Duration value) {
+      return set(Timing.FAILURE_BACKOFF, value);
+    }
+
+    Builder set(Timing timing, Duration value) {
+      timings.put(timing, Objects.requireNonNull(value, timing.field));
+      return this;
+    }
+
+    void check(Problems problems) {
+      timings.forEach((timing, value) -> {
+        if (!value.equals(timing.byDefault) && (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(365)) > 0)) {
+          problems.add(timing.field, "must be between 1ms and 8760h");
+        }
+      });
+      if (maxMoves < 0) {
+        problems.add("maxMoves", "must not be negative, but is " + maxMoves);
+      }
+      if (!MOVABLE.containsAll(movable)) {
+        problems.add("movable", "may contain only " + MOVABLE.stream().map(Pin::name).toList());
+      }
+    }
+
+    /** Returns the arguments, or throws an {@link io.berth.framework.config.InvalidArgsException} that names every invalid one. */
+    public OpscheArgs build() {
+      Problems problems = new Problems();
+      check(problems);
+      problems.throwIfAny(KIND);
+      return new OpscheArgs(this);
+    }
+  }
+}

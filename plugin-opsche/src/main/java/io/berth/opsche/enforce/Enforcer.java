@@ -1,0 +1,66 @@
+package io.berth.opsche.enforce;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.event.EventResource;
+import io.berth.framework.model.PodInfo;
+import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.solver.Planner;
+
+/** The state machine that takes one run at a time from a snapshot to its end. For the plugin and its triggers; not for embedders. */
+public interface Enforcer {
+  /** The event that is published when a run has lifted its restrictions. */
+  ClusterEvent<PlanEvent> RELEASED = ClusterEvent.of(EventResource.published("OPSchePlan", PlanEvent.class), ActionType.DELETE);
+
+  /** Creates an idle enforcer; call it while plugins are created. */
+  static Enforcer create(Handle handle, OpscheArgs args, Planner planner, PlanObserver observer) {
+    return new PlanMachine(handle, args, planner, new RunReporter(handle, observer));
+  }
+
+  /** Returns the current state. */
+  PlanState state();
+
+  /**
+   * Starts a run.
+   *
+   * @param progress also observes this run
+   * @throws IllegalStateException unless the state is {@link PlanState#IDLE}
+   */
+  void start(PlanSnapshot snapshot, PlanObserver progress);
+
+  /** Cancels the run if it is solving. An installed plan is not affected. */
+  void cancelSolving(String reason);
+
+  /** Returns the restriction on a pending pod. A replacement takes a unit of its workload's quota on the first call. */
+  Restriction restrictionOf(PodInfo pod);
+
+  /** Returns whether the active plan evicts from the node or places on it. */
+  boolean touches(String node);
+
+  /** Checks that the pod may have the node, and records its reservation. Idempotent. */
+  Status reserve(PodInfo pod, String node);
+
+  /** Takes back a reservation, if the active plan has one for the pod. */
+  void unreserve(PodInfo pod);
+
+  /** Reports that the pod fits no node. */
+  void unfit(PodInfo pod);
+
+  /** The effect of the current state on one pod. */
+  sealed interface Restriction {
+    /** The pod is scheduled as usual. */
+    record None() implements Restriction {}
+
+    /** The pod may have any node that the plan does not touch. */
+    record OtherNodes() implements Restriction {}
+
+    /** The pod may have only its planned node. */
+    record OneNode(String node) implements Restriction {}
+
+    /** The pod waits. */
+    record Held(Status status) implements Restriction {}
+  }
+}

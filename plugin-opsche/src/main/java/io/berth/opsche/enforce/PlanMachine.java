@@ -1,0 +1,264 @@
+package io.berth.opsche.enforce;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.Status;
+import io.berth.framework.Timers;
+import io.berth.framework.model.PodInfo;
+import io.berth.opsche.config.Hold;
+import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.Pods;
+import io.berth.opsche.snapshot.SnapshotReader;
+import io.berth.opsche.solver.Planner;
+import io.berth.opsche.solver.Problem;
+import io.berth.opsche.solver.StopSignal;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The transitions of a run. Callbacks carry their run, and do nothing once it has ended. */
+final class PlanMachine implements Enforcer {
+  private static final Logger LOG = LoggerFactory.getLogger(PlanMachine.class);
+  private static final Restriction NONE = new Restriction.None();
+  private static final Restriction OTHER_NODES = new Restriction.OtherNodes();
+  private static final Restriction BLOCKED = held("waiting while a placement plan is computed");
+  private static final Restriction OUTSIDE = held("waiting until a placement plan for other pods is carried out");
+  private static final Restriction BEHIND_VICTIMS = held("waiting for the evictions of its placement plan");
+
+  private final Handle handle;
+  private final OpscheArgs args;
+  private final Planner planner;
+  private final RunReporter reporter;
+  private final VictimClaims claims;
+  private PlanState state = PlanState.IDLE;
+  private @Nullable Run current;
+  private long runs;
+
+  PlanMachine(Handle handle, OpscheArgs args, Planner planner, RunReporter reporter) {
+    this.handle = handle;
+    this.args = args;
+    this.planner = planner;
+    this.reporter = reporter;
+    this.claims = new VictimClaims(handle);
+  }
+
+  private static Restriction held(String reason) {
+    return new Restriction.Held(Status.unresolvable(reason).withPlugin(SnapshotReader.PLUGIN));
+  }
+
+  @Override
+  public PlanState state() {
+    return state;
+  }
+
+  @Override
+  public void start(PlanSnapshot snapshot, PlanObserver progress) {
+    if (current != null) {
+      throw new IllegalStateException("run " + runs + " is still " + state);
+    }
+    current = new Run(++runs, progress);
+    current.solve(Problem.of(snapshot).withTimeLimit(args.solverTimeout()).withMaxMoves(args.maxMoves()));
+  }
+
+  @Override
+  public void cancelSolving(String reason) {
+    if (current != null && state == PlanState.SOLVING) {
+      current.end(PlanState.CANCELLED, reason);
+    }
+  }
+
+  private @Nullable Slots slots() {
+    return current == null ? null : current.slots;
+  }
+
+  @Override
+  public Restriction restrictionOf(PodInfo pod) {
+    Slots slots = slots();
+    if (slots == null) {
+      return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) ? BLOCKED : NONE;
+    }
+    if (slots.isNominating() || Pods.isProtected(pod)) {
+      return NONE;
+    }
+    Step step = slots.assign(pod);
+    if (step == null) {
+      return args.hold() == Hold.ALL ? OUTSIDE : OTHER_NODES;
+    }
+    return state == PlanState.EVICTING && slots.needsEvictions(step) ? BEHIND_VICTIMS : new Restriction.OneNode(step.to());
+  }
+
+  @Override
+  public boolean touches(String node) {
+    Slots slots = slots();
+    return slots != null && slots.touches(node);
+  }
+
+  @Override
+  public Status reserve(PodInfo pod, String node) {
+    Slots slots = slots();
+    Restriction restriction = restrictionOf(pod);
+    if (slots == null || restriction.equals(NONE) || (restriction.equals(OTHER_NODES) && !touches(node))) {
+      return Status.SUCCESS;
+    }
+    if (restriction instanceof Restriction.OneNode planned && planned.node().equals(node)) {
+      slots.setReserved(pod, true);
+      return Status.SUCCESS;
+    }
+    return Status.unresolvable("the placement plan has no room for the pod on node " + node);
+  }
+
+  @Override
+  public void unreserve(PodInfo pod) {
+    Slots slots = slots();
+    if (slots != null) {
+      slots.setReserved(pod, false);
+    }
+  }
+
+  @Override
+  public void unfit(PodInfo pod) {
+    Slots slots = slots();
+    if (slots != null && state == PlanState.REALISING) {
+      slots.clearWayFor(pod);
+    }
+  }
+
+  private final class Run implements RunControl {
+    private final long number;
+    private final PlanObserver progress;
+    private final StopSignal ended = new StopSignal();
+    private final Map<Object, Timers.Timer> timers = new HashMap<>();
+    private Plan plan = Plan.EMPTY;
+    private @Nullable Slots slots;
+
+    Run(long number, PlanObserver progress) {
+      this.number = number;
+      this.progress = progress;
+    }
+
+    void solve(Problem problem) {
+      planner.plan(problem, ended, () -> enter(PlanState.SOLVING, ""), () -> enter(PlanState.VALIDATING, ""))
+          .thenAccept(result -> step(() -> solved(result)));
+    }
+
+    private void solved(Planner.Result result) {
+      switch (result.kind()) {
+        case VALID -> install(result.plan());
+        case NO_PLAN -> end(PlanState.NO_PLAN, result.reason());
+        case REJECTED -> end(PlanState.DISCARDED, result.reason());
+        case FAILED -> end(PlanState.FAILED, result.reason());
+        case CANCELLED -> end(PlanState.CANCELLED, result.reason());
+      }
+    }
+
+    private void install(Plan valid) {
+      Slots installed = new Slots(handle, valid, this);
+      plan = valid;
+      slots = installed;
+      PlanEvent event = enter(PlanState.EVICTING, "");
+      Status nominated = installed.nominate();
+      if (nominated.isSuccess()) {
+        if (args.blocking()) {
+          wakeHeldPods(event);
+        }
+        new Evictions(handle, args, valid, claims, this).start(() -> activate(installed));
+      } else {
+        end(PlanState.FAILED, "a planned pod could not be nominated: " + nominated.message());
+      }
+    }
+
+    private void activate(Slots installed) {
+      enter(PlanState.ACTIVATING, "");
+      handle.activator().activate(installed.waitingPods());
+      enter(PlanState.REALISING, "");
+      after(args.planTimeout(), () -> {
+        List<Step> open = installed.unfinished(false);
+        end(open.isEmpty() ? PlanState.DONE : PlanState.TIMED_OUT, open.isEmpty() ? "" : "not done in time: " + RunReporter.some(open));
+      });
+      monitor(installed, handle.timers().nanoTime() + args.replacementTimeout().toNanos());
+    }
+
+    private void monitor(Slots installed, long replacementDeadline) {
+      after(args.convergenceInterval(), () -> {
+        if (installed.unfinished(handle.timers().nanoTime() - replacementDeadline < 0).isEmpty()) {
+          end(PlanState.DONE, "");
+        } else {
+          monitor(installed, replacementDeadline);
+        }
+      });
+    }
+
+    @Override
+    public void end(PlanState outcome, String reason) {
+      if (ended.isCancelled()) {
+        return;
+      }
+      PlanEvent event = enter(outcome, reason);
+      state = PlanState.IDLE;
+      current = null;
+      ended.fire("run " + number + " is " + outcome);
+      timers.values().forEach(Timers.Timer::cancel);
+      if (slots != null) {
+        slots.release();
+      }
+      if (slots != null || args.blocking()) {
+        wakeHeldPods(event);
+      }
+    }
+
+    /** The queue knows which pods the plugin has held or rejected; the event reaches a pod that is in its cycle now. */
+    private void wakeHeldPods(PlanEvent event) {
+      handle.activator().activate(handle.podWaits().stream()
+          .filter(wait -> wait.isHeldBy(SnapshotReader.PLUGIN) || wait.rejectedBy().contains(SnapshotReader.PLUGIN))
+          .filter(wait -> wait.stage() != PodWait.Stage.SCHEDULING)
+          .map(PodWait::pod)
+          .toList());
+      handle.publisher().publish(RELEASED, event, null);
+    }
+
+    private PlanEvent enter(PlanState next, String reason) {
+      if (!state.leadsTo(next)) {
+        throw new IllegalStateException("run " + number + " cannot go from " + state + " to " + next);
+      }
+      state = next;
+      PlanEvent event = new PlanEvent(number, next, plan, reason);
+      reporter.changed(event);
+      progress.changed(event);
+      return event;
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+      Object token = new Object();
+      timers.put(token, handle.timers().schedule(delay, () -> execute(() -> {
+        timers.remove(token);
+        task.run();
+      })));
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      handle.schedulingExecutor().execute(() -> step(task));
+    }
+
+    private void step(Runnable task) {
+      if (!handle.planning().isSynced()) {
+        end(PlanState.CANCELLED, "the scheduler is closed");
+      } else if (!ended.isCancelled()) {
+        try {
+          task.run();
+        } catch (RuntimeException e) {
+          LOG.error("run {} failed while {}", number, state, e);
+          end(PlanState.FAILED, "internal error: " + e);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package io.berth.opsche.enforce;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.snapshot.Pods;
+import io.berth.opsche.snapshot.SnapshotReader;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The room that an active plan gives out: one slot for each placement and move. A placement's slot belongs to its pod from the start. The
+ * vacant slots of a workload are its quota by node, and each goes to one replacement: a pod of the workload that is newer than the plan.
+ */
+final class Slots {
+  private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
+
+  private final Handle handle;
+  private final RunControl run;
+  private final Set<String> nodes;
+  private final Map<String, List<PodInfo>> victimsByNode = new HashMap<>();
+  private final Set<String> olderPods = new HashSet<>();
+  private final Set<Slot> unfinished = new LinkedHashSet<>();
+  private final Map<String, Slot> byHolder = new LinkedHashMap<>();
+  private final Map<String, List<Slot>> vacantByWorkload = new HashMap<>();
+  private final List<Slot> toNominate = new ArrayList<>();
+  private boolean nominating;
+
+  private static final class Slot {
+    final Step step;
+    @Nullable PodInfo holder;
+    boolean reserved;
+
+    Slot(Step step) {
+      this.step = step;
+    }
+
+    PodInfo planned() {
+      return step.pod().info();
+    }
+  }
+
+  Slots(Handle handle, Plan plan, RunControl run) {
+    this.handle = handle;
+    this.run = run;
+    this.nodes = Set.copyOf(plan.nodes());
+    plan.victims().forEach(step -> victimsByNode.computeIfAbsent(step.from(), node -> new ArrayList<>()).add(step.pod().info()));
+    handle.podWaits().forEach(wait -> olderPods.add(wait.pod().uid()));
+    for (Step step : plan.arrivals()) {
+      Slot slot = new Slot(step);
+      unfinished.add(slot);
+      if (step.isPlacement()) {
+        give(slot, slot.planned());
+      } else {
+        vacate(slot);
+      }
+    }
+  }
+
+  boolean touches(String node) {
+    return nodes.contains(node);
+  }
+
+  /** Returns whether the step waits for activation. A replacement whose node has no victims starts at once, to keep its outage short. */
+  boolean needsEvictions(Step step) {
+    return step.isPlacement() || victimsByNode.containsKey(step.to());
+  }
+
+  /** Returns the step that places the pod, giving a replacement a vacant slot; {@code null} if the pod is outside of the plan. */
+  @Nullable Step assign(PodInfo pod) {
+    Slot slot = byHolder.get(pod.uid());
+    if (slot != null) {
+      return slot.step;
+    }
+    List<Slot> vacant = olderPods.contains(pod.uid()) ? null : vacantByWorkload.get(Pods.workload(pod));
+    if (vacant == null || vacant.isEmpty() || !LivePods.isPending(handle, pod)) {
+      return null;
+    }
+    Slot best = Collections.max(vacant, Comparator.comparingInt(each -> likeness(each.planned(), pod)));
+    if (hasStableName(pod) && !best.planned().name().equals(pod.name())) {
+      return null;
+    }
+    vacant.remove(best);
+    give(best, pod);
+    run.execute(this::nominateReplacements);
+    return best.step;
+  }
+
+  private static int likeness(PodInfo planned, PodInfo pod) {
+    return (planned.name().equals(pod.name()) ? 2 : 0) + (planned.resources().incoming().equals(pod.resources().incoming()) ? 1 : 0);
+  }
+
+  /** A StatefulSet's pods have their own volumes, so one cannot stand in for another. */
+  private static boolean hasStableName(PodInfo pod) {
+    return String.valueOf(Pods.workload(pod)).startsWith("StatefulSet/");
+  }
+
+  private void give(Slot slot, PodInfo pod) {
+    slot.holder = pod;
+    byHolder.put(pod.uid(), slot);
+    toNominate.add(slot);
+  }
+
+  /** Offers the slot to replacements. A standalone pod has none, so its slot is finished. */
+  private void vacate(Slot slot) {
+    if (slot.holder != null) {
+      withdraw(slot);
+      byHolder.values().remove(slot);
+      slot.holder = null;
+    }
+    String workload = Pods.workload(slot.planned());
+    if (workload == null) {
+      unfinished.remove(slot);
+    } else {
+      vacantByWorkload.computeIfAbsent(workload, key -> new ArrayList<>()).add(slot);
+    }
+  }
+
+  void setReserved(PodInfo pod, boolean reserved) {
+    Slot slot = byHolder.get(pod.uid());
+    if (slot != null) {
+      slot.reserved = reserved;
+    }
+  }
+
+  /** Returns whether PreFilter is running for a nomination, which the plan must not reject. */
+  boolean isNominating() {
+    return nominating;
+  }
+
+  /** Nominates the new holders, highest priority first so that each sees the devices held for the others. Returns the first failure. */
+  Status nominate() {
+    List<Slot> due = toNominate.stream().sorted(Comparator.comparingInt((Slot slot) -> slot.planned().priority()).reversed()).toList();
+    toNominate.clear();
+    nominating = true;
+    try {
+      return due.stream().map(this::nominate).filter(status -> !status.isSuccess()).findFirst().orElse(Status.SUCCESS);
+    } finally {
+      nominating = false;
+    }
+  }
+
+  private Status nominate(Slot slot) {
+    PodInfo pod = LivePods.latest(handle, slot.holder);
+    if (pod == null || slot.reserved || !LivePods.isPending(handle, pod)) {
+      return Status.SUCCESS;
+    }
+    return handle.planning().nominate(pod, slot.step.to(), victimsOn(slot));
+  }
+
+  private void nominateReplacements() {
+    Status status = nominate();
+    if (!status.isSuccess()) {
+      LOG.warn("a replacement is planned without a nomination: {}", status.message());
+    }
+  }
+
+  private List<PodInfo> victimsOn(Slot slot) {
+    return victimsByNode.getOrDefault(slot.step.to(), List.of());
+  }
+
+  /**
+   * Withdraws the nominations of the other pods planned for this pod's node, and retries the pod. Filter counts nominated pods on one node
+   * only, so pods with a spread constraint would otherwise block each other. The node stays closed to pods outside of the plan.
+   */
+  void clearWayFor(PodInfo pod) {
+    Slot own = byHolder.get(pod.uid());
+    if (own == null) {
+      return;
+    }
+    for (PodInfo nominated : handle.nominator().nominatedPodsForNode(own.step.to())) {
+      Slot other = byHolder.get(nominated.uid());
+      if (other != null && !other.equals(own)) {
+        withdraw(other);
+        handle.activate(pod);
+      }
+    }
+  }
+
+  /** Returns the holders that have no node yet, in the plan's order. */
+  List<PodInfo> waitingPods() {
+    return unfinished.stream()
+        .filter(slot -> !slot.reserved)
+        .flatMap(slot -> Stream.ofNullable(LivePods.latest(handle, slot.holder)))
+        .toList();
+  }
+
+  /**
+   * Brings the slots up to date and returns the steps that are still open.
+   *
+   * @param awaitsReplacements whether a vacant slot counts although its workload has no pod for it
+   */
+  List<Step> unfinished(boolean awaitsReplacements) {
+    for (Slot slot : List.copyOf(unfinished)) {
+      if (slot.holder != null && !LivePods.isPending(handle, slot.holder)) {
+        settle(slot);
+      }
+    }
+    Set<String> expected = unfinished.stream().anyMatch(slot -> slot.holder == null) ? offerVacantSlots() : Set.of();
+    return unfinished.stream()
+        .filter(slot -> slot.holder != null || awaitsReplacements || expected.contains(Pods.workload(slot.planned())))
+        .map(slot -> slot.step)
+        .toList();
+  }
+
+  private void settle(Slot slot) {
+    PodInfo pod = LivePods.latest(handle, slot.holder);
+    if (slot.reserved || (pod != null && !pod.nodeName().isEmpty())) {
+      unfinished.remove(slot);
+    } else {
+      vacate(slot);
+    }
+  }
+
+  /** Gives vacant slots to replacements that already wait. Returns the workloads of new pods that other plugins still hold back. */
+  private Set<String> offerVacantSlots() {
+    Set<String> held = new HashSet<>();
+    for (PodWait wait : handle.podWaits()) {
+      PodInfo pod = wait.pod();
+      if (olderPods.contains(pod.uid()) || byHolder.containsKey(pod.uid()) || !pod.nodeName().isEmpty() || Pods.isProtected(pod)) {
+        continue;
+      }
+      if (wait.isHeld() && !wait.isHeldBy(SnapshotReader.PLUGIN)) {
+        held.add(Pods.workload(pod));
+      } else if (assign(pod) != null) {
+        handle.activate(pod);
+      }
+    }
+    return held;
+  }
+
+  /** Withdraws every nomination, and wakes the planned pods that are left. */
+  void release() {
+    byHolder.values().forEach(this::withdraw);
+    handle.activator().activate(waitingPods());
+  }
+
+  private void withdraw(Slot slot) {
+    if (slot.holder != null) {
+      List<PodInfo> spared = victimsOn(slot).stream().filter(victim -> LivePods.isRunning(handle, victim)).toList();
+      handle.planning().withdraw(slot.holder, slot.step.to(), spared);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.berth.opsche.trigger;
+
+import io.berth.framework.Cancellation;
+import io.berth.framework.Code;
+import io.berth.framework.Handle;
+import io.berth.framework.NominatingInfo;
+import io.berth.framework.PostFilterResult;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.opsche.enforce.Enforcer;
+import io.berth.opsche.enforce.PlanEvent;
+import io.berth.opsche.enforce.PlanState;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotPod;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Starts a run in PostFilter. A pod that fails while no run can start is retried as soon as one can. */
+final class FailureTrigger implements Trigger {
+  private static final long BURST_NANOS = Duration.ofMillis(250).toNanos();
+  private static final PostFilterResult NO_PLAN = PostFilterResult.unschedulable("plan: no placement plan makes room for the pod.");
+
+  private final Handle handle;
+  private final Launcher launcher;
+  private final Enforcer enforcer;
+  private final Map<String, PodInfo> postponed = new LinkedHashMap<>();
+  private @Nullable Burst burst;
+
+  /** The pending pods of a solved state. They fail one after the other, and share one snapshot. */
+  private record Burst(long version, long start, Set<String> uids) {}
+
+  FailureTrigger(Handle handle, Launcher launcher, Enforcer enforcer) {
+    this.handle = handle;
+    this.launcher = launcher;
+    this.enforcer = enforcer;
+  }
+
+  @Override
+  public CompletionStage<PostFilterResult> podFailed(PodInfo pod, Cancellation cancellation) {
+    if (!launcher.isReady()) {
+      postponed.put(pod.uid(), pod);
+      String cause = enforcer.state() == PlanState.IDLE ? "backing off after a failed run." : "a placement plan is in progress.";
+      return CompletableFuture.completedStage(PostFilterResult.unschedulable("plan: " + cause));
+    }
+    if (continuesBurst(pod)) {
+      return CompletableFuture.completedStage(NO_PLAN);
+    }
+    PlanSnapshot snapshot = launcher.snapshot();
+    Set<String> pending = snapshot.pending().stream().map(SnapshotPod::uid).collect(Collectors.toCollection(HashSet::new));
+    if (!pending.remove(pod.uid())) {
+      return Trigger.super.podFailed(pod, cancellation);
+    }
+    if (!launcher.isUnsolved(snapshot)) {
+      burst = new Burst(handle.snapshot().version(), handle.timers().nanoTime(), pending);
+      return CompletableFuture.completedStage(NO_PLAN);
+    }
+    return launch(snapshot, pod, cancellation);
+  }
+
+  private boolean continuesBurst(PodInfo pod) {
+    return burst != null
+        && burst.version() == handle.snapshot().version()
+        && handle.timers().nanoTime() - burst.start() < BURST_NANOS
+        && burst.uids().remove(pod.uid());
+  }
+
+  private CompletionStage<PostFilterResult> launch(PlanSnapshot snapshot, PodInfo pod, Cancellation cancellation) {
+    CompletableFuture<PostFilterResult> result = new CompletableFuture<>();
+    launcher.launch(snapshot, event -> {
+      if (event.state().isActive() || event.state().isEnd()) {
+        result.complete(resultFor(pod, event));
+      }
+      if (event.state().isEnd()) {
+        ended(pod, event.state());
+      }
+    });
+    // The engine cancels on the scheduler's thread. At shutdown no later task would run, and the solver would be left behind.
+    cancellation.onCancel(() -> {
+      if (!result.isDone()) {
+        enforcer.cancelSolving(String.valueOf(cancellation.reason()));
+      }
+    });
+    return result;
+  }
+
+  /** The enforcer nominates planned pods itself, so a success leaves the nomination as it is. */
+  private static PostFilterResult resultFor(PodInfo pod, PlanEvent event) {
+    if (event.state().isEnd() && event.state() != PlanState.NO_PLAN) {
+      return PostFilterResult.unschedulable("plan: " + event.state() + ": " + event.reason());
+    }
+    return event.plan().placements().stream()
+        .filter(step -> step.pod().uid().equals(pod.uid()))
+        .map(step -> new PostFilterResult(Status.of(Code.SUCCESS, "plan: making room on node " + step.to()), NominatingInfo.NOOP))
+        .findFirst()
+        .orElse(NO_PLAN);
+  }
+
+  private void ended(PodInfo pod, PlanState outcome) {
+    if (outcome != PlanState.NO_PLAN) {
+      postponed.put(pod.uid(), pod);
+    }
+    if (!postponed.isEmpty()) {
+      handle.timers().schedule(launcher.remainingBackoff(), () -> handle.schedulingExecutor().execute(this::retryPostponed));
+    }
+  }
+
+  private void retryPostponed() {
+    if (launcher.isReady()) {
+      List<PodInfo> pods = List.copyOf(postponed.values());
+      postponed.clear();
+      handle.activator().activate(pods);
+    }
+  }
+
+  @Override
+  public boolean isDue() {
+    return !postponed.isEmpty() && launcher.hasWork();
+  }
+}

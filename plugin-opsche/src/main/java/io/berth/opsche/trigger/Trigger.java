@@ -1,0 +1,34 @@
+package io.berth.opsche.trigger;
+
+import io.berth.framework.Cancellation;
+import io.berth.framework.Handle;
+import io.berth.framework.PostFilterResult;
+import io.berth.framework.model.PodInfo;
+import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.Enforcer;
+import io.berth.opsche.snapshot.SnapshotReader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Decides when a run starts. Owned by the scheduler's thread. */
+public interface Trigger {
+  /** Creates the trigger of the configured mode. */
+  static Trigger create(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer) {
+    Launcher launcher = new Launcher(handle.timers(), args.failureBackoff(), reader, enforcer);
+    return switch (args.mode()) {
+      case SCHEDULING_FAILURE -> new FailureTrigger(handle, launcher, enforcer);
+      case PERIODIC, STABLE_QUEUE -> new BackgroundTrigger(handle, args, reader, launcher, enforcer);
+    };
+  }
+
+  /** Called in each scheduling cycle. */
+  default void podAttempted() {}
+
+  /** Called in PostFilter for an unprotected pod. The stage completes when a run for the pod, if any, has a valid plan or has ended. */
+  default CompletionStage<PostFilterResult> podFailed(PodInfo pod, Cancellation cancellation) {
+    return CompletableFuture.completedStage(PostFilterResult.unschedulable());
+  }
+
+  /** Returns whether a run will start even if the cluster does not change. May take a snapshot. */
+  boolean isDue();
+}
