@@ -5,6 +5,7 @@ import io.berth.app.manifest.Printable;
 import io.berth.app.record.RecordCommand;
 import io.berth.app.run.RunCommand;
 import io.berth.app.simulate.SimulateCommand;
+import io.berth.app.webhook.WebhookCommand;
 import io.berth.framework.config.InvalidArgsException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -40,6 +41,7 @@ public final class BerthCommand implements Runnable {
     COMMANDS.put("simulate", SimulateCommand::new);
     COMMANDS.put("record", RecordCommand::new);
     COMMANDS.put("run", RunCommand::new);
+    COMMANDS.put("webhook", (console, plugins) -> WebhookCommand.create(console, plugins));
   }
 
   @Spec private CommandSpec spec;
@@ -90,7 +92,7 @@ public final class BerthCommand implements Runnable {
   private static int wrongCommandLine(ParameterException exception, PrintWriter err) {
     CommandLine command = exception.getCommandLine();
     err.println(told(exception));
-    if (command.getSubcommands().isEmpty()) {
+    if (command.getParent() != null) {
       err.println("See " + command.getCommandSpec().qualifiedName() + " --help.");
     } else {
       command.usage(err);

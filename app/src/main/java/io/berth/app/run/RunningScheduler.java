@@ -64,11 +64,14 @@ final class RunningScheduler implements AutoCloseable {
 
   private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Fabric8Cluster cluster)
       throws UnusableException {
+    var metrics = new MicrometerSchedulerMetrics(registry);
+    metrics.gauge("berth_effective_requests_rule", "The rule by which pod requests are counted.", "rule")
+        .set(1, configuration.requestRule().toString()); // berth webhook compares its own rule with this one
     var builder =
         Scheduler.builder()
             .cluster(cluster)
             .preBindTimeout(preBindTimeout)
-            .metrics(new MicrometerSchedulerMetrics(registry))
+            .metrics(metrics)
             .featureGates(configuration.gates())
             .options(
                 SchedulerOptions.builder()

@@ -1,0 +1,156 @@
+package io.berth.webhook;
+
+import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.metrics.Gauge;
+import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.resize.admission.LiveResizeAdmission;
+import io.berth.resize.admission.ResizePolicy;
+import io.berth.resize.kai.KaiConfig;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueueAccounting;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The watches that keep a {@link LiveResizeAdmission} current: queues, PodGroups, priority classes, pods and KAI's Config. Thread-safe. */
+public final class ResizeInformers implements AutoCloseable {
+  private final LiveResizeAdmission admission;
+  private final Consumer<String> warnings;
+  private final Gauge up;
+  private final List<Feed<?>> feeds = new CopyOnWriteArrayList<>();
+  private final List<ClusterEvents.Watch> watches = new CopyOnWriteArrayList<>();
+  private final List<Feed<?>> accounted;
+  private volatile @Nullable String problem;
+
+  /** Creates informers that are not started yet. {@code warnings} is called on the threads of the watches. */
+  public ResizeInformers(LiveResizeAdmission admission, SchedulerMetrics metrics, Consumer<String> warnings) {
+    this.admission = admission;
+    this.warnings = warnings;
+    this.up = metrics.gauge("berth_webhook_watch_up", "1 while the changes of a kind arrive, else 0.", "kind");
+    this.accounted = List.of(feed(KaiQueue.KIND), feed(KaiPodGroup.KIND), feed(QueueAccounting.PRIORITY_CLASSES), feed(ResourceKind.PODS));
+    feeds.addAll(accounted);
+  }
+
+  /**
+   * Starts the watches. Call it once.
+   *
+   * @param followKaiConfig whether the object {@code kai-config}, while it exists, overrides the admission's present policy
+   */
+  public void start(ClusterEvents cluster, boolean followKaiConfig) {
+    if (followKaiConfig) {
+      ResizePolicy base = admission.policy();
+      feeds.add(new Feed<>(
+          KaiConfig.KIND.named(KaiConfig.NAME), config -> admission.setPolicy(base.with(config)), deleted -> admission.setPolicy(base)));
+    }
+    feeds.forEach(feed -> watches.add(feed.start(cluster)));
+  }
+
+  /** Returns why the first lists are incomplete, if they are. A later interruption leaves the webhook ready, with its last figures. */
+  public Optional<String> notReadyReason() {
+    return feeds.stream().map(feed -> feed.waitingFor).filter(Objects::nonNull).distinct().reduce((a, b) -> a + "; " + b);
+  }
+
+  /** Returns why a watch has ended for good, if one has. */
+  public Optional<String> problem() {
+    return Optional.ofNullable(problem);
+  }
+
+  @Override
+  public void close() {
+    watches.forEach(ClusterEvents.Watch::close);
+  }
+
+  private <T extends HasMetadata> Feed<T> feed(ResourceKind<T> kind) {
+    return new Feed<>(kind.all(), admission::put, admission::remove);
+  }
+
+  /** Switches to the live accounting before the last feed is reported as ready. */
+  private synchronized void markSynced(Feed<?> synced) {
+    if (accounted.stream().allMatch(feed -> feed.equals(synced) || feed.waitingFor == null)) {
+      admission.podsSynced();
+    }
+    synced.waitingFor = null;
+  }
+
+  private final class Feed<T extends HasMetadata> implements EventSink<T> {
+    private final WatchScope<T> scope;
+    private final String kind;
+    private final Consumer<T> put;
+    private final Consumer<T> remove;
+    private volatile @Nullable String waitingFor;
+
+    Feed(WatchScope<T> scope, Consumer<T> put, Consumer<T> remove) {
+      this.scope = scope;
+      this.kind = scope.kind().plural();
+      this.put = put;
+      this.remove = remove;
+      this.waitingFor = "waiting for the first list of " + kind;
+    }
+
+    ClusterEvents.Watch start(ClusterEvents cluster) {
+      up.set(0, kind);
+      return cluster.watch(scope, this);
+    }
+
+    @Override
+    public void added(T object) {
+      try {
+        put.accept(object);
+      } catch (IllegalArgumentException e) {
+        warnings.accept("ignoring a change of " + object.getKind() + " " + object.getMetadata().getName() + ": " + e.getMessage());
+      }
+    }
+
+    @Override
+    public void updated(T oldObject, T newObject) {
+      added(newObject);
+    }
+
+    @Override
+    public void deleted(T last, boolean finalStateUnknown) {
+      remove.accept(last);
+    }
+
+    @Override
+    public void synced() {
+      up.set(1, kind);
+      markSynced(this);
+    }
+
+    @Override
+    public void interrupted(WatchFailure failure) {
+      boolean optional = !accounted.contains(this);
+      if (waitingFor != null) {
+        waitingFor = optional && failure.isKindUnavailable() ? null : failure.message();
+      }
+      if (optional && failure.reason() == WatchFailure.Reason.NOT_SERVED) { // a cluster without KAI
+        up.remove(kind);
+      } else {
+        up.set(0, kind);
+        warnings.accept(failure.message() + "; retrying");
+      }
+    }
+
+    @Override
+    public void resumed() {
+      up.set(1, kind);
+    }
+
+    @Override
+    public void stopped(@Nullable Throwable cause) {
+      up.set(0, kind);
+      if (cause != null) {
+        problem = "the watch of " + kind + " has ended: " + cause;
+      }
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package io.berth.webhook;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.berth.webhook.http.ServingCertificate;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A builder of the YAML that installs the webhook: CRDs, RBAC, Service, Deployment and ValidatingWebhookConfiguration. */
+public final class WebhookManifests {
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(\\w+)}");
+
+  private final String namespace;
+  private final WebhookScope scope;
+  private final String image;
+  private final List<String> arguments = new ArrayList<>(List.of(
+      "webhook", "--address=0.0.0.0", "--tls-cert-file=/etc/berth/tls/tls.crt", "--tls-key-file=/etc/berth/tls/tls.key"));
+  private final Map<String, String> files = new TreeMap<>();
+  private FailurePolicy failurePolicy = FailurePolicy.IGNORE;
+  private boolean ledger;
+  private boolean crds = true;
+  private @Nullable URI url;
+
+  /** A word of this class that YAML reads as a string without quotes. Every other value is written as JSON. */
+  private record Keyword(String text) {}
+
+  /**
+   * Begins the manifests.
+   *
+   * @param namespace the webhook's own namespace, whose pods are never sent to it
+   * @param scope the pods for which the API server calls the webhook
+   * @param image an image whose entry point is the {@code berth} command
+   */
+  public WebhookManifests(String namespace, WebhookScope scope, String image) {
+    this.namespace = namespace;
+    this.scope = scope.excluding(List.of(namespace));
+    this.image = image;
+  }
+
+  /** Sets what the API server does if the webhook is unreachable. The default is {@link FailurePolicy#IGNORE}. */
+  public WebhookManifests failurePolicy(FailurePolicy policy) {
+    this.failurePolicy = policy;
+    return this;
+  }
+
+  /** Declares that the webhook keeps a ledger: it has side effects, and only one replica may run, also during an update. */
+  public WebhookManifests ledger(boolean kept) {
+    this.ledger = kept;
+    return this;
+  }
+
+  /** Sets whether the definitions of Queue and PodGroup are included, as they are by default. */
+  public WebhookManifests crds(boolean included) {
+    this.crds = included;
+    return this;
+  }
+
+  /** Points the API server to a webhook outside of the cluster, and leaves out Service and Deployment. */
+  public WebhookManifests url(URI server) {
+    if (!"https".equals(server.getScheme()) || server.getHost() == null) {
+      throw new IllegalArgumentException("invalid webhook URL " + server + "; use https://HOST:PORT");
+    }
+    this.url = server.getPath().length() <= 1 ? server.resolve(ResizeReviewHandler.PATH) : server;
+    return this;
+  }
+
+  /** Adds an argument of {@code berth webhook} to the Deployment. */
+  public WebhookManifests argument(String argument) {
+    arguments.add(argument);
+    return this;
+  }
+
+  /** Adds a file to the ConfigMap, and to the Deployment the option that names it, such as {@code --config}. */
+  public WebhookManifests file(String option, String content) {
+    String name = option.replaceFirst("^-+", "") + ".yaml";
+    files.put(name, content);
+    return argument(option + "=/etc/berth/config/" + name);
+  }
+
+  /** Returns the DNS name of the Service, for which the certificate must be valid. */
+  public String serviceHost() {
+    return "berth-webhook." + namespace + ".svc";
+  }
+
+  /** Returns the manifests without the Secret {@code berth-webhook-tls}, whose certificate the given authorities must have signed. */
+  public String render(String caBundlePem) {
+    return renderAll(caBundlePem, "");
+  }
+
+  /** Returns the manifests with a Secret that holds a self-signed certificate and its private key. */
+  public String render(ServingCertificate selfSigned) {
+    return renderAll(selfSigned.certificatePem(), fill("secret.yaml",
+        Map.of("namespace", namespace, "certificate", base64(selfSigned.certificatePem()), "key", base64(selfSigned.keyPem()))));
+  }
+
+  private String renderAll(String caBundlePem, String secret) {
+    return (crds ? fill("crds.yaml", Map.of()) : "") + fill("rbac.yaml", Map.of("namespace", namespace)) + secret
+        + (url == null ? workload() : "") + configuration(caBundlePem);
+  }
+
+  private String workload() {
+    return fill("workload.yaml", Map.of(
+        "namespace", namespace,
+        "files", files,
+        "checksum", UUID.nameUUIDFromBytes(json(files).getBytes(UTF_8)),
+        "replicas", ledger ? 1 : 2,
+        "strategy", new Keyword(ledger ? "Recreate" : "RollingUpdate"),
+        "image", image,
+        "arguments", arguments));
+  }
+
+  private String configuration(String caBundlePem) {
+    var service = new TreeMap<>(Map.of("name", "berth-webhook", "namespace", namespace, "path", ResizeReviewHandler.PATH));
+    List<Object> namespaceMatch = new ArrayList<>(List.of(namespaceName("NotIn", scope.excludedNamespaces())));
+    if (!scope.namespaces().isEmpty()) {
+      namespaceMatch.add(namespaceName("In", scope.namespaces()));
+    }
+    return fill("configuration.yaml", Map.of(
+        "webhookName", "podresize." + serviceHost(),
+        "sideEffects", new Keyword(ledger ? "NoneOnDryRun" : "None"),
+        "failurePolicy", new Keyword(failurePolicy.toString()),
+        "schedulerMatch", "has(object.spec.schedulerName) && object.spec.schedulerName in " + json(scope.schedulerNames()),
+        "namespaceMatch", namespaceMatch,
+        "targetKind", new Keyword(url == null ? "service" : "url"),
+        "target", url == null ? service : url,
+        "certificate", base64(caBundlePem)));
+  }
+
+  private static LabelSelectorRequirement namespaceName(String operator, List<String> names) {
+    return new LabelSelectorRequirement("kubernetes.io/metadata.name", operator, names);
+  }
+
+  private static String fill(String template, Map<String, Object> values) {
+    try (InputStream in = requireNonNull(WebhookManifests.class.getResourceAsStream(template), template)) {
+      return PLACEHOLDER.matcher(new String(in.readAllBytes(), UTF_8)).replaceAll(placeholder -> {
+        Object value = requireNonNull(values.get(placeholder.group(1)), placeholder.group());
+        return Matcher.quoteReplacement(value instanceof Keyword keyword ? keyword.text() : json(value));
+      });
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String json(Object value) {
+    return JsonMapper.shared().writeValueAsString(value);
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+  }
+}

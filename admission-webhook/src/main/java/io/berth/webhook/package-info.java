@@ -1,0 +1,5 @@
+/** The validating webhook for {@code pods/resize}: its handler, the watches that feed its decision, and its installation manifests. */
+@NullMarked
+package io.berth.webhook;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,21 @@
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: berth-webhook
+webhooks:
+- name: ${webhookName}
+  admissionReviewVersions: [v1]
+  sideEffects: ${sideEffects}
+  failurePolicy: ${failurePolicy}
+  timeoutSeconds: 10
+  rules:
+  - {apiGroups: [""], apiVersions: [v1], resources: [pods/resize], operations: [UPDATE], scope: Namespaced}
+  matchConditions:
+  - name: scheduler-name-match
+    expression: ${schedulerMatch}
+  namespaceSelector:
+    matchExpressions: ${namespaceMatch}
+  clientConfig:
+    ${targetKind}: ${target}
+    caBundle: ${certificate}

@@ -1,0 +1,90 @@
+package io.berth.webhook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.admission.LiveResizeAdmission;
+import io.berth.resize.admission.ResizePolicy;
+import io.berth.resize.kai.KaiConfig;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.testkit.FakeClusterEvents;
+import io.berth.testkit.FakeWatch;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+final class ResizeInformersTest {
+  private final LiveResizeAdmission admission = LiveResizeAdmission.bestEffort(EffectiveRequests.perContainer());
+  private final List<String> warnings = new ArrayList<>();
+  private final ResizeInformers informers = new ResizeInformers(admission, SchedulerMetrics.NONE, warnings::add);
+  private final FakeClusterEvents cluster = new FakeClusterEvents();
+
+  @Test
+  void followsKaiConfigAndReturnsToTheDefaultsWhenItIsDeleted() {
+    informers.start(cluster, true);
+    KaiConfig strict = JsonMapper.shared().readValue("""
+        {"metadata": {"name": "kai-config"},
+         "spec": {"binder": {}, "admission": {"replicas": 1, "inPlacePodResize": {"blockUpsizeOnBoundedQueues": true}}}}""",
+        KaiConfig.class);
+    FakeWatch<KaiConfig> configs = cluster.of(KaiConfig.KIND.named("kai-config"));
+
+    configs.add(strict);
+    assertThat(admission.policy().toString()).startsWith("validateQuota=true, blockUpsizeOnBoundedQueues=true");
+    configs.update(KaiConfig.of(new KaiConfig.InPlacePodResize(false, null)));
+    assertThat(admission.policy().toString()).startsWith("validateQuota=false, blockUpsizeOnBoundedQueues=false");
+    configs.delete(strict);
+    assertThat(admission.policy()).isSameAs(ResizePolicy.defaults());
+  }
+
+  @Test
+  void isReadyAfterAllFirstListsAndUnhealthyWhenAWatchEnds() {
+    informers.start(cluster, false);
+    assertThat(cluster.kinds()).doesNotContain(KaiConfig.KIND);
+    List.of(KaiQueue.KIND, KaiPodGroup.KIND, QueueAccounting.PRIORITY_CLASSES).forEach(kind -> cluster.of(kind).sync());
+
+    assertThat(informers.notReadyReason()).contains("waiting for the first list of pods");
+    cluster.of(ResourceKind.PODS).sync();
+    assertThat(informers.notReadyReason()).isEmpty();
+    cluster.of(KaiQueue.KIND).fail(new IllegalStateException("closed"));
+    assertThat(informers.problem().orElseThrow()).contains("queues", "closed");
+  }
+
+  @Test
+  void aClusterWithoutKaisConfigIsReadyWithoutAWarning() {
+    informers.start(clusterWithout(KaiConfig.KIND), true);
+
+    assertThat(informers.notReadyReason()).isEmpty();
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aClusterWithoutQueuesIsNotReadyAndNamesTheRemedy() {
+    informers.start(clusterWithout(KaiQueue.KIND), true);
+
+    assertThat(informers.notReadyReason().orElseThrow()).contains("queues", "CustomResourceDefinition");
+    assertThat(warnings).hasSize(1);
+  }
+
+  private static ClusterEvents clusterWithout(ResourceKind<?> missing) {
+    return new ClusterEvents() {
+      @Override
+      public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
+        if (kind.equals(missing)) {
+          sink.interrupted(new WatchFailure(kind, WatchFailure.Reason.NOT_SERVED, "404"));
+        } else {
+          sink.synced();
+        }
+        return () -> {};
+      }
+    };
+  }
+}

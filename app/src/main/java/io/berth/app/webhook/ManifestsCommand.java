@@ -1,0 +1,143 @@
+package io.berth.app.webhook;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.app.Console;
+import io.berth.app.ExitCodes;
+import io.berth.app.OptionChecks;
+import io.berth.app.config.PluginRegistry;
+import io.berth.app.manifest.IoReason;
+import io.berth.app.manifest.Printable;
+import io.berth.webhook.WebhookManifests;
+import io.berth.webhook.http.ServingCertificate;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code berth webhook manifests}. */
+@Command(
+    name = "manifests",
+    header = "Prints the YAML that installs the webhook.",
+    description = {
+      "",
+      "Prints the CRDs of Queue and PodGroup, RBAC, a Service, a Deployment and the ValidatingWebhookConfiguration. The options that "
+          + "berth webhook also has are passed on to the Deployment, and their files are put into a ConfigMap.",
+      ""
+    },
+    mixinStandardHelpOptions = true,
+    abbreviateSynopsis = true,
+    sortOptions = false,
+    usageHelpAutoWidth = true)
+final class ManifestsCommand implements Callable<Integer> {
+  private static final String SHARED = "shared";
+  private static final String LOCAL_IMAGE = "localhost/berth:dev";
+
+  @Option(names = "--image", paramLabel = "IMAGE", description = "An image whose entry point is berth (default: ${DEFAULT-VALUE}).")
+  private String image = LOCAL_IMAGE;
+
+  @Option(names = "--namespace", paramLabel = "NAME", description = "Where to install; never checked itself (default: ${DEFAULT-VALUE}).")
+  private String namespace = "berth-system";
+
+  @Option(
+      names = "--ca-bundle",
+      paramLabel = "FILE",
+      description = "The authorities, in PEM, of the certificate that you put into the Secret berth-webhook-tls. "
+          + "Without it, the output has that Secret with a new self-signed certificate and its private key.")
+  private @Nullable Path caBundle;
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description = "https://HOST:PORT of a webhook outside of the cluster; leaves out Service and Deployment. Needs --ca-bundle.")
+  private @Nullable URI url;
+
+  @Option(names = "--no-crds", description = "Leave out the CRDs. Use this where KAI-Scheduler is installed, to keep its definitions.")
+  private boolean noCrds;
+
+  @Mixin(name = SHARED)
+  private ReviewOptions reviewOptions = new ReviewOptions();
+
+  @SuppressWarnings("NullAway.Init") // set by picocli
+  @Spec private CommandSpec spec;
+
+  private final Console console;
+  private final PluginRegistry plugins;
+
+  ManifestsCommand(Console console, PluginRegistry plugins) {
+    this.console = console;
+    this.plugins = plugins;
+  }
+
+  @Override
+  public Integer call() {
+    if (!spec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "Put all options after the word manifests.");
+    }
+    OptionChecks.refuseUnless(caBundle != null, "--ca-bundle", spec, List.of("--url"));
+    WebhookSettings settings = reviewOptions.settings(spec, plugins, console);
+    if (settings == null) {
+      return ExitCodes.UNUSABLE;
+    }
+    try {
+      console.out().print(render(manifests(settings)));
+      return ExitCodes.OK;
+    } catch (IOException | IllegalArgumentException e) {
+      console.err().println(Printable.line("error: " + e.getMessage()));
+      return ExitCodes.UNUSABLE;
+    }
+  }
+
+  private WebhookManifests manifests(WebhookSettings settings) throws IOException {
+    var manifests = new WebhookManifests(namespace, settings.scope(), image)
+        .failurePolicy(settings.failurePolicy())
+        .ledger(settings.ledgerTimeout() != null)
+        .crds(!noCrds);
+    if (url != null) {
+      return manifests.url(url);
+    }
+    if (image.equals(LOCAL_IMAGE)) {
+      console.err().println("note: the Deployment uses the image " + image + "; name your own with --image");
+    }
+    for (OptionSpec option : requireNonNull(spec.mixins().get(SHARED)).options()) {
+      for (String value : option.originalStringValues()) {
+        if (option.type() == Path.class) {
+          manifests.file(option.longestName(), read(Path.of(value)));
+        } else {
+          manifests.argument(option.longestName() + (option.arity().max() == 0 && value.equals("true") ? "" : "=" + value));
+        }
+      }
+    }
+    return manifests;
+  }
+
+  private String render(WebhookManifests manifests) throws IOException {
+    if (caBundle == null) {
+      console.err().println("note: the output has a private key and a self-signed certificate for one year; see --ca-bundle");
+      return manifests.render(ServingCertificate.selfSigned(List.of(manifests.serviceHost())));
+    }
+    String pem = read(caBundle);
+    if (!pem.contains("-----BEGIN CERTIFICATE-----") || pem.contains("PRIVATE KEY-----")) {
+      throw new IOException("--ca-bundle " + caBundle + " must have certificates in PEM format and no private key");
+    }
+    return manifests.render(pem);
+  }
+
+  private static String read(Path file) throws IOException {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new IOException(file + " cannot be read (" + IoReason.of(e) + ")", e);
+    }
+  }
+}

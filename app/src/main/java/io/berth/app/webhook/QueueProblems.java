@@ -1,0 +1,43 @@
+package io.berth.app.webhook;
+
+import io.berth.framework.metrics.Gauge;
+import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.resize.admission.LiveResizeAdmission;
+import io.berth.resize.queues.Finding;
+import io.berth.resize.queues.QueueInfo;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Reports exceeded bounds, orphans and other problems of queues: once in the log, and as a gauge while they last. Not thread-safe. */
+final class QueueProblems {
+  private final LiveResizeAdmission admission;
+  private final Consumer<String> log;
+  private final Gauge gauge;
+  private Set<Labels> reported = Set.of();
+
+  private record Labels(String queue, String reason) {}
+
+  QueueProblems(LiveResizeAdmission admission, SchedulerMetrics metrics, Consumer<String> log) {
+    this.admission = admission;
+    this.log = log;
+    this.gauge = metrics.gauge("berth_webhook_queue_problem", "1 for each problem of a queue, such as OverLimit.", "queue", "reason");
+  }
+
+  /** Takes the lock once per queue, so that reviews do not wait for the whole pass. */
+  void report() {
+    Set<Labels> current = new HashSet<>();
+    for (QueueInfo queue : admission.read(accounting -> accounting.tree().queues())) {
+      for (Finding finding : admission.read(accounting -> accounting.queueFindings(queue.name()))) {
+        var labels = new Labels(queue.name(), finding.reason());
+        current.add(labels);
+        if (!reported.contains(labels)) {
+          gauge.set(1, labels.queue(), labels.reason());
+          log.accept("warning: " + finding.message());
+        }
+      }
+    }
+    reported.stream().filter(labels -> !current.contains(labels)).forEach(solved -> gauge.remove(solved.queue(), solved.reason()));
+    reported = current;
+  }
+}

@@ -1,0 +1,116 @@
+package io.berth.app.webhook;
+
+import io.berth.app.Console;
+import io.berth.app.OptionChecks;
+import io.berth.app.config.FeatureGatesOption;
+import io.berth.app.config.PluginRegistry;
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.Problems;
+import io.berth.framework.Profile;
+import io.berth.framework.resource.RequestRule;
+import io.berth.resize.admission.ResizePolicy;
+import io.berth.webhook.FailurePolicy;
+import io.berth.webhook.WebhookScope;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options that affect the webhook's answers. {@code berth webhook manifests} passes them on to the Deployment. */
+final class ReviewOptions {
+  private static final String KAI_SCHEDULER = "kai-scheduler";
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "The KubeSchedulerConfiguration of berth run. It gives the scheduler names and the rule for effective requests; "
+          + "without it the rule is perContainer.")
+  private @Nullable Path config;
+
+  @Option(
+      names = "--scheduler-name",
+      paramLabel = "NAME",
+      description = "Check the pods of this scheduler; repeatable (default: the profiles of --config, or " + KAI_SCHEDULER + ").")
+  private List<String> schedulerNames = new ArrayList<>();
+
+  @Option(names = "--only-namespace", paramLabel = "NAME", description = "Check pods in this namespace only; repeatable (default: all).")
+  private List<String> namespaces = new ArrayList<>();
+
+  @Option(
+      names = "--exclude-namespace",
+      paramLabel = "NAME",
+      description = "Do not check pods in this namespace; repeatable. kube-system is excluded unless --only-namespace names it.")
+  private List<String> excludedNamespaces = new ArrayList<>();
+
+  @Mixin private ResizePolicyOptions policyOptions = new ResizePolicyOptions();
+
+  @Option(
+      names = "--failure-policy",
+      paramLabel = "Ignore|Fail",
+      description = "Whether a resize is allowed (Ignore, the default) or denied (Fail) when the webhook cannot decide.")
+  private FailurePolicy failurePolicy = FailurePolicy.IGNORE;
+
+  @Option(
+      names = "--ledger",
+      description = "Reserve admitted growth until it is observed, so that concurrent resizes cannot exceed a bound. For one replica only.")
+  private boolean ledger;
+
+  @Option(names = "--ledger-timeout", paramLabel = "SECONDS", description = "When a reservation expires (default: ${DEFAULT-VALUE}).")
+  private int ledgerSeconds = 60;
+
+  @Option(
+      names = "--scheduler-metrics",
+      paramLabel = "URL",
+      description = "The /metrics URL of a berth run; repeatable. The webhook warns if that scheduler counts requests by another rule.")
+  private List<URI> schedulerMetrics = new ArrayList<>();
+
+  @Mixin private FeatureGatesOption featureGates = new FeatureGatesOption();
+
+  /** Reads the files and prints their problems. Returns {@code null} if there are errors. */
+  @Nullable WebhookSettings settings(CommandSpec command, PluginRegistry plugins, Console console) {
+    check(command);
+    var problems = new Problems();
+    ResizePolicy policy = policyOptions.policy(problems);
+    SchedulerConfiguration scheduler = config == null ? null : SchedulerConfiguration.read(config, plugins, problems);
+    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
+    problems.errors().forEach(error -> console.err().println("error: " + error));
+    if (problems.hasErrors()) {
+      return null;
+    }
+    RequestRule rule = scheduler == null ? RequestRule.PER_CONTAINER : scheduler.requestRule();
+    return new WebhookSettings(scope(command, scheduler), rule.requests(featureGates.gates()), policy, !policyOptions.hasFile(),
+        failurePolicy, ledger ? Duration.ofSeconds(ledgerSeconds) : null, schedulerMetrics);
+  }
+
+  private void check(CommandSpec command) {
+    OptionChecks.refuseEmpty(command);
+    OptionChecks.refuseUnless(ledger, "--ledger", command, List.of("--ledger-timeout"));
+    if (ledgerSeconds < 1) {
+      throw new ParameterException(command.commandLine(), "--ledger-timeout is " + ledgerSeconds + "; it must be at least 1.");
+    }
+    for (URI url : schedulerMetrics) {
+      if (url.getHost() == null || !("http".equals(url.getScheme()) || "https".equals(url.getScheme()))) {
+        throw new ParameterException(command.commandLine(), "--scheduler-metrics " + url + " is invalid; use http://HOST:PORT/metrics.");
+      }
+    }
+  }
+
+  private WebhookScope scope(CommandSpec command, @Nullable SchedulerConfiguration scheduler) {
+    List<String> defaults = scheduler == null ? List.of(KAI_SCHEDULER) : scheduler.profiles().stream().map(Profile::schedulerName).toList();
+    try {
+      return WebhookScope.ofSchedulers(schedulerNames.isEmpty() ? defaults : schedulerNames)
+          .onlyIn(namespaces)
+          .excluding(namespaces.isEmpty() ? List.of("kube-system") : List.of())
+          .excluding(excludedNamespaces);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(command.commandLine(), Printable.line(e.getMessage() + "."), e);
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package io.berth.app.webhook;
+
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.admission.ResizePolicy;
+import io.berth.webhook.FailurePolicy;
+import io.berth.webhook.WebhookScope;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The checked values of {@link ReviewOptions}. Without a ledger, {@code ledgerTimeout} is {@code null}. */
+record WebhookSettings(
+    WebhookScope scope,
+    EffectiveRequests requests,
+    ResizePolicy policy,
+    boolean followKaiConfig,
+    FailurePolicy failurePolicy,
+    @Nullable Duration ledgerTimeout,
+    List<URI> schedulerMetrics) {}

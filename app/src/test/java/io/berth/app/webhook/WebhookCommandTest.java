@@ -1,0 +1,143 @@
+package io.berth.app.webhook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.BerthCommand;
+import io.berth.app.Console;
+import io.berth.app.ExitCodes;
+import io.berth.app.config.PluginRegistry;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhook;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+final class WebhookCommandTest {
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  @TempDir private Path folder;
+
+  @Test
+  void defaultManifestsMatchOnlyResizesOfOwnPodsAndIgnoreFailures() {
+    List<HasMetadata> objects = manifests();
+
+    assertThat(objects).extracting(HasMetadata::getKind).containsExactly("CustomResourceDefinition", "CustomResourceDefinition",
+        "Namespace", "ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Secret", "ConfigMap", "Service", "Deployment",
+        "ValidatingWebhookConfiguration");
+    ValidatingWebhook webhook = only(objects, ValidatingWebhookConfiguration.class).getWebhooks().get(0);
+    assertThat(webhook.getRules().get(0).getResources()).containsExactly("pods/resize");
+    assertThat(webhook.getRules().get(0).getOperations()).containsExactly("UPDATE");
+    assertThat(webhook.getMatchConditions().get(0).getExpression()).endsWith("object.spec.schedulerName in [\"kai-scheduler\"]");
+    assertThat(webhook.getNamespaceSelector().getMatchExpressions().get(0).getValues()).containsExactly("kube-system", "berth-system");
+    assertThat(webhook.getClientConfig().getService().getPath()).isEqualTo("/validate--v1-pod-resize");
+    assertThat(webhook.getClientConfig().getCaBundle()).isEqualTo(only(objects, Secret.class).getData().get("tls.crt"));
+    assertThat(out.toString()).contains("failurePolicy: Ignore\n", "sideEffects: None\n", "replicas: 2\n");
+  }
+
+  @Test
+  void theLedgerGetsOneReplicaAndOptionsReachTheDeployment() throws IOException {
+    String settings = "# ${image} \"\\\nspec: {admission: {inPlacePodResize: {validateQuota: true}}}\n";
+
+    List<HasMetadata> objects = manifests("--ledger", "--failure-policy", "Fail", "--no-crds", "--namespace", "123",
+        "--scheduler-name", "a", "--scheduler-name", "b", "--admission-config", file(settings),
+        "--ca-bundle", file("-----BEGIN CERTIFICATE-----"));
+
+    assertThat(out.toString()).contains("failurePolicy: Fail\n", "sideEffects: NoneOnDryRun\n", "replicas: 1\n", "type: Recreate\n")
+        .doesNotContain("CustomResourceDefinition", "kind: Secret");
+    assertThat(only(objects, ConfigMap.class).getData()).containsEntry("admission-config.yaml", settings);
+    List<String> arguments = only(objects, Deployment.class).getSpec().getTemplate().getSpec().getContainers().get(0).getArgs();
+    assertThat(arguments).contains("--ledger", "--failure-policy=Fail", "--scheduler-name=a", "--scheduler-name=b",
+        "--admission-config=/etc/berth/config/admission-config.yaml");
+    assertThat(WebhookCommand.create(console(), PluginRegistry.builtIn())
+        .setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments.stream().skip(1).toArray(String[]::new)).unmatched()).isEmpty();
+  }
+
+  @Test
+  void ruleAndSchedulerNamesComeFromTheSchedulersFile() throws IOException {
+    String head = """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        profiles: [{schedulerName: mine, plugins: {multiPoint: {enabled: [{name: QueueCapacity}]}}}]
+        """;
+
+    assertThat(settings().requests().name()).isEqualTo("perContainer");
+    assertThat(settings("--config", file(head)).requests().name()).isEqualTo("perContainer");
+    WebhookSettings upstream = settings("--config", file(head + "effectiveRequests: upstream"));
+    assertThat(upstream.requests().name()).isEqualTo("upstream");
+    assertThat(upstream.scope().schedulerNames()).containsExactly("mine");
+  }
+
+  @Test
+  void anAdmissionFileReplacesKaiConfig() throws IOException {
+    WebhookSettings settings = settings("--delta-rule", "KAI", "--admission-config",
+        file("spec: {admission: {inPlacePodResize: {validateQuota: false, blockUpsizeOnBoundedQueues: true}}}"));
+
+    assertThat(settings.policy()).hasToString("validateQuota=false, blockUpsizeOnBoundedQueues=true, deltaRule=KAI");
+    assertThat(settings.followKaiConfig()).isFalse();
+    assertThat(settings().followKaiConfig()).isTrue();
+    assertThat(settings().ledgerTimeout()).isNull();
+  }
+
+  @Test
+  void unusableOptionsAndFilesEndWithStatus2AndARemedy() throws IOException {
+    String absent = "--kubeconfig=" + folder.resolve("absent");
+
+    assertThat(refusal(absent)).contains("--tls-cert-file and --tls-key-file, or --self-signed");
+    assertThat(refusal(absent, "--self-signed", "--port", "70000")).contains("between 0 and 65535");
+    assertThat(refusal(absent, "--tls-cert-file", file("a"), "--tls-key-file", file("b"))).contains("cannot use the certificate");
+    assertThat(refusal("--ledger", "manifests")).contains("after the word manifests");
+    assertThat(refusal("manifests", "--ledger-timeout", "5")).contains("--ledger");
+    assertThat(refusal("manifests", "--namespace", "a: b")).contains("invalid namespace");
+    assertThat(refusal("manifests", "--ca-bundle", file("text"))).contains("PEM");
+    assertThat(refusal("manifests", "--admission-config", file("spec: {admission: {inPlacePodResize: {validateQuota: 1, strict: true}}}")))
+        .contains("validateQuota is not a boolean", "strict is unknown");
+  }
+
+  private WebhookSettings settings(String... args) {
+    var options = new ReviewOptions();
+    var command = new CommandLine(options);
+    command.parseArgs(args);
+    return options.settings(command.getCommandSpec(), PluginRegistry.builtIn(), console());
+  }
+
+  private List<HasMetadata> manifests(String... args) {
+    assertThat(run(Stream.concat(Stream.of("manifests"), Stream.of(args)))).as("%s", err).isZero();
+    return new KubernetesSerialization().unmarshal(out.toString());
+  }
+
+  private String refusal(String... args) {
+    err.getBuffer().setLength(0);
+    assertThat(run(Stream.of(args))).as("%s", err).isEqualTo(ExitCodes.UNUSABLE);
+    return err.toString();
+  }
+
+  private int run(Stream<String> args) {
+    return BerthCommand.execute(console(), Stream.concat(Stream.of("webhook"), args).toArray(String[]::new));
+  }
+
+  private Console console() {
+    return new Console(InputStream.nullInputStream(), new PrintWriter(out), new PrintWriter(err), false, () -> 0);
+  }
+
+  private String file(String content) throws IOException {
+    return Files.writeString(Files.createTempFile(folder, "input", ".yaml"), content).toString();
+  }
+
+  private static <T> T only(List<HasMetadata> objects, Class<T> type) {
+    return objects.stream().filter(type::isInstance).map(type::cast).findFirst().orElseThrow();
+  }
+}
