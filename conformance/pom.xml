@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-admission-webhook</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-scheduler</artifactId>
     </dependency>
     <dependency>
