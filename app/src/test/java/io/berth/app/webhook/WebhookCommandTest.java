@@ -20,6 +20,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,14 @@ final class WebhookCommandTest {
     assertThat(refusal("manifests", "--ca-bundle", file("text"))).contains("PEM");
     assertThat(refusal("manifests", "--admission-config", file("spec: {admission: {inPlacePodResize: {validateQuota: 1, strict: true}}}")))
         .contains("validateQuota is not a boolean", "strict is unknown");
+  }
+
+  @Test
+  void theCommandLinesOfTheGuideAreValid() throws IOException {
+    String guide = Files.readString(Path.of("../docs/queues-and-resize.md"));
+
+    assertThat(Pattern.compile("`\\./berth webhook ([^`]+)`").matcher(guide).results()).isNotEmpty().allMatch(line ->
+        WebhookCommand.create(console(), PluginRegistry.builtIn()).parseArgs(line.group(1).split(" ")).unmatched().isEmpty());
   }
 
   private WebhookSettings settings(String... args) {
