@@ -60,7 +60,7 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
     onEachCase(
         bench -> {
           CycleState state = new CycleState();
-          PodInfo pod = bench.objects().pod("p").info();
+          PodInfo pod = randomPod(bench);
           if (preFilter(bench.plugin(), state, pod, bench.cache().lastSnapshot())) {
             for (NodeInfo node : bench.cache().list()) {
               Status status = bench.plugin().filter(state, pod, node);
@@ -76,7 +76,7 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
     onEachCase(
         bench -> {
           CycleState state = new CycleState();
-          PodInfo pod = bench.objects().pod("p").info();
+          PodInfo pod = randomPod(bench);
           List<NodeInfo> nodes = bench.cache().list();
           if (preFilter(bench.plugin(), state, pod, bench.cache().lastSnapshot())) {
             List<Status> first = filterAll(bench.plugin(), state, pod, nodes);
@@ -91,7 +91,7 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
   void leavesPodsAndNodesAsTheyWere() {
     onEachCase(
         bench -> {
-          PodInfo pod = bench.objects().pod("p").info();
+          PodInfo pod = randomPod(bench);
           Pod podBefore = new PodBuilder(pod.pod()).build();
           List<Node> nodesBefore = bench.cache().list().stream().map(node -> new NodeBuilder(node.node()).build()).toList();
           CycleState state = new CycleState();

@@ -70,7 +70,11 @@ public abstract class PluginContract<P extends Plugin> {
 
   /** Checks something on all cases. */
   protected final void onEachCase(Check<P> check) {
-    SeededCases.of(cases()).check(random -> check.on(bench(random)));
+    SeededCases.of(cases()).check(random -> {
+      Bench<P> bench = bench(random);
+      check.on(bench);
+      bench.handle().verify();
+    });
   }
 
   /** Checks all cases, and fails if the check applied to none, since it would then prove nothing. */
@@ -83,7 +87,7 @@ public abstract class PluginContract<P extends Plugin> {
   }
 
   static PodInfo randomPod(Bench<?> bench) {
-    return bench.objects().pod("p").info(bench.handle().effectiveRequests());
+    return bench.handle().lend(bench.objects().pod("p").info(bench.handle().effectiveRequests()));
   }
 
   static void assertSuccessOrReason(String method, @Nullable Status status) {

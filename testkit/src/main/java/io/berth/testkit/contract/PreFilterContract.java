@@ -29,7 +29,7 @@ public abstract class PreFilterContract<P extends PreFilterPlugin & FilterPlugin
     onEachCase(
         bench -> {
           CycleState state = new CycleState();
-          PodInfo pod = bench.objects().pod("p").info();
+          PodInfo pod = randomPod(bench);
           Snapshot snapshot = bench.cache().lastSnapshot();
           if (preFilter(bench.plugin(), state, pod, snapshot)) {
             check.on(bench, state, pod);

@@ -26,7 +26,7 @@ public abstract class ReserveContract<P extends ReservePlugin> extends PluginCon
     onEachCase(
         bench -> {
           CycleState state = new CycleState();
-          PodInfo pod = bench.objects().pod("p").info();
+          PodInfo pod = randomPod(bench);
           before(bench, state, pod);
           Object books = books(bench.plugin());
           bench.plugin().reserve(state, pod, "n0");
@@ -40,7 +40,7 @@ public abstract class ReserveContract<P extends ReservePlugin> extends PluginCon
     onEachCase(
         bench -> {
           CycleState state = new CycleState();
-          PodInfo pod = bench.objects().pod("p").info();
+          PodInfo pod = randomPod(bench);
           before(bench, state, pod);
           Object books = books(bench.plugin());
           bench.plugin().unreserve(state, pod, "n0");
@@ -76,7 +76,7 @@ public abstract class ReserveContract<P extends ReservePlugin> extends PluginCon
     onEachCase(
         bench -> {
           CycleState state = new CycleState();
-          PodInfo pod = bench.objects().pod("p").info();
+          PodInfo pod = randomPod(bench);
           before(bench, state, pod);
           Status first = bench.plugin().reserve(state, pod, "n0");
           Object books = books(bench.plugin());

@@ -47,7 +47,7 @@ public abstract class ScoreContract<P extends ScorePlugin> extends PluginContrac
   void scoresAreFrom0To100() {
     onEachCase(
         bench ->
-            assertThat(scores(bench.plugin(), bench.objects().pod("p").info(), bench.cache().list()).values())
+            assertThat(scores(bench.plugin(), randomPod(bench), bench.cache().list()).values())
                 .allSatisfy(score -> assertThat(score).isBetween(ScorePlugin.MIN_NODE_SCORE, ScorePlugin.MAX_NODE_SCORE)));
   }
 
@@ -55,7 +55,7 @@ public abstract class ScoreContract<P extends ScorePlugin> extends PluginContrac
   void scoresAreTheSameInAnyOrderOfTheNodes() {
     onEachCase(
         bench -> {
-          PodInfo pod = bench.objects().pod("p").info();
+          PodInfo pod = randomPod(bench);
           List<NodeInfo> reversed = new ArrayList<>(bench.cache().list());
           Map<String, Long> scores = scores(bench.plugin(), pod, bench.cache().list());
           Collections.reverse(reversed);

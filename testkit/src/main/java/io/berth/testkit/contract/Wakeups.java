@@ -17,6 +17,7 @@ import io.berth.testkit.FakeHandle;
 import io.berth.testkit.FakeInformer;
 import io.berth.testkit.contract.PluginContract.Bench;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -134,6 +135,9 @@ final class Wakeups implements EventPublisher {
       HasMetadata before = current(informer, after);
       if (before != null) {
         step(resource, ActionType.UPDATE, before, after, () -> informer.update(after));
+        if (after instanceof Namespace) {
+          continue; // No pod outlives its namespace.
+        }
         step(resource, ActionType.DELETE, after, null, () -> informer.delete(after));
       }
       step(resource, ActionType.ADD, null, after, () -> informer.add(after));

@@ -37,6 +37,7 @@ final class AuthorsMistakesTest {
       PreEnqueue | NO_NAMESPACE_EVENT     | Namespace/Update, but does not wake it
       PreEnqueue | COUNTS_IN_PRE_ENQUEUE  | count pods in Reserve
       PreEnqueue | READS_THE_SNAPSHOT     | use handle.usage or a lister
+      PreEnqueue | CHANGES_THE_POD        | hostname
       PreEnqueue | NO_REASON              | preEnqueue must give a reason
       PreEnqueue | RETURNS_SKIP           | only SUCCESS lets the pod go on
       PreEnqueue | PODS_NOT_SHAPED        | no random pod is held; override shapePod

@@ -39,7 +39,7 @@ final class LicencePlugin implements PreEnqueuePlugin, FilterPlugin, ReservePlug
   static final String LABEL = "licensed";
 
   enum Mistake {
-    NONE, PODS_NOT_SHAPED, NO_REASON, RETURNS_SKIP, KEEPS_BOUND_PODS,
+    NONE, PODS_NOT_SHAPED, NO_REASON, RETURNS_SKIP, KEEPS_BOUND_PODS, CHANGES_THE_POD,
     NO_NODE_LABEL_EVENT, NO_NAMESPACE_EVENT, NO_POD_DELETE_EVENT, NO_OWN_LABEL_EVENT, COUNTS_IN_PRE_ENQUEUE, READS_THE_SNAPSHOT,
     ALLOWS_TOO_EARLY, ALLOWS_AS_ANOTHER, ASSUMES_THE_POD_WAITS, WAITS_AN_HOUR,
     WRITES_IN_PRE_FLIGHT, NEVER_COMPLETES, IGNORES_CANCELLATION, DOES_NOT_AWAIT_WRITE, NOT_IDEMPOTENT
@@ -91,6 +91,9 @@ final class LicencePlugin implements PreEnqueuePlugin, FilterPlugin, ReservePlug
 
   @Override
   public Status preEnqueue(PodInfo pod) {
+    if (mistake == Mistake.CHANGES_THE_POD) {
+      pod.pod().getSpec().setHostname("changed");
+    }
     long used = switch (mistake) {
       case COUNTS_IN_PRE_ENQUEUE -> admitted++;
       case READS_THE_SNAPSHOT -> handle.snapshot().podCount();

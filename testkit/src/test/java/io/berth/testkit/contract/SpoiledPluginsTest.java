@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NodeScoreList;
+import io.berth.framework.QueueSortPlugin;
+import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.ScoreExtensions;
 import io.berth.framework.Status;
 import io.berth.framework.event.ActionType;
@@ -140,6 +142,22 @@ class SpoiledPluginsTest {
                       }
                     })
             ::leavesPodsAndNodesAsTheyWere);
+  }
+
+  @Test
+  void anOrderThatIsNotStrict() {
+    var kit = new QueueSortContract<QueueSortPlugin>() {
+      @Override
+      protected QueueSortPlugin create(Handle handle) {
+        return new WellBehavedTest.ByPriority() {
+          @Override
+          public boolean less(QueuedPodInfo a, QueuedPodInfo b) {
+            return a.pod().priority() >= b.pod().priority();
+          }
+        };
+      }
+    };
+    isFound(kit::noPodComesBeforeItselfAndNoTwoBeforeEachOther);
   }
 
   @Test

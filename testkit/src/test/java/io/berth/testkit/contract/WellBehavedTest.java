@@ -51,7 +51,7 @@ class WellBehavedTest {
     }
   }
 
-  static final class ByPriority implements QueueSortPlugin {
+  static class ByPriority implements QueueSortPlugin {
     @Override
     public String name() {
       return "ByPriority";

@@ -13,15 +13,17 @@ import java.security.KeyPairGenerator;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
-import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
 
 /** A self-signed certificate and its key, as PEM. */
 record Identity(String certificate, String key) {
@@ -42,10 +44,16 @@ record Identity(String certificate, String key) {
       var certificate = new JcaX509v3CertificateBuilder(subject, BigInteger.ONE, Date.from(Instant.EPOCH), end, subject, keys.getPublic())
           .addExtension(Extension.subjectAlternativeName, false, names)
           .build(new JcaContentSignerBuilder(rsa ? "SHA256withRSA" : "SHA256withECDSA").build(keys.getPrivate()));
-      return new Identity(pem(certificate), pem(rsa ? keys.getPrivate() : new JcaPKCS8Generator(keys.getPrivate(), null)));
+      return new Identity(pem(certificate), pem(rsa ? keys.getPrivate() : sec1(keys)));
     } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** Returns the key in the format that k3s and the kubelet write. */
+  private static PemObject sec1(KeyPair keys) throws IOException {
+    BigInteger secret = ((java.security.interfaces.ECPrivateKey) keys.getPrivate()).getS();
+    return new PemObject("EC PRIVATE KEY", new ECPrivateKey(256, secret, SECObjectIdentifiers.secp256r1).getEncoded());
   }
 
   private static String pem(Object object) throws IOException {
