@@ -11,6 +11,8 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.contract.EnqueueContract;
 import io.berth.testkit.contract.FilterContract;
+import io.fabric8.kubernetes.api.model.Namespace;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,11 @@ class FrozenNamespacesTest {
     @Override
     protected FrozenNamespaces create(Handle handle) {
       return new FrozenNamespaces(handle);
+    }
+
+    @Override
+    protected List<Namespace> otherObjects(RandomGenerator random) {
+      return List.of(namespace("default", "frozen", Boolean.toString(random.nextBoolean())));
     }
   }
 }

@@ -18,7 +18,7 @@ final class GuidesTest {
   private static final Pattern BLOCK = Pattern.compile("^```java\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
 
   @ParameterizedTest
-  @ValueSource(strings = {"docs/testing.md", "docs/record.md"})
+  @ValueSource(strings = {"docs/plugins.md", "docs/testing.md", "docs/record.md"})
   void whatAGuideShowsIsCompiledAndRun(String guide) throws IOException {
     List<String> blocks = BLOCK.matcher(Files.readString(ROOT.resolve(guide))).results().map(found -> found.group(1)).toList();
     assertThat(blocks).isNotEmpty();

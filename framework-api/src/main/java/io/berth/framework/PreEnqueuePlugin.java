@@ -8,6 +8,13 @@ import io.berth.framework.model.PodInfo;
  * <p>Source: kube-scheduler/framework/interface.go, v1.37.2.
  */
 public interface PreEnqueuePlugin extends Plugin {
-  /** Called each time the pod is about to enter the active queue; must be fast. Anything but success keeps the pod out. */
+  /**
+   * Returns success to admit the pod. Called on the scheduler's thread each time the pod is about to enter the active queue, so it must
+   * be fast and must not count the pod. Read state from listers and {@link Handle#usage}; the snapshot may be out of date here.
+   *
+   * <p>Any other status holds the pod, and its message is shown to users. The pod is checked again after an event of {@link
+   * EnqueueExtensions}, or after {@link Handle#activate}. Several pods can be admitted before one is reserved: check a limit again in
+   * PreFilter.
+   */
   Status preEnqueue(PodInfo pod);
 }

@@ -11,6 +11,11 @@ public interface ReservePlugin extends Plugin {
   /** Takes what the pod needs on the node. If one plugin fails, unreserve is called for all, in reverse order. */
   Status reserve(CycleState state, PodInfo pod, String nodeName);
 
-  /** Gives it back. Must be idempotent, and bear being called without a reserve. */
+  /**
+   * Releases the reservation after Reserve, Permit, PreBind or Bind has failed. Must be idempotent, and may be called without a reserve.
+   *
+   * <p><b>Never called for a pod that was bound</b>, not even when that pod finishes or is deleted. Count pods with {@link Handle#usage},
+   * or release them from a pod informer.
+   */
   void unreserve(CycleState state, PodInfo pod, String nodeName);
 }

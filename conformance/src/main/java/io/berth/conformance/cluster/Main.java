@@ -27,6 +27,7 @@ public final class Main {
     Checks checks = new Checks(out);
     try (World world = new World(kubeconfig, restart)) {
       out.println("Kubernetes 1." + world.minorVersion());
+      new PluginChecks(world, checks, berth).run();
       new WriteChecks(world, checks).run();
       new ClaimChecks(world, checks).run();
       new WatchChecks(world, checks).run();

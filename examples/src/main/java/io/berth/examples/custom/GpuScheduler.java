@@ -1,0 +1,12 @@
+package io.berth.examples.custom;
+
+import io.berth.app.Berth;
+
+/** The {@code berth} command with one more plugin. */
+public final class GpuScheduler {
+  private GpuScheduler() {}
+
+  public static void main(String[] args) {
+    Berth.command().plugin("GpuReserve", handle -> new GpuReserve()).main(args);
+  }
+}

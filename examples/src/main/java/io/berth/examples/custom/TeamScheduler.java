@@ -1,0 +1,19 @@
+package io.berth.examples.custom;
+
+import io.berth.app.Berth;
+
+/** The {@code berth} command with all three sample plugins. */
+public final class TeamScheduler {
+  private TeamScheduler() {}
+
+  public static void main(String[] args) {
+    command().main(args);
+  }
+
+  static Berth command() {
+    return Berth.command()
+        .plugin("GpuReserve", handle -> new GpuReserve())
+        .plugin("TeamQuota", TeamQuota::new)
+        .plugin("Approval", Approval.Args.class, Approval::new);
+  }
+}
