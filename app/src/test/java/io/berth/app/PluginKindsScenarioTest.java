@@ -191,6 +191,12 @@ final class PluginKindsScenarioTest {
   }
 
   @Test
+  void aRecordedKindWithoutObjectsGivesNoWarning() {
+    files.run(byFreeze(), "record cluster.yaml --out run.berth").clean();
+    assertThat(files.run(byFreeze(), "simulate --replay run.berth").clean()).contains("1 on the same node");
+  }
+
+  @Test
   void anObjectIsRecordedWhileAnyScopeContainsIt() throws IOException {
     Berth berth = byConfigMap().plugin("Other", gate("Other", CONFIG_MAPS.matching(Selector.ofLabels(Map.of("a", "b"))), any -> false));
     files.with("more.yaml", SETTINGS).with("script.yaml", """

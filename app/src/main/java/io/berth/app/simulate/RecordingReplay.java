@@ -51,7 +51,6 @@ final class RecordingReplay implements RecordingPlayer.Listener {
       problems.error(new Problem(null, "--replay", "", String.valueOf(e.getMessage()), "use the version of the plugin that recorded it"));
       return null;
     }
-    Recordings.compareKinds(recording, world.pluginInputs().kinds(), problems);
     player.prepare(replay);
     world.start();
     player.play(world.time(), replay);

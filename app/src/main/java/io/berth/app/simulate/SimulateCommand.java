@@ -337,7 +337,7 @@ public class SimulateCommand implements Callable<Integer> {
   }
 
   private boolean replayRecording(Path file, World world, @Nullable Recorder recorder, Problems problems) {
-    Recording recording = Recordings.read(file, problems);
+    Recording recording = Recordings.read(file, world.pluginInputs().kinds(), problems);
     if (recording == null) {
       return false;
     }

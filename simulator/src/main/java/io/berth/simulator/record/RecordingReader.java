@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +54,17 @@ public final class RecordingReader {
 
   /** Reads a recording; see {@link #read(Path)}. */
   public static Recording read(InputStream in) throws IOException, UnreadableRecordingException {
+    return read(in, kind -> {});
+  }
+
+  /** Reads a recording, and passes on each kind that its header lists, such as {@code configmaps.v1}, even if it has no objects. */
+  public static Recording read(InputStream in, Consumer<String> kinds) throws IOException, UnreadableRecordingException {
     var reader = new RecordingReader();
     try {
-      return reader.whole(new BufferedReader(new InputStreamReader(reader.new UpToTheCut(new GZIPInputStream(in)), StandardCharsets.UTF_8)));
+      var text = new InputStreamReader(reader.new UpToTheCut(new GZIPInputStream(in)), StandardCharsets.UTF_8);
+      Recording recording = reader.whole(new BufferedReader(text));
+      reader.declaredKinds.forEach(kind -> kinds.accept(String.valueOf(kind)));
+      return recording;
     } catch (EOFException cut) {
       throw new UnreadableRecordingException(NO_RECORDING + ": it is empty, or breaks off at once");
     } catch (ZipException notCompressed) {
