@@ -93,6 +93,7 @@ final class Engine {
         new PlanningService(
             new PlanningService.Parts(parts.cache(), snapshots, parts.usage(), profiles, parts.runnerServices(SchedulerMetrics.NONE)),
             () -> watches.allSynced() && !closed,
+            this::isRunning,
             cycle);
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
@@ -221,8 +222,12 @@ final class Engine {
     return true;
   }
 
+  private boolean isRunning() {
+    return watches.isSettled() && !closed && parts.health().isHealthy();
+  }
+
   private boolean mayBegin() {
-    return watches.isSettled() && !closed && parts.health().isHealthy() && !cycle.isOccupied();
+    return isRunning() && !cycle.isOccupied();
   }
 
   boolean canScheduleOne() {

@@ -65,6 +65,7 @@ final class UnavailableKindsScenarioTest {
     assertThat(harness.cluster.bindings()).containsExactly("q>n1");
     assertThat(harness.scheduler().isSynced()).isFalse();
     assertThat(reader.planning().isSynced()).isFalse();
+    assertThat(reader.planning().isRunning()).isTrue();
     assertThat(harness.scheduler().notReadyReason()).contains("access to services.v1 is forbidden (grant list and watch): no way");
     servicesAppear();
     assertThat(harness.cluster.bindings()).containsExactlyInAnyOrder("q>n1", "p>n1", "later>n1");

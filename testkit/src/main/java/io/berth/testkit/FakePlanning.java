@@ -30,6 +30,11 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins) implements Planning
   }
 
   @Override
+  public boolean isRunning() {
+    return true;
+  }
+
+  @Override
   public Snapshot currentSnapshot() {
     return handle.cache().snapshot();
   }

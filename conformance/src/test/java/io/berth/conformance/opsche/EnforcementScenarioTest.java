@@ -318,4 +318,15 @@ class EnforcementScenarioTest {
       return List.of();
     }
   }
+
+  @Test
+  void aClosedSchedulerEvictsNoFurtherVictim() {
+    threeMovesUnderABudget(3);
+    w.world.faults().arm(WriteFault.late(Duration.ZERO, Duration.ofSeconds(1)).on(Verb.EVICT));
+    w.create(four()).solver = PlanWorld.proposing();
+    w.world.replaceScheduler();
+
+    assertThat(w.after(5).states()).contains(PlanState.CANCELLED);
+    assertThat(w.world.removed()).containsExactly("web-0");
+  }
 }

@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.FeatureGates;
+import io.berth.opsche.config.Mode;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceCapacity;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
@@ -22,28 +26,38 @@ class PlannedClaimsScenarioTest {
   private final PlanWorld w = new PlanWorld();
   private ResourceClaimController controller;
 
-  private void start(boolean gate) {
+  private void startEmpty(boolean gate) {
     w.gates = w.gates.with(FeatureGates.DRA_PREEMPTION, gate);
     w.start(node("n1"), node("n2"));
     controller = ResourceClaimController.on(w.world.time(), w.world.cluster());
     controller.start();
     w.world.cluster().create(new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build());
+  }
+
+  private void start(boolean gate) {
+    startEmpty(gate);
     publish("n1", "a", "b");
-    w.workload(claiming("small", 1), "").after(5);
+    w.workload(claiming("small", 1, "10"), "").after(5);
     publish("n2", "a");
-    w.create(claiming("big", 2)).after(5);
+    w.create(claiming("big", 2, "10")).after(5);
   }
 
   private void publish(String node, String... devices) {
     w.world.cluster().create(new ResourceSliceBuilder().withNewMetadata().withName(node).endMetadata()
         .withNewSpec().withDriver("gpu.example.com").withNodeName(node).withNewPool(1L, node, 1L)
-        .withDevices(Arrays.stream(devices).map(name -> new DeviceBuilder().withName(name).build()).toList()).endSpec().build());
+        .withDevices(Arrays.stream(devices).map(PlannedClaimsScenarioTest::device).toList()).endSpec().build());
   }
 
-  private PodFixture claiming(String name, long count) {
+  private static Device device(String name) {
+    return new DeviceBuilder().withName(name).withAllowMultipleAllocations(true)
+        .addToCapacity("mem", new DeviceCapacity(null, new Quantity("10"))).build();
+  }
+
+  private PodFixture claiming(String name, long count, String memory) {
     w.world.cluster().create(new ResourceClaimTemplateBuilder().withNewMetadata().withNamespace("default").withName(name).endMetadata()
         .withNewSpec().withNewSpec().withNewDevices().addNewRequest().withName("gpu")
-        .withNewExactly().withDeviceClassName("gpu").withAllocationMode("ExactCount").withCount(count).endExactly()
+        .withNewExactly().withDeviceClassName("gpu").withAllocationMode("ExactCount").withCount(count)
+        .withNewCapacity().addToRequests("mem", new Quantity(memory)).endCapacity().endExactly()
         .endRequest().endDevices().endSpec().endSpec().build());
     return pod(name).podResourceClaims(new PodResourceClaim("gpu", null, name));
   }
@@ -76,5 +90,22 @@ class PlannedClaimsScenarioTest {
     start(false);
     assertThat(w.settle().firstEnd()).startsWith("no plan");
     assertThat(w.world.removed()).isEmpty();
+  }
+
+  /** In the queue's order both pods of 4 would share a device, and only one pod of 6 would fit. */
+  @Test
+  void podsWithDevicesArriveOnANodeInThePlansOrder() {
+    w.args.mode(Mode.PERIODIC);
+    w.solver = PlanWorld.proposing("whole-0>n2", "six-0>n1", "six-1>n1", "four-0>n1", "four-1>n1");
+    w.profile = builder -> builder.disable("DefaultPreemption");
+    startEmpty(true);
+    publish("n1", "a", "b");
+    w.workload(claiming("whole", 2, "10"), "").after(1);
+    publish("n2", "a", "b");
+    w.workload(claiming("six", 1, "6"), "", "").after(1);
+    w.workload(claiming("four", 1, "4").nodeSelector("kubernetes.io/hostname", "n1"), "", "");
+
+    assertThat(w.after(60).firstEnd()).isEqualTo("done: ");
+    assertThat(w.settle().nodesOf("six")).containsExactly("n1", "n1");
   }
 }

@@ -18,6 +18,9 @@ public interface Planning {
   /** Returns whether the scheduler has read the whole cluster and is not closed. Otherwise a snapshot may lack nodes and pods. */
   boolean isSynced();
 
+  /** Returns whether the scheduler runs cycles: it has started, is healthy and is not closed. Background work should stop otherwise. */
+  boolean isRunning();
+
   /** Returns the cluster as it is now, with reserved pods. The snapshot is immutable and may be passed to other threads. */
   Snapshot currentSnapshot();
 

@@ -30,7 +30,7 @@ final class PlanMachine implements Enforcer {
   private static final Restriction OTHER_NODES = new Restriction.OtherNodes();
   private static final Restriction BLOCKED = held("waiting while a placement plan is computed");
   private static final Restriction OUTSIDE = held("waiting until a placement plan for other pods is carried out");
-  private static final Restriction BEHIND_VICTIMS = held("waiting for the evictions of its placement plan");
+  private static final Restriction NOT_YET = held("waiting for earlier steps of its placement plan");
 
   private final Handle handle;
   private final OpscheArgs args;
@@ -91,7 +91,7 @@ final class PlanMachine implements Enforcer {
     if (step == null) {
       return args.hold() == Hold.ALL ? OUTSIDE : OTHER_NODES;
     }
-    return state == PlanState.EVICTING && slots.needsEvictions(step) ? BEHIND_VICTIMS : new Restriction.OneNode(step.to());
+    return slots.mustWait(step) ? NOT_YET : new Restriction.OneNode(step.to());
   }
 
   @Override
@@ -176,7 +176,7 @@ final class PlanMachine implements Enforcer {
 
     private void activate(Slots installed) {
       enter(PlanState.ACTIVATING, "");
-      handle.activator().activate(installed.waitingPods());
+      installed.activate();
       enter(PlanState.REALISING, "");
       after(args.planTimeout(), () -> {
         List<Step> open = installed.unfinished(false);
@@ -249,8 +249,8 @@ final class PlanMachine implements Enforcer {
     }
 
     private void step(Runnable task) {
-      if (!handle.planning().isSynced()) {
-        end(PlanState.CANCELLED, "the scheduler is closed");
+      if (!handle.planning().isRunning()) {
+        end(PlanState.CANCELLED, "the scheduler has stopped");
       } else if (!ended.isCancelled()) {
         try {
           task.run();

@@ -32,6 +32,7 @@ final class Slots {
 
   private final Handle handle;
   private final RunControl run;
+  private final ArrivalOrder order;
   private final Set<String> nodes;
   private final Map<String, List<PodInfo>> victimsByNode = new HashMap<>();
   private final Set<String> olderPods = new HashSet<>();
@@ -40,6 +41,7 @@ final class Slots {
   private final Map<String, List<Slot>> vacantByWorkload = new HashMap<>();
   private final List<Slot> toNominate = new ArrayList<>();
   private boolean nominating;
+  private boolean activated;
 
   private static final class Slot {
     final Step step;
@@ -58,6 +60,7 @@ final class Slots {
   Slots(Handle handle, Plan plan, RunControl run) {
     this.handle = handle;
     this.run = run;
+    this.order = new ArrivalOrder(plan);
     this.nodes = Set.copyOf(plan.nodes());
     plan.victims().forEach(step -> victimsByNode.computeIfAbsent(step.from(), node -> new ArrayList<>()).add(step.pod().info()));
     handle.podWaits().forEach(wait -> olderPods.add(wait.pod().uid()));
@@ -76,9 +79,28 @@ final class Slots {
     return nodes.contains(node);
   }
 
-  /** Returns whether the step waits for activation. A replacement whose node has no victims starts at once, to keep its outage short. */
-  boolean needsEvictions(Step step) {
-    return step.isPlacement() || victimsByNode.containsKey(step.to());
+  /** Returns whether the step must wait. A replacement whose node has no victims starts at once, to keep its outage short. */
+  boolean mustWait(Step step) {
+    return activated ? order.mustWait(step) : step.isPlacement() || victimsByNode.containsKey(step.to()) || order.mattersOn(step.to());
+  }
+
+  /** Wakes the planned pods. Where pods take turns, the devices of their nominations are given up: they were chosen in another order. */
+  void activate() {
+    activated = true;
+    byHolder.values().stream().filter(slot -> order.mattersOn(slot.step.to())).toList().forEach(this::withdraw);
+    handle.activator().activate(waitingPods());
+  }
+
+  private void endTurn(Slot slot) {
+    Step next = order.pass(slot.step);
+    if (next != null) {
+      unfinished.stream().filter(each -> each.step.equals(next)).findFirst().map(each -> each.holder).ifPresent(handle::activate);
+    }
+  }
+
+  private void finish(Slot slot) {
+    unfinished.remove(slot);
+    endTurn(slot);
   }
 
   /** Returns the step that places the pod, giving a replacement a vacant slot; {@code null} if the pod is outside of the plan. */
@@ -125,7 +147,7 @@ final class Slots {
     }
     String workload = Pods.workload(slot.planned());
     if (workload == null) {
-      unfinished.remove(slot);
+      finish(slot);
     } else {
       vacantByWorkload.computeIfAbsent(workload, key -> new ArrayList<>()).add(slot);
     }
@@ -135,6 +157,7 @@ final class Slots {
     Slot slot = byHolder.get(pod.uid());
     if (slot != null) {
       slot.reserved = reserved;
+      endTurn(slot);
     }
   }
 
@@ -157,7 +180,7 @@ final class Slots {
 
   private Status nominate(Slot slot) {
     PodInfo pod = LivePods.latest(handle, slot.holder);
-    if (pod == null || slot.reserved || !LivePods.isPending(handle, pod)) {
+    if (pod == null || slot.reserved || !LivePods.isPending(handle, pod) || (activated && order.mattersOn(slot.step.to()))) {
       return Status.SUCCESS;
     }
     return handle.planning().nominate(pod, slot.step.to(), victimsOn(slot));
@@ -193,7 +216,7 @@ final class Slots {
   }
 
   /** Returns the holders that have no node yet, in the plan's order. */
-  List<PodInfo> waitingPods() {
+  private List<PodInfo> waitingPods() {
     return unfinished.stream()
         .filter(slot -> !slot.reserved)
         .flatMap(slot -> Stream.ofNullable(LivePods.latest(handle, slot.holder)))
@@ -212,16 +235,21 @@ final class Slots {
       }
     }
     Set<String> expected = unfinished.stream().anyMatch(slot -> slot.holder == null) ? offerVacantSlots() : Set.of();
-    return unfinished.stream()
-        .filter(slot -> slot.holder != null || awaitsReplacements || expected.contains(Pods.workload(slot.planned())))
-        .map(slot -> slot.step)
-        .toList();
+    List<Step> open = new ArrayList<>();
+    for (Slot slot : unfinished) {
+      if (slot.holder != null || awaitsReplacements || expected.contains(Pods.workload(slot.planned()))) {
+        open.add(slot.step);
+      } else {
+        endTurn(slot);
+      }
+    }
+    return open;
   }
 
   private void settle(Slot slot) {
     PodInfo pod = LivePods.latest(handle, slot.holder);
     if (slot.reserved || (pod != null && !pod.nodeName().isEmpty())) {
-      unfinished.remove(slot);
+      finish(slot);
     } else {
       vacate(slot);
     }
@@ -246,7 +274,7 @@ final class Slots {
 
   /** Withdraws every nomination, and wakes the planned pods that are left. */
   void release() {
-    byHolder.values().forEach(this::withdraw);
+    List.copyOf(byHolder.values()).forEach(this::withdraw);
     handle.activator().activate(waitingPods());
   }
 

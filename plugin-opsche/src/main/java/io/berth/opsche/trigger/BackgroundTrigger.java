@@ -49,8 +49,8 @@ final class BackgroundTrigger implements Trigger {
 
   private void tick() {
     ticking = false;
-    if (!handle.planning().isSynced()) {
-      enforcer.cancelSolving("the scheduler is closed");
+    if (!handle.planning().isRunning()) {
+      enforcer.cancelSolving("the scheduler has stopped");
       return;
     }
     comparePending();

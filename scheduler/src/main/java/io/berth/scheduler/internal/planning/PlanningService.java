@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 public final class PlanningService implements Planning {
   private final Parts parts;
   private final BooleanSupplier synced;
+  private final BooleanSupplier running;
   private final SchedulingCycle cycle;
   private final Queue<Runnable> deferred = new ArrayDeque<>();
   private boolean inTrial;
@@ -41,15 +42,21 @@ public final class PlanningService implements Planning {
   }
 
   /** Creates the service. */
-  public PlanningService(Parts parts, BooleanSupplier synced, SchedulingCycle cycle) {
+  public PlanningService(Parts parts, BooleanSupplier synced, BooleanSupplier running, SchedulingCycle cycle) {
     this.parts = parts;
     this.synced = synced;
+    this.running = running;
     this.cycle = cycle;
   }
 
   @Override
   public boolean isSynced() {
     return synced.getAsBoolean();
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running.getAsBoolean();
   }
 
   @Override
