@@ -48,6 +48,10 @@ final class ProfileTest {
     Profile.Builder builder = Profile.builder("s").enable("A", handle -> () -> "A", 3).enable("B", handle -> () -> "B");
     assertThat(builder.replace("A", other).build().plugins()).hasSize(2).startsWith(new Profile.EnabledPlugin("A", other, 3));
     assertThatThrownBy(() -> builder.replace("C", other)).hasMessage("plugin C is not enabled; enabled: [A, B]");
-    assertThatThrownBy(() -> builder.enable("", other)).hasMessageContaining("name is empty");
+  }
+
+  @Test
+  void anEmptyPluginNameIsStillAccepted() {
+    assertThat(Profile.builder("s").enable("", handle -> () -> "").isEnabled("")).isTrue();
   }
 }

@@ -40,7 +40,8 @@ final class Kinds {
     }
     if (object instanceof GenericKubernetesResource) {
       throw new IllegalArgumentException(
-          "the kind " + object.getKind() + " of " + object.getApiVersion() + " is not registered with this cluster");
+          "the kind " + object.getKind() + " of " + object.getApiVersion() + " is not registered with this cluster; register it with the builder. "
+              + "If it is a built-in kind, fabric8 did not find its class: a shaded jar must merge the files in META-INF/services");
     }
     return (ResourceKind<T>) byClass.computeIfAbsent(object.getClass(), type -> ResourceKind.of(object.getClass()));
   }

@@ -262,7 +262,8 @@ class InMemoryClusterTest {
     assertThat(there.getMetadata().getGeneration()).isEqualTo(1);
 
     thing.setKind("Other");
-    assertThatThrownBy(() -> custom.create(thing)).isInstanceOf(IllegalArgumentException.class).hasMessageContaining("not registered");
+    assertThatThrownBy(() -> custom.create(thing)).isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("not registered", "META-INF/services");
   }
 
   @Test

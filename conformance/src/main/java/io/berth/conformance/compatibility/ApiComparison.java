@@ -6,6 +6,8 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiHasAccessModifier;
+import japicmp.util.ModifierHelper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -60,6 +62,9 @@ final class ApiComparison {
   }
 
   private void add(String name, JApiCompatibility element) {
+    if (element instanceof JApiHasAccessModifier member && !ModifierHelper.matchesModifierLevel(member, AccessModifier.PROTECTED)) {
+      return;
+    }
     element.getCompatibilityChanges().stream()
         .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
         .forEach(change -> breaks.add(name + ": " + change.getType()));

@@ -28,6 +28,11 @@ final class CompatibilityTest {
   }
 
   @Test
+  void acceptsChangesOfPackagePrivateMembers() throws Exception {
+    assertThat(ApiComparison.breaks(build("final class A { A() {} }"), build("final class A { A(int a) {} }"))).isEmpty();
+  }
+
+  @Test
   void acceptsNewTypesAndDefaultMethods() throws Exception {
     assertThat(ApiComparison.breaks(build("interface A {}"), build("interface A { default void m() {} } class B {}"))).isEmpty();
   }
