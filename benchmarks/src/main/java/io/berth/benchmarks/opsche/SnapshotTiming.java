@@ -53,7 +53,9 @@ public final class SnapshotTiming {
     double searching = timing.print("search");
     System.out.printf(Locale.ROOT, "snapshot and validation %.1f ms (bound 50), search %.1f ms (bound 100)%n", checking, searching);
     Problem hard = Problem.of(bench.call(bench.reader()::take)).withGoal(Goal.FEWEST_NODES);
-    timing.measure("fewest nodes, limit 2 s", () -> new LocalSearch().search(hard, Cancellation.NEVER));
+    for (int run = 0; run < 3; run++) {
+      timing.measure("fewest nodes, limit 2 s", () -> new LocalSearch().search(hard, Cancellation.NEVER));
+    }
     timing.print("fewest nodes, limit 2 s");
     int failed = (checking < 50 ? 0 : 1) + (searching < 100 ? 0 : 1);
     System.out.println((2 - failed) + " passed, " + failed + " failed");

@@ -88,7 +88,7 @@ public final class Obstacles {
       rejections(trial, pod, others).ifPresent(why -> reasons.add("pod " + pod + " fits on no other node: " + why));
       trial.place(pod.info(), node.name()); // refused on a cordoned node, which is not a destination either
     }
-    return reasons.isEmpty() ? List.of("each of its pods fits elsewhere, but the solver found no room for all of them together") : reasons;
+    return reasons.isEmpty() ? List.of("each of its pods fits elsewhere, but no room for all was found within the time limit") : reasons;
   }
 
   private List<String> destinations(String except) {

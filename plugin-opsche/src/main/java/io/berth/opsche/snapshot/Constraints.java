@@ -33,7 +33,7 @@ public final class Constraints {
 
   private final PlanSnapshot snapshot;
   private final Map<NodeRule, BitSet> allowed = new HashMap<>();
-  private final Map<String, int[]> domainsByKey = new HashMap<>();
+  private final Map<List<Object>, int[]> domainCache = new HashMap<>();
   private final Map<String, Map<String, BitSet>> podsByLabel = new HashMap<>();
 
   /** Creates the constraints of a snapshot; they are computed on demand. */
@@ -89,9 +89,12 @@ public final class Constraints {
   private TopologyRule spreadRule(Spread spread, SpreadConstraint constraint, BitSet owners) {
     SnapshotPod owner = snapshot.pods().get(owners.nextSetBit(0));
     List<String> keys = spread.constraints().stream().map(SpreadConstraint::topologyKey).toList();
-    int[] domains = domains(constraint.topologyKey(), node -> node.info().labels().keySet().containsAll(keys)
+    Predicate<SnapshotNode> counted = node -> node.info().labels().keySet().containsAll(keys)
         && (!constraint.honorNodeAffinity() || matchesAffinity(owner, node))
-        && (!constraint.honorNodeTaints() || snapshot.untoleratedTaint(owner, node) == null));
+        && (!constraint.honorNodeTaints() || snapshot.untoleratedTaint(owner, node) == null);
+    int[] domains = domainCache.computeIfAbsent(
+        List.of(constraint.topologyKey(), keys, constraint.honorNodeAffinity(), constraint.honorNodeTaints(), spread.nodeRule()),
+        key -> domains(constraint.topologyKey(), counted));
     Selector selector = constraint.mergedSelector();
     BitSet members = selector.isEverything() // upstream counts no pod for an empty selector
         ? new BitSet()
@@ -133,7 +136,7 @@ public final class Constraints {
   }
 
   private int[] domains(String topologyKey) {
-    return domainsByKey.computeIfAbsent(topologyKey, key -> domains(key, node -> true));
+    return domainCache.computeIfAbsent(List.of(topologyKey), key -> domains(topologyKey, node -> true));
   }
 
   private int[] domains(String topologyKey, Predicate<SnapshotNode> counted) {

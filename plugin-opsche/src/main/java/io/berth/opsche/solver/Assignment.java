@@ -22,7 +22,7 @@ final class Assignment {
   /** The paper's weights: a pod counts 3 if it stays, 1 if it moves, 0 if it is evicted. */
   private static final int MOVE_LOSS = 2;
   private static final int EVICTION_LOSS = 3;
-  private static final int STEPS_PER_CHANGE = 4;
+  private static final int STEPS_PER_CHANGE = 8;
 
   /** A journal entry. {@code slot} is the pod's place in the list of its old node, {@code previous} its entry before this one. */
   record Change(int pod, int from, int to, int slot, int previous) {}
@@ -102,7 +102,7 @@ final class Assignment {
     return disruptions <= model.problem.maxMoves() && (model.budget[pod] == Model.NO_BUDGET || budgetLeft[model.budget[pod]] >= 0);
   }
 
-  private boolean hasRoom(int pod, int node) {
+  boolean hasRoom(int pod, int node) {
     long[] amounts = model.requests[pod];
     for (int column = 0; column < amounts.length; column++) {
       if (amounts[column] > free[node][column] && amounts[column] > 0) {

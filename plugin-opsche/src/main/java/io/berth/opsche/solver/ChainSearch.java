@@ -6,10 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +41,6 @@ final class ChainSearch {
   private final Assignment state;
   private final WorkBudget work;
   private final OpenNodes nodes;
-  private final Map<Model.Shape, int[]> nodesWithRoom = new HashMap<>();
   private Reach reach = Reach.DIRECT;
   private List<Change> best = List.of();
   private long bestCost;
@@ -69,7 +65,6 @@ final class ChainSearch {
     bestCost = Long.MAX_VALUE;
     deadline = allowed.isDirect() ? Long.MAX_VALUE : work.used() + steps;
     start = state.mark();
-    nodesWithRoom.clear();
     state.set(pod, Assignment.IN_TRANSIT);
     extend(new Displaced(pod, Model.NOWHERE, null), allowed.depth());
     state.undoTo(start);
@@ -111,7 +106,7 @@ final class ChainSearch {
         putAndExtend(pod, node, displaced.next(), depth);
       }
     }
-    int[] candidates = nodesWithRoom.computeIfAbsent(model.shape(pod), shape -> nodes.withRoomFor(pod));
+    int[] candidates = nodes.withRoomFor(pod);
     int tried = 0;
     for (int i = 0; i < candidates.length && tried <= MAX_DEPTH && !isPruned(); i++) {
       if (!vacated.get(candidates[i]) && putAndExtend(pod, candidates[i], displaced.next(), depth)) {
@@ -152,9 +147,9 @@ final class ChainSearch {
     }
     for (int i = first; depth > 0 && i < blockers.length && !isPruned(); i++) {
       int blocker = blockers[i];
-      work.spend(1);
-      if ((reach.evicts() || canFreeEnough(pod, node, blockers, i, depth))
-          && mayDisturb(blocker, reach.highestMoved())
+      work.spend(depth);
+      if (mayDisturb(blocker, reach.highestMoved())
+          && (reach.evicts() || (canFreeEnough(pod, node, blockers, i, depth) && (depth > 1 || hasRoomElsewhere(blocker))))
           && !model.shape(blocker).equals(model.shape(pod))) {
         var displaced = new Displaced(blocker, state.position(blocker), rest);
         state.set(blocker, Assignment.IN_TRANSIT);
@@ -167,7 +162,17 @@ final class ChainSearch {
   }
 
   private boolean mayDisturb(int pod, int highestTier) {
-    return model.tier[pod] <= highestTier && !state.hasChangedSince(start, pod) && state.mayLeave(pod) && state.costWithout(pod) < bestCost;
+    return state.costWithout(pod) < bestCost && model.tier[pod] <= highestTier && !state.hasChangedSince(start, pod) && state.mayLeave(pod);
+  }
+
+  /** The last pod that a chain displaces needs free room. Checking that first saves most changes of the assignment. */
+  private boolean hasRoomElsewhere(int pod) {
+    for (Change change : state.changesSince(start)) {
+      if (change.from() >= 0 && change.from() != state.position(pod) && state.hasRoom(pod, change.from())) {
+        return true;
+      }
+    }
+    return nodes.withRoomFor(pod).length > 0;
   }
 
   /** Returns false if the blocker at the index and {@code count - 1} later ones are certainly too small. */
@@ -218,14 +223,27 @@ final class ChainSearch {
     int[] blockers = state.movableOn(node);
     for (TopologyRule rule : model.rules.checkedFor(pod)) {
       if (!state.counts(rule).admits(pod, node)) {
-        int[] members = rule.members().toArray();
+        int[] members = state.counts(rule).members();
         work.spend(members.length);
-        IntStream inDomain = Arrays.stream(members)
-            .filter(other -> state.position(other) >= 0 && rule.domain(state.position(other)) == rule.domain(node))
-            .filter(other -> Arrays.stream(state.movableOn(state.position(other))).anyMatch(movable -> movable == other));
-        blockers = IntStream.concat(inDomain, Arrays.stream(blockers)).distinct().toArray();
+        for (int other : members) {
+          int at = state.position(other);
+          if (at >= 0 && rule.domain(at) == rule.domain(node) && contains(state.movableOn(at), other) && !contains(blockers, other)) {
+            work.spend(blockers.length);
+            blockers = Arrays.copyOf(blockers, blockers.length + 1);
+            blockers[blockers.length - 1] = other;
+          }
+        }
       }
     }
     return blockers;
+  }
+
+  private static boolean contains(int[] pods, int pod) {
+    for (int candidate : pods) {
+      if (candidate == pod) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -5,6 +5,7 @@ import io.berth.opsche.snapshot.TopologyRule;
 /** The number of members of one topology rule in each domain. Updates and checks take constant time. */
 final class DomainCounts {
   private final TopologyRule rule;
+  private final int[] members;
   private final int[] counts;
   private final int[] domainsWithCount;
   private int smallest;
@@ -13,10 +14,15 @@ final class DomainCounts {
   /** Counts the members at the given positions. */
   DomainCounts(TopologyRule rule, int[] nodeOfPod) {
     this.rule = rule;
+    members = rule.members().toArray();
     counts = new int[rule.domainCount()];
-    domainsWithCount = new int[(int) rule.members().count() + 1];
+    domainsWithCount = new int[members.length + 1];
     domainsWithCount[0] = counts.length;
     rule.members().filter(pod -> nodeOfPod[pod] >= 0).forEach(pod -> add(nodeOfPod[pod], 1));
+  }
+
+  int[] members() {
+    return members;
   }
 
   /** Counts a member that arrives on the node (1) or leaves it (-1). */

@@ -56,6 +56,7 @@ final class Model {
   private final Map<List<Object>, Shape> shapes = new HashMap<>();
   private final Shape[] shapeOfPod;
   private final double[] weights;
+  private final long[] disruptionCosts;
 
   /** The class of pods that fit in exactly the same places; compared by identity. */
   static final class Shape {
@@ -80,6 +81,8 @@ final class Model {
     budget = pods.stream().mapToInt(pod -> budgetIndex.getOrDefault(pod.budget(), NO_BUDGET)).toArray();
     tier = pods.stream().mapToInt(pod -> tierIndex.getOrDefault(pod.info().priority(), 0)).toArray();
     tiers = tierIndex.size();
+    disruptionCosts = new long[pods.size()];
+    Arrays.setAll(disruptionCosts, pod -> (long) pods.get(pod).moveCost() << (tier[pod] * 32 / Math.max(8, tiers)));
     List<ResourceName> resources = requestedResources(pods);
     columns = resources.size() + 1;
     requests = pods.stream().map(pod -> row(resources, pod.requests(), leastShares(pod))).toArray(long[][]::new);
@@ -148,7 +151,7 @@ final class Model {
 
   /** Returns the pod's move cost, scaled so that a higher priority outweighs several pods of lower ones. */
   long disruptionCost(int pod) {
-    return (long) pods.get(pod).moveCost() << (tier[pod] * 32 / Math.max(8, tiers));
+    return disruptionCosts[pod];
   }
 
   private static double[] weights(long[][] capacity, int columns) {

@@ -2,13 +2,16 @@ package io.berth.opsche.solver;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** The nodes that may receive pods, with their free room as of the last {@link #refresh}. */
 final class OpenNodes {
   /** A scan of arrays is this much cheaper per node than a search step. */
   private static final int NODES_PER_STEP = 4;
+  private static final int[] NONE = {};
 
   private final Model model;
   private final Assignment state;
@@ -19,7 +22,8 @@ final class OpenNodes {
   private final long[][] free;
   private final long[] totalFree;
   private final long[] largestFree;
-  private int[] open = new int[0];
+  private final Map<Model.Shape, int[]> withRoom = new HashMap<>();
+  private int[] open = NONE;
 
   OpenNodes(Model model, Assignment state, WorkBudget work) {
     this.model = model;
@@ -45,6 +49,7 @@ final class OpenNodes {
   /** Reads the assignment. Few nodes change between calls, so the insertion sort takes linear time. */
   void refresh() {
     work.spend(order.length);
+    withRoom.clear();
     Arrays.fill(totalFree, 0);
     Arrays.fill(largestFree, 0);
     for (int i = 0; i < order.length; i++) {
@@ -56,7 +61,14 @@ final class OpenNodes {
       }
       order[slot] = node;
     }
-    open = closed.isEmpty() ? order : Arrays.stream(order).filter(this::isOpen).toArray();
+    int count = 0;
+    int[] found = new int[order.length];
+    for (int node : order) {
+      if (isOpen(node)) {
+        found[count++] = node;
+      }
+    }
+    open = Arrays.copyOf(found, count);
   }
 
   private void read(int node) {
@@ -82,9 +94,10 @@ final class OpenNodes {
 
   /** Returns the nodes whose free resources suffice for the pod, best fit first. */
   int[] withRoomFor(int pod) {
-    if (!covers(largestFree, model.requests[pod])) {
-      return new int[0];
-    }
+    return covers(largestFree, model.requests[pod]) ? withRoom.computeIfAbsent(model.shape(pod), shape -> scan(pod)) : NONE;
+  }
+
+  private int[] scan(int pod) {
     work.spend(open.length / NODES_PER_STEP);
     BitSet allowed = model.shape(pod).allowedNodes;
     int[] found = new int[open.length];

@@ -20,6 +20,8 @@ final class PendingSearch {
   /** One chain search gets this fraction of the remaining steps, so that hopeless pods cannot starve the others. */
   private static final int SHARES_OF_BUDGET = 100;
   private static final int MIN_STEPS = 10_000;
+  /** Once all pods are placed, another order can only save moves, and is tried only if the first took at most this many steps. */
+  private static final int CHEAP_ATTEMPT = 100_000;
 
   private final Model model;
   private final WorkBudget work;
@@ -39,8 +41,8 @@ final class PendingSearch {
   Plan run() {
     List<Integer> pending = new ArrayList<>(model.pending().sorted(model.smallestFirst()).toList());
     attempt(pending);
-    boolean perfect = best.placements().size() == pending.size() && best.victims().isEmpty();
-    if (perfect || best.isEmpty() || pending.size() == 1 || work.remaining() == 0) {
+    boolean goodEnough = best.placements().size() == pending.size() && (best.victims().isEmpty() || work.used() > CHEAP_ATTEMPT);
+    if (goodEnough || best.isEmpty() || pending.size() == 1 || work.remaining() == 0) {
       return best;
     }
     pending.sort(model.smallestFirst().reversed());
