@@ -1,13 +1,13 @@
 apiVersion: v1
 kind: Namespace
-metadata: {name: shop}
+metadata: {name: store}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: {name: db, namespace: shop}
+metadata: {name: db, namespace: store}
 spec: {minAvailable: 1, selector: {matchLabels: {app: db}}}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: {name: web, namespace: shop}
+metadata: {name: web, namespace: store}
 spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}

@@ -2,11 +2,11 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: db-0
-  namespace: shop
+  namespace: store
   labels: {app: db}
   ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: db, uid: db, controller: true}]
 spec:
-  nodeName: node-1
+  nodeName: worker-1
   containers: [{name: main, image: db, resources: {requests: {cpu: "4", memory: 16Gi}}}]
 status: {startTime: "2026-03-01T08:00:00Z"}
 ---
@@ -14,11 +14,11 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: report-1
-  namespace: shop
+  namespace: store
   labels: {app: report}
   ownerReferences: [{apiVersion: batch/v1, kind: Job, name: report, uid: report, controller: true}]
 spec:
-  nodeName: node-2
+  nodeName: worker-2
   containers: [{name: main, image: report, resources: {requests: {cpu: "3", memory: 8Gi}}}]
 status: {startTime: "2026-03-09T08:00:00Z"}
 ---
@@ -26,11 +26,11 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: web-1
-  namespace: shop
+  namespace: store
   labels: {app: web}
   ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: web, controller: true}]
 spec:
-  nodeName: node-2
+  nodeName: worker-2
   containers: [{name: main, image: web, resources: {requests: {cpu: "2", memory: 4Gi}}}]
 status: {startTime: "2026-03-02T08:00:00Z"}
 ---
@@ -38,11 +38,11 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: web-2
-  namespace: shop
+  namespace: store
   labels: {app: web}
   ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: web, controller: true}]
 spec:
-  nodeName: node-3
+  nodeName: worker-3
   containers: [{name: main, image: web, resources: {requests: {cpu: "2", memory: 4Gi}}}]
 status: {startTime: "2026-03-02T08:00:00Z"}
 ---
@@ -50,11 +50,11 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: cache-1
-  namespace: shop
+  namespace: store
   labels: {app: cache}
   ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: cache, uid: cache, controller: true}]
 spec:
-  nodeName: node-3
+  nodeName: worker-3
   containers: [{name: main, image: cache, resources: {requests: {cpu: "1", memory: 8Gi}}}]
 status: {startTime: "2026-03-02T08:00:00Z"}
 ---
@@ -62,11 +62,11 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: api-1
-  namespace: shop
+  namespace: store
   labels: {app: api}
   ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: api, uid: api, controller: true}]
 spec:
-  nodeName: node-4
+  nodeName: worker-4
   containers: [{name: main, image: api, resources: {requests: {cpu: "3", memory: 6Gi}}}]
 status: {startTime: "2026-03-08T08:00:00Z"}
 ---
@@ -74,11 +74,11 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: api-2
-  namespace: shop
+  namespace: store
   labels: {app: api}
   ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: api, uid: api, controller: true}]
 spec:
-  nodeName: node-5
+  nodeName: worker-5
   containers: [{name: main, image: api, resources: {requests: {cpu: "3", memory: 6Gi}}}]
 status: {startTime: "2026-03-03T08:00:00Z"}
 ---
@@ -86,11 +86,11 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: web-3
-  namespace: shop
+  namespace: store
   labels: {app: web}
   ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: web, controller: true}]
 spec:
-  nodeName: node-5
+  nodeName: worker-5
   containers: [{name: main, image: web, resources: {requests: {cpu: "2", memory: 4Gi}}}]
 status: {startTime: "2026-03-03T08:00:00Z"}
 ---
@@ -98,7 +98,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: search-1
-  namespace: shop
+  namespace: store
   labels: {app: search}
   ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: search, uid: search, controller: true}]
 spec:

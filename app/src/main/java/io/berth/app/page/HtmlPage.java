@@ -1,26 +1,20 @@
 package io.berth.app.page;
 
+import io.berth.app.page.internal.Markup;
 import io.berth.app.timeline.History;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.timeline.internal.Timeline;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Puts a history into a page: markup, style, program and data in one file. */
 public final class HtmlPage {
 
   private static final List<String> SCRIPTS =
       List.of("dom.js", "model.js", "text.js", "cluster.js", "curves.js", "cards.js", "topics.js", "panels.js", "main.js");
-
-  private static final Pattern PLACE = Pattern.compile("\\{\\{(\\w+)}}");
 
   private HtmlPage() {}
 
@@ -50,28 +44,13 @@ public final class HtmlPage {
 
   private static String fill(String template, List<String> scriptNames, String title, String data) {
     var scripts = new StringBuilder();
-    scriptNames.forEach(name -> scripts.append(resource(name)));
+    scriptNames.forEach(name -> scripts.append(Markup.resource(name)));
     Map<String, String> parts =
         Map.of(
-            "title", escaped(title),
-            "style", resource("page.css"),
+            "title", Markup.escaped(title),
+            "style", Markup.resource("page.css"),
             "program", scripts.toString(),
             "data", data);
-    return PLACE.matcher(resource(template)).replaceAll(place -> Matcher.quoteReplacement(parts.get(place.group(1))));
-  }
-
-  private static String escaped(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("\"", "&quot;");
-  }
-
-  private static String resource(String name) {
-    try (InputStream in = HtmlPage.class.getResourceAsStream(name)) {
-      if (in == null) {
-        throw new IllegalStateException("the jar has no " + name);
-      }
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Markup.fill(template, parts);
   }
 }

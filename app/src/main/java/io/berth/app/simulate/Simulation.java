@@ -18,8 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +72,7 @@ final class Simulation {
     Utilisation before = ClusterLoader.utilisation(world.cluster(), nodes, world.requests());
     Devices devicesBefore = devices();
     Caveats.tellUncountedBudgets(input.others(), problems);
-    Caveats.tellAbsentConsumers(devicesBefore, knownPods(), problems);
+    Caveats.tellAbsentConsumers(devicesBefore, input.podKeys(), problems);
     if (usesDevices(wishes.plan.script())) {
       world.runDevices();
     }
@@ -132,13 +130,6 @@ final class Simulation {
       }
     }
     return new Outcome(placements, pending, gone);
-  }
-
-  private Set<String> knownPods() {
-    return Stream.of(input.running(), input.waiting(), input.finished(), input.unknownNode())
-        .flatMap(List::stream)
-        .map(manifest -> manifest.object().getMetadata().getNamespace() + "/" + manifest.object().getMetadata().getName())
-        .collect(Collectors.toSet());
   }
 
   private boolean usesDevices(Script script) {

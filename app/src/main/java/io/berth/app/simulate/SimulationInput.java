@@ -25,6 +25,9 @@ import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a simulation starts from, sorted by what it is for.
@@ -68,6 +71,14 @@ record SimulationInput(
         sorter.unknownNode,
         sorter.finished,
         expansion.podsAdded());
+  }
+
+  /** Returns {@code namespace/name} of all pods of the input. */
+  Set<String> podKeys() {
+    return Stream.of(running, waiting, finished, unknownNode)
+        .flatMap(List::stream)
+        .map(manifest -> manifest.object().getMetadata().getNamespace() + "/" + manifest.object().getMetadata().getName())
+        .collect(Collectors.toSet());
   }
 
   private static final class Sorter {

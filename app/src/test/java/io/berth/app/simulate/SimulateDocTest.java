@@ -23,13 +23,14 @@ class SimulateDocTest {
     List<Block> blocks = new ArrayList<>(blocks(Files.readString(ROOT.resolve("docs/simulate.md"))));
     assertThat(blocks).hasSizeGreaterThanOrEqualTo(4);
     blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/preemption.md"))));
+    blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/opsche.md"))));
     return blocks.stream().map(block -> DynamicTest.dynamicTest(block.command, () -> run(block))).toList();
   }
 
   private static void run(Block block) {
     List<String> words = Arrays.asList(block.command.split(" "));
     assertThat(words.get(0)).isEqualTo("./berth");
-    String[] args = words.stream().skip(1).map(w -> w.startsWith("examples/") ? ROOT.resolve(w).toString() : w).toArray(String[]::new);
+    String[] args = words.stream().skip(1).map(w -> w.replaceFirst("^(exec:)?examples/", "$1../examples/")).toArray(String[]::new);
     var ran = Ran.berth(args);
     assertThat((ran.out() + ran.err()).replace("../examples/", "examples/")).isEqualTo(block.output);
   }

@@ -73,7 +73,7 @@ public final class Obstacles {
     staying.stream().flatMap(Validator::pinned).forEach(reasons::add);
     List<SnapshotPod> allVictims = Stream.concat(victims.stream(), staying.stream()).toList();
     Validator.exceededBudgets(allVictims, snapshot).forEach(reasons::add);
-    if (allVictims.size() > maxMoves) {
+    if (reasons.isEmpty() && allVictims.size() > maxMoves) {
       reasons.add("emptying it would bring the number of moves to " + allVictims.size() + ", and the limit is " + maxMoves);
     }
     if (!reasons.isEmpty()) {
@@ -85,7 +85,7 @@ public final class Obstacles {
     List<String> others = destinations(node.name());
     for (SnapshotPod pod : staying) {
       trial.remove(pod.info());
-      rejections(trial, pod, others).ifPresent(why -> reasons.add("pod " + pod + " fits on no other node: " + why));
+      rejections(trial, pod, others).ifPresent(why -> reasons.add("pod " + pod + " cannot move: " + why));
       trial.place(pod.info(), node.name()); // refused on a cordoned node, which is not a destination either
     }
     return reasons.isEmpty() ? List.of("each of its pods fits elsewhere, but no room for all was found within the time limit") : reasons;
@@ -111,6 +111,8 @@ public final class Obstacles {
       }
       status.reasons().forEach(reason -> counts.merge(reason, 1, Integer::sum));
     }
-    return Optional.of(counts.entrySet().stream().map(count -> count.getValue() + " " + count.getKey()).collect(Collectors.joining(", ")));
+    return Optional.of(counts.entrySet().stream()
+        .map(count -> count.getValue() + " " + count.getKey())
+        .collect(Collectors.joining(", ", "0/" + nodes.size() + " nodes are available: ", "")));
   }
 }

@@ -96,7 +96,7 @@ final class DeviceReader {
     return claimsOf(pod).anyMatch(c -> c.getStatus() != null && c.getStatus().getReservedFor().size() > 1) ? Pin.SHARED_CLAIM : null;
   }
 
-  /** Returns the devices of a pending or movable pod. Devices that back extended resources are counted as those resources instead. */
+  /** Returns the devices of a pod. Devices that back extended resources are counted as those resources instead. */
   PodDevices devices(PodInfo pod) {
     if (pod.pod().getSpec().getResourceClaims().isEmpty()) {
       return PodDevices.NONE;

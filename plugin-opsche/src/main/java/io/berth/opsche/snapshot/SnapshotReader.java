@@ -138,7 +138,7 @@ public final class SnapshotReader {
     return ownScheduler.test(pod.schedulerName()) ? devices.pin(pod) : Pin.OTHER_SCHEDULER;
   }
 
-  private static SnapshotPod pinned(PodInfo pod, Pin pin) {
-    return new SnapshotPod(pod, pin, null, 0, PodDevices.NONE);
+  private SnapshotPod pinned(PodInfo pod, Pin pin) {
+    return new SnapshotPod(pod, pin, null, 0, devices.devices(pod));
   }
 }

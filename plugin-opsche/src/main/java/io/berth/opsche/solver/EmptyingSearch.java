@@ -19,10 +19,13 @@ final class EmptyingSearch {
 
   private final Model model;
   private final WorkBudget work;
+  private final List<Integer> pending;
 
   EmptyingSearch(Model model, WorkBudget work) {
     this.model = model;
     this.work = work;
+    Comparator<Integer> order = Comparator.<Integer>comparingInt(pod -> model.tier[pod]).thenComparing(model.smallestFirst()).reversed();
+    pending = model.problem.goal().equals(Goal.FEWEST_NODES) ? model.pending().sorted(order).toList() : List.of();
   }
 
   /** Emptying the nodes with the fewest pods first needs few moves; the smallest nodes first frees more of a mixed cluster. */
@@ -60,17 +63,7 @@ final class EmptyingSearch {
           .boxed()
           .sorted(order.thenComparingLong(node -> occupants(node).mapToLong(SnapshotPod::moveCost).sum()))
           .toList();
-      if (model.problem.goal().equals(Goal.FEWEST_NODES)) {
-        placePending();
-      }
-    }
-
-    /** Ignores the budget: a node must not be reported as removable because time ran out for a pod that needs it. */
-    private void placePending() {
-      List<Integer> pending =
-          model.pending().sorted(Comparator.<Integer>comparingInt(pod -> model.tier[pod]).thenComparing(model.smallestFirst()).reversed())
-              .toList();
-      placeAll(pending, 0);
+      placeAll(pending, 0); // whatever the budget: a node must not count as removable because time ran out for a pod that needs it
     }
 
     void pass(int depth) {
@@ -81,7 +74,18 @@ final class EmptyingSearch {
           if (!evacuate(node, depth) || !state.isValidSince(mark)) {
             state.undoTo(mark);
             nodes.setClosed(node, false);
+          } else {
+            offerToPendingPods(node);
           }
+        }
+      }
+    }
+
+    /** A node that a pending pod can use once it is empty is needed. */
+    private void offerToPendingPods(int node) {
+      for (int pod : pending) {
+        if (state.position(pod) == Model.NOWHERE && state.tryPut(pod, node)) {
+          nodes.setClosed(node, false);
         }
       }
     }

@@ -96,6 +96,12 @@ class LocalSearchTest {
   }
 
   @Test
+  void aNodeThatAPendingPodCanUseOnceItIsEmptyIsNotFreed() {
+    cluster.nodes(4, 4).put(replica("a", 2).on("n1"), replica("b", 2).on("n2"), replica("p", 4));
+    assertThat(solve(cluster.problem().withGoal(Goal.FEWEST_NODES))).containsExactly("a>n2", "p>n1");
+  }
+
+  @Test
   void aStopAtAnyMomentLeavesAValidPlanOrNone() {
     FakeCluster given = FakeCluster.oneMove().put(replica("small", 1));
     Set<Integer> placed = new TreeSet<>();

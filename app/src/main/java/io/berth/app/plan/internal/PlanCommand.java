@@ -1,0 +1,134 @@
+package io.berth.app.plan.internal;
+
+import io.berth.app.Console;
+import io.berth.app.ExitCodes;
+import io.berth.app.OptionChecks;
+import io.berth.app.config.PluginRegistry;
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.manifest.IoReason;
+import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.simulate.OutputWriter;
+import io.berth.opsche.solver.Planner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code berth plan}. */
+@Command(
+    name = "plan",
+    header = "Finds the pod moves that place pending pods or empty nodes. Changes nothing.",
+    description = {
+      "",
+      "Reads manifests or a dump as berth simulate does, solves, checks the plan with the scheduler's Filter plugins and the disruption "
+          + "budgets, and prints it. Without --empty or --fewest-nodes, the plan places pending pods.",
+      ""
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  berth plan examples/manifests/fragmented",
+      "  kubectl get nodes,namespaces,pods,priorityclasses,pdb -A -o yaml | berth plan - --empty node-7,node-8",
+      "  berth plan cluster.yaml --fewest-nodes --max-moves 20 --html plan.html",
+      "  berth plan cluster.yaml --solver 'exec:python3 examples/solvers/one_move.py'",
+      "",
+      "Exit status: 0 when the question was answered, also if there is no plan; 2 when the command line or the input cannot be used; "
+          + "1 when the solver failed or its plan was rejected."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    usageHelpAutoWidth = true)
+public final class PlanCommand implements Callable<Integer> {
+  enum Format { TABLE, JSON, YAML }
+
+  @Parameters(paramLabel = "FILE|DIR|-", arity = "1..*", description = "What to read.")
+  private List<String> inputs = new ArrayList<>();
+
+  @Mixin private QuestionOptions question = new QuestionOptions();
+
+  @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", description = "table, json or yaml.")
+  private Format format = Format.TABLE;
+
+  @Option(names = "--html", paramLabel = "FILE", description = "Write a page that shows the nodes before and after the plan.")
+  private @Nullable Path html;
+
+  @Mixin private ProfileOptions profiles = new ProfileOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final Console console;
+  private final PluginRegistry plugins;
+
+  /** Creates the command with the plugins that profiles can use. */
+  public PlanCommand(Console console, PluginRegistry plugins) {
+    this.console = console;
+    this.plugins = plugins;
+  }
+
+  @Override
+  public Integer call() {
+    OptionChecks.refuseEmpty(spec);
+    var problems = new Problems();
+    PlanReport report = plan(problems);
+    if (report != null && report.isAnswered()) {
+      print(report);
+      writePage(report, problems);
+    }
+    console.out().flush();
+    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
+    problems.errors().forEach(error -> console.err().println("error: " + error));
+    if (report != null && !report.isAnswered()) {
+      String prefix = report.result().kind() == Planner.Kind.REJECTED ? "the solver's plan was rejected by " : "";
+      console.err().println("error: " + prefix + Printable.line(report.result().reason()));
+      return ExitCodes.FAILED;
+    }
+    return problems.hasErrors() ? ExitCodes.UNUSABLE : ExitCodes.OK;
+  }
+
+  private @Nullable PlanReport plan(Problems problems) {
+    Question asked = question.read(profiles.ignoresVolumes(), console);
+    List<String> read = Stream.concat(inputs.stream(), Stream.ofNullable(profiles.file()).map(Path::toString)).toList();
+    String unwritable = html == null ? null : IoReason.againstWriting(html, read);
+    if (unwritable != null) {
+      reportUnwritable(unwritable, problems);
+      return null;
+    }
+    SchedulerConfiguration configuration = profiles.read(plugins, problems);
+    return configuration == null ? null : asked.answer(inputs, configuration, console, problems);
+  }
+
+  private void print(PlanReport report) {
+    switch (format) {
+      case TABLE -> console.out().print(PlanText.of(report));
+      case JSON -> OutputWriter.json(PlanTree.of(report), console.out());
+      case YAML -> OutputWriter.yaml(PlanTree.of(report), console.out());
+    }
+  }
+
+  private void writePage(PlanReport report, Problems problems) {
+    if (html != null) {
+      try {
+        Files.writeString(html, PlanPage.of(String.join(", ", inputs), report));
+      } catch (IOException e) {
+        reportUnwritable(IoReason.ofWriting(html, e), problems);
+      }
+    }
+  }
+
+  private void reportUnwritable(String reason, Problems problems) {
+    problems.error(Problem.ofFile(String.valueOf(html), "cannot be written (" + reason + ")", "name a file that can be written"));
+  }
+}

@@ -1,0 +1,107 @@
+package io.berth.app.plan.internal;
+
+import io.berth.app.Console;
+import io.berth.app.manifest.Printable;
+import io.berth.app.timeline.TimeText;
+import io.berth.opsche.plan.Goal;
+import io.berth.opsche.snapshot.Pin;
+import io.berth.opsche.solver.LocalSearch;
+import io.berth.opsche.solver.Problem;
+import io.berth.opsche.solver.ProcessSolver;
+import io.berth.opsche.solver.Solver;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that choose the goal, the solver and its limits. */
+final class QuestionOptions {
+  private static final String EXEC = "exec:";
+  private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
+
+  @Option(names = "--empty", paramLabel = "NODE", split = ",", description = "Move all pods off these nodes, or report what prevents it.")
+  private @Nullable List<String> empty;
+
+  @Option(names = "--fewest-nodes", description = "Find the nodes that can be removed.")
+  private boolean fewestNodes;
+
+  @Option(names = "--max-moves", paramLabel = "N", description = "Move or evict at most N running pods (default: no limit).")
+  private int maxMoves = Integer.MAX_VALUE;
+
+  @Option(
+      names = "--also-move",
+      paramLabel = "KIND",
+      split = ",",
+      description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone.")
+  private List<String> alsoMove = new ArrayList<>();
+
+  @Option(
+      names = "--solver",
+      paramLabel = "SOLVER",
+      description = "local (the default), or exec:COMMAND for a program that reads the problem and writes the plan as JSON.")
+  private String solver = "local";
+
+  @Option(names = "--time-limit", paramLabel = "TIME", description = "The limit of one solver run, such as 500ms or 1m (default: 2s).")
+  private String timeLimit = TimeText.of(Problem.DEFAULT_TIME_LIMIT);
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  Question read(boolean ignoreVolumes, Console console) {
+    if (maxMoves < 0) {
+      throw invalid("--max-moves " + maxMoves + " is negative; give 0 or more.");
+    }
+    Duration limit = TimeText.parse(timeLimit, Instant.MAX)
+        .filter(time -> !time.isZero())
+        .orElseThrow(() -> invalid("--time-limit " + timeLimit + " is not a positive duration; write it like 500ms, 2s or 1m."));
+    return new Question(goal(), solver(console), limit, maxMoves, lifted(ignoreVolumes));
+  }
+
+  private Goal goal() {
+    if (empty == null) {
+      return fewestNodes ? Goal.FEWEST_NODES : Goal.PLACE_PENDING;
+    }
+    if (fewestNodes) {
+      throw invalid("--empty and --fewest-nodes are different questions; give one of them.");
+    }
+    if (empty.isEmpty()) {
+      throw invalid("--empty names no node; write it like --empty node-7,node-8.");
+    }
+    return Goal.empty(empty.stream().map(name -> name.strip().replaceFirst("^node/", "")).toList());
+  }
+
+  private Solver solver(Console console) {
+    if (solver.equals("local")) {
+      return new LocalSearch();
+    }
+    List<String> command = WORD.matcher(solver.startsWith(EXEC) ? solver.substring(EXEC.length()) : "").results()
+        .map(word -> word.group(word.start(1) >= 0 ? 1 : word.start(2) >= 0 ? 2 : 3))
+        .toList();
+    if (command.isEmpty() || command.get(0).isBlank()) {
+      throw invalid("--solver " + solver + " is unknown; use local, or exec:COMMAND such as 'exec:python3 solver.py'.");
+    }
+    return new ProcessSolver(command, line -> console.err().println("solver: " + line));
+  }
+
+  private Set<Pin> lifted(boolean ignoreVolumes) {
+    Set<Pin> lifted = new HashSet<>(ignoreVolumes ? Set.of(Pin.VOLUME_CLAIM) : Set.of());
+    try {
+      alsoMove.forEach(name -> lifted.add(Pin.liftable(name)));
+    } catch (IllegalArgumentException e) {
+      throw invalid("--also-move: " + e.getMessage() + ".");
+    }
+    return lifted;
+  }
+
+  private ParameterException invalid(String message) {
+    return new ParameterException(spec.commandLine(), Printable.line(message));
+  }
+}
