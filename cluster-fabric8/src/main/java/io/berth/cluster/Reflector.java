@@ -45,8 +45,8 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
   private static final int GONE = 410;
   private static final int TOO_MANY_REQUESTS = 429;
 
-  /** Versions expire (410), and a starting server answers 429 until its caches are filled. Only a longer series is reported. */
-  private static final int MAX_ROUTINE_FAILURES = 5;
+  /** Only a longer series of routine failures is reported. */
+  private static final int MAX_ROUTINE_FAILURES = 8;
 
   private static final int MAX_DOUBLINGS = 7;
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(8);
@@ -180,14 +180,18 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
     if (code / 100 == 4 && code != 401 && code != TOO_MANY_REQUESTS) {
       version = null;
     }
-    if (reported == Reason.UNREACHABLE && reason(code) != Reason.UNREACHABLE) {
-      retries = 0; // the server is back
+    if (code == 0) {
+      routineFailures = 0;
     }
-    boolean routine = (code == GONE || code == TOO_MANY_REQUESTS) && routineFailures++ < MAX_ROUTINE_FAILURES;
-    if (!routine) {
+    if (!isRoutine(code) || routineFailures++ >= MAX_ROUTINE_FAILURES) {
       report(reason(code), detail);
     }
     reconnect(Duration.ofSeconds(Math.min(retryAfterSeconds, Transport.REQUEST_LIMIT.toSeconds())));
+  }
+
+  /** Versions expire, and a restarted server answers 403 until it has loaded its roles and 429 until its caches are filled. */
+  private boolean isRoutine(int code) {
+    return code == GONE || code == TOO_MANY_REQUESTS || (code == 403 && synced && reported == Reason.UNREACHABLE);
   }
 
   private Reason reason(int code) {
@@ -201,6 +205,7 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
 
   private void report(Reason reason, String detail) {
     if (reported != reason) {
+      retries = reported == Reason.UNREACHABLE ? 0 : retries;
       reported = reason;
       publish(to -> to.interrupted(new WatchFailure(scope.kind(), reason, detail)));
     }

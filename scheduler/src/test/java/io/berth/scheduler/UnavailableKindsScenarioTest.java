@@ -66,7 +66,8 @@ final class UnavailableKindsScenarioTest {
     assertThat(harness.scheduler().isSynced()).isFalse();
     assertThat(reader.planning().isSynced()).isFalse();
     assertThat(reader.planning().isRunning()).isTrue();
-    assertThat(harness.scheduler().notReadyReason()).contains("access to services.v1 is forbidden (grant list and watch): no way");
+    assertThat(harness.scheduler().notReadyReason())
+        .contains("access to services.v1 is forbidden (if the server has this kind, grant list and watch): no way");
     servicesAppear();
     assertThat(harness.cluster.bindings()).containsExactlyInAnyOrder("q>n1", "p>n1", "later>n1");
     assertThat(harness.scheduler().notReadyReason()).isEmpty();

@@ -56,7 +56,7 @@ final class RecordLiveTest {
       assertThat(RecordingReader.read(file).initial()).hasSize(1);
       server.refuse(".*/pods", 403);
       assertThat(berth(record)).isEqualTo(1);
-      assertThat(err.toString()).contains("access to pods.v1 is forbidden (grant list and watch)");
+      assertThat(err.toString()).contains("access to pods.v1 is forbidden (if the server has this kind, grant list and watch)");
     }
   }
 

@@ -282,6 +282,8 @@ final class RunChecks {
 
   private void terminates(BerthProcess process) throws IOException, InterruptedException {
     expectEquals(0, process.terminate(), "the exit status");
-    expect(!process.said().contains("\tat "), "there is a stack trace in " + process.said());
+    // The warning about a slow task shows a stack on purpose, and a loaded machine can cause it. Any other stack is an exception's.
+    String log = process.said().replaceAll("is blocking the scheduler's thread.*(\n\tat .*)+", "");
+    expect(!log.contains("\tat "), "there is a stack trace in " + process.said());
   }
 }

@@ -34,7 +34,7 @@ public record WatchFailure(ResourceKind<?> kind, Reason reason, String detail) {
   public String message() {
     return switch (reason) {
       case NOT_SERVED -> "the API server does not serve " + kind + " (it needs a newer Kubernetes or a CustomResourceDefinition)";
-      case FORBIDDEN -> "access to " + kind + " is forbidden (grant list and watch): " + detail;
+      case FORBIDDEN -> "access to " + kind + " is forbidden (if the server has this kind, grant list and watch): " + detail;
       case UNREACHABLE -> "the API server is unreachable: " + detail;
       case ERROR -> "cannot watch " + kind + ": " + detail;
     };
