@@ -16,8 +16,11 @@ import io.berth.framework.PodWait;
 import io.berth.framework.PodWait.Stage;
 import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Profile;
+import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.fake.Plugins;
@@ -32,6 +35,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -61,6 +65,19 @@ class HeldPodsScenarioTest {
     @Override
     public CompletionStage<Status> preBind(CycleState state, PodInfo pod, String nodeName, Cancellation cancellation) {
       return work.apply(cancellation);
+    }
+  }
+
+  /** A quota that fills up while the pod is in the queue. */
+  private record LateQuota(String name, AtomicReference<Status> verdict) implements PreEnqueuePlugin, PreFilterPlugin {
+    @Override
+    public Status preEnqueue(PodInfo pod) {
+      return verdict.getAndSet(Status.unresolvable("full"));
+    }
+
+    @Override
+    public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+      return PreFilterDecision.reject(verdict.get());
     }
   }
 
@@ -138,6 +155,14 @@ class HeldPodsScenarioTest {
     start(new Gate("Quota", () -> Status.unschedulable("call " + calls.incrementAndGet())));
     harness.advance(ofSeconds(20));
     assertThat(conditions()).hasSize(4);
+  }
+
+  @Test
+  void podThatAQuotaRejectsInItsCycleIsNeverMarkedUnschedulable() {
+    start(new LateQuota("Quota", new AtomicReference<>(Status.SUCCESS)));
+    assertThat(state().isHeldBy("Quota")).isTrue();
+    harness.advance(ofHours(1));
+    assertThat(conditions()).hasSize(2).allMatch(condition -> condition.startsWith("SchedulingHeld: "));
   }
 
   @Test

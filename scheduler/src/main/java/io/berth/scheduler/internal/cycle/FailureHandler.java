@@ -55,9 +55,10 @@ final class FailureHandler {
       return;
     }
     context.queue().addUnschedulableIfNotPresent(attempt.queued(), latest, failure.rejection());
+    boolean held = context.queue().gateBySoleRejector(attempt.queued(), failure.rejection());
     nominate(attempt, latest, nominating);
     context.observer().attemptFailed(latest, failure.unschedulable(), failure.message());
-    tell(attempt, latest, failure, nominating);
+    tell(attempt, latest, failure, nominating, held);
   }
 
   /** Without a word the nomination stays as it is here, which may be ahead of the pod's status; unless that has changed meanwhile. */
@@ -70,11 +71,11 @@ final class FailureHandler {
     }
   }
 
-  private void tell(Attempt attempt, PodInfo pod, CycleFailure failure, NominatingInfo nominating) {
+  private void tell(Attempt attempt, PodInfo pod, CycleFailure failure, NominatingInfo nominating, boolean held) {
     context
         .cluster()
         .event(pod, null, EventNote.warning("FailedScheduling", "Scheduling", failure.message(), attempt.profile().name()));
     String reason = failure.unschedulable() ? UNSCHEDULABLE : SCHEDULER_ERROR;
-    statuses.notScheduled(pod, reason, failure.message(), nominating);
+    statuses.notScheduled(pod, held ? PodStatusWriter.HELD : reason, failure.message(), nominating);
   }
 }

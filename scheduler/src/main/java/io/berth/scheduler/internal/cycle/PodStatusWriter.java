@@ -40,8 +40,8 @@ final class PodStatusWriter {
   void notScheduled(PodInfo pod, String reason, String message, NominatingInfo nominating) {
     PodCondition old = condition(pod.pod());
     boolean sameStatus = old != null && "False".equals(old.getStatus());
-    boolean wasHeld = HELD.equals(lastReasons.replace(pod.uid(), reason));
-    boolean changed = wasHeld || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
+    String last = reason.equals(HELD) ? lastReasons.put(pod.uid(), reason) : lastReasons.replace(pod.uid(), reason);
+    boolean changed = HELD.equals(last) || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
     String nomination = nomination(pod, nominating);
     if (!changed && nomination == null) {
       return;

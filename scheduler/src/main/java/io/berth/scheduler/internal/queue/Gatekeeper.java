@@ -54,6 +54,12 @@ final class Gatekeeper {
     }
   }
 
+  /** Asks only this plugin, if it serves PreEnqueue; returns whether it gates the pod. */
+  boolean checkOnly(String name, QueuedPod pod) {
+    return plugins.getOrDefault(pod.pod().schedulerName(), List.of()).stream()
+        .anyMatch(plugin -> plugin.name().equals(name) && !ask(plugin, pod, false).isSuccess());
+  }
+
   private Code run(QueuedPod pod, List<PreEnqueuePlugin> mine, boolean sampled) {
     String gate = pod.gatingPlugin();
     for (PreEnqueuePlugin plugin : mine) {

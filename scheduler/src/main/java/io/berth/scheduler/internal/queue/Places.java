@@ -121,6 +121,14 @@ final class Places {
     return true;
   }
 
+  /** Gates a pod of the pool if this plugin's PreEnqueue refuses it. */
+  void gateIfRefused(QueuedPod pod, String plugin) {
+    if (pod.place == QueuePlace.UNSCHEDULABLE && gatekeeper.checkOnly(plugin, pod) && pool.contains(pod)) {
+      pool.reindex(pod);
+      observer.queued(pod.pod(), PendingPod.Place.GATED, QueueEvents.SCHEDULE_ATTEMPT_FAILURE);
+    }
+  }
+
   private void addToPool(QueuedPod pod, String event) {
     pod.sequence = sequence++;
     pool.add(pod);

@@ -199,6 +199,22 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     return true;
   }
 
+  /**
+   * Gates a pod that has just come back, if the only plugin that rejected it now refuses it in PreEnqueue too. This happens when a burst
+   * of pods passes a quota's PreEnqueue before the first of them is charged. The same events wake the pod either way.
+   *
+   * @return whether that plugin gates the pod
+   */
+  public boolean gateBySoleRejector(QueuedPod pod, Rejection by) {
+    if (by.unschedulablePlugins().size() != 1 || !by.pendingPlugins().isEmpty()) {
+      return false;
+    }
+    String plugin = by.unschedulablePlugins().iterator().next();
+    places.gateIfRefused(pod, plugin);
+    settle();
+    return plugin.equals(pod.gatingPlugin());
+  }
+
   private QueueingStrategy strategyAfterAttempt(QueuedPod pod) {
     List<InFlightEvents.Happened> missed = places.inFlight.since(pod.uid());
     if (!pod.hasRejectors() || missed == null) {
