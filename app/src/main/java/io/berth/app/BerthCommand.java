@@ -4,6 +4,7 @@ import io.berth.app.config.PluginRegistry;
 import io.berth.app.manifest.Printable;
 import io.berth.app.plan.internal.PlanCommand;
 import io.berth.app.record.RecordCommand;
+import io.berth.app.resize.internal.ResizeCommand;
 import io.berth.app.run.RunCommand;
 import io.berth.app.simulate.SimulateCommand;
 import io.berth.app.webhook.WebhookCommand;
@@ -32,7 +33,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "0: done",
       "1: something failed that is not the input's fault",
       "2: the command line or the input cannot be used",
-      "3: memory ran out; BERTH_JAVA_OPTS=-Xmx4g gives more"
+      "3: memory ran out; BERTH_JAVA_OPTS=-Xmx4g gives more",
+      "4: resize check: the resize is refused"
     })
 public final class BerthCommand implements Runnable {
 
@@ -43,6 +45,7 @@ public final class BerthCommand implements Runnable {
     COMMANDS.put("plan", PlanCommand::new);
     COMMANDS.put("record", RecordCommand::new);
     COMMANDS.put("run", RunCommand::new);
+    COMMANDS.put("resize", (console, plugins) -> ResizeCommand.create(console, plugins));
     COMMANDS.put("webhook", (console, plugins) -> WebhookCommand.create(console, plugins));
   }
 

@@ -84,6 +84,11 @@ public final class Opsche
     return handle -> new Opsche(handle, SharedParts.join(handle, args, solver, observer));
   }
 
+  /** Adds an observer of the scheduler's runs, which all profiles share. */
+  public void addObserver(PlanObserver observer) {
+    parts.observers().add(Objects.requireNonNull(observer, "observer"));
+  }
+
   /** Returns the state of the scheduler's run, or {@link PlanState#IDLE}. */
   public PlanState state() {
     return enforcer.state();

@@ -10,12 +10,15 @@ import io.berth.opsche.solver.Planner;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.trigger.Trigger;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The parts that the plugins of all profiles share, so that a scheduler has at most one run and one active plan. */
-record SharedParts(OpscheArgs args, Set<String> profiles, SnapshotReader reader, Enforcer enforcer, Trigger trigger) {
+record SharedParts(
+    OpscheArgs args, Set<String> profiles, SnapshotReader reader, Enforcer enforcer, Trigger trigger, List<PlanObserver> observers) {
   private static final Logger LOG = LoggerFactory.getLogger(SharedParts.class);
 
   /** Adds the handle's profile. The first profile's solver and observer serve all of them. */
@@ -36,7 +39,9 @@ record SharedParts(OpscheArgs args, Set<String> profiles, SnapshotReader reader,
     }
     Set<String> profiles = new LinkedHashSet<>();
     SnapshotReader reader = new SnapshotReader(handle, profiles::contains, args.movable());
-    Enforcer enforcer = Enforcer.create(handle, args, new Planner(handle, reader, solver), observer);
-    return new SharedParts(args, profiles, reader, enforcer, Trigger.create(handle, args, reader, enforcer));
+    List<PlanObserver> observers = new CopyOnWriteArrayList<>(List.of(observer));
+    PlanObserver all = event -> observers.forEach(each -> each.changed(event));
+    Enforcer enforcer = Enforcer.create(handle, args, new Planner(handle, reader, solver), all);
+    return new SharedParts(args, profiles, reader, enforcer, Trigger.create(handle, args, reader, enforcer), observers);
   }
 }

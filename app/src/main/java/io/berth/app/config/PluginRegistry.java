@@ -68,6 +68,16 @@ public final class PluginRegistry {
     return with(name, get(name).factory());
   }
 
+  /** As {@link #enabled(String)}, with one argument that overrides the configuration file's. */
+  public PluginRegistry enabled(String name, String argument, Object value) {
+    var factory = get(name).factory();
+    return with(name, given -> {
+      Map<String, Object> args = new LinkedHashMap<>(given);
+      args.put(argument, value);
+      return factory.apply(args);
+    });
+  }
+
   /** Returns the names of all registered plugins. */
   public List<String> names() {
     return List.copyOf(plugins.keySet());

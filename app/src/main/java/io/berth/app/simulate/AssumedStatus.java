@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +41,17 @@ final class AssumedStatus {
     if (pod.getStatus() != null && ("Pending".equals(pod.getStatus().getPhase()) || readiness(pod).isPresent())) {
       return pod;
     }
+    return ready(pod);
+  }
+
+  static Pod ready(Pod pod) {
     return new PodBuilder(pod).editOrNewStatus().withPhase("Running")
         .addNewCondition().withType("Ready").withStatus("True").endCondition()
         .endStatus().build();
   }
 
-  private static Optional<Boolean> readiness(Pod pod) {
-    return pod.getStatus().getConditions().stream()
+  static Optional<Boolean> readiness(Pod pod) {
+    return Stream.ofNullable(pod.getStatus()).flatMap(status -> status.getConditions().stream())
         .filter(condition -> "Ready".equals(condition.getType()))
         .map(condition -> "True".equals(condition.getStatus()) && pod.getMetadata().getDeletionTimestamp() == null)
         .findFirst();
@@ -60,23 +65,30 @@ final class AssumedStatus {
     // "kubectl create pdb --dry-run" writes a status of zeros
     boolean uncounted = !status.hasDisruptionsAllowed() || Objects.equals(status.getExpectedPods(), 0);
     if (uncounted && budget.getSpec() != null) {
-      int expected = (int) (covered(budget, running).count() + covered(budget, input.waiting()).count());
-      int healthy = (int) covered(budget, running).filter(pod -> readiness(pod).orElse(false)).count();
-      int desired = budget.getSpec().getMaxUnavailable() == null
-          ? scaled(budget.getSpec().getMinAvailable(), expected)
-          : Math.max(0, expected - scaled(budget.getSpec().getMaxUnavailable(), expected));
-      status.withExpectedPods(expected).withCurrentHealthy(healthy).withDesiredHealthy(desired);
-      status.withDisruptionsAllowed(Math.max(0, healthy - desired));
+      Stream<Pod> pods = Stream.concat(running.stream(), input.waiting().stream()).map(manifest -> (Pod) manifest.object());
+      return recounted(budget, pods.filter(covers(budget)).toList());
     }
     return status.endStatus().build();
   }
 
-  private static Stream<Pod> covered(PodDisruptionBudget budget, List<Manifest> pods) {
-    Selector selector = Selector.of(budget.getSpec().getSelector());
-    return pods.stream()
-        .map(manifest -> (Pod) manifest.object())
-        .filter(pod -> Objects.equals(pod.getMetadata().getNamespace(), budget.getMetadata().getNamespace()))
-        .filter(pod -> selector.matches(pod.getMetadata().getLabels()));
+  /** Returns the budget with a status counted from the pods that it covers. */
+  static PodDisruptionBudget recounted(PodDisruptionBudget budget, List<Pod> covered) {
+    int expected = covered.size();
+    int healthy = (int) covered.stream().filter(pod -> readiness(pod).orElse(false)).count();
+    int desired = budget.getSpec().getMaxUnavailable() == null
+        ? scaled(budget.getSpec().getMinAvailable(), expected)
+        : Math.max(0, expected - scaled(budget.getSpec().getMaxUnavailable(), expected));
+    return new PodDisruptionBudgetBuilder(budget).withNewStatus()
+        .withObservedGeneration(Objects.requireNonNullElse(budget.getMetadata().getGeneration(), 1L))
+        .withExpectedPods(expected).withCurrentHealthy(healthy).withDesiredHealthy(desired)
+        .withDisruptionsAllowed(Math.max(0, healthy - desired))
+        .endStatus().build();
+  }
+
+  static Predicate<Pod> covers(PodDisruptionBudget budget) {
+    Selector selector = Selector.of(budget.getSpec() == null ? null : budget.getSpec().getSelector());
+    return pod -> Objects.equals(pod.getMetadata().getNamespace(), budget.getMetadata().getNamespace())
+        && selector.matches(pod.getMetadata().getLabels());
   }
 
   /** Percentages round up. A budget without any limit allows no disruption, as on a cluster. */

@@ -3,9 +3,9 @@ package io.berth.app.simulate;
 import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
-import io.berth.app.config.FeatureGatesOption;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.config.internal.ProfileOptions;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
@@ -16,8 +16,6 @@ import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.TimelineText;
 import io.berth.app.timeline.internal.Timeline;
-import io.berth.framework.Profile;
-import io.berth.plugins.volumes.UnsupportedVolumes;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.PluginInputs;
@@ -98,21 +96,9 @@ public class SimulateCommand implements Callable<Integer> {
       description = "Tell what every plugin thinks of this pod on every node; NAME or NAMESPACE/NAME, may be given several times.")
   private List<String> explain = new ArrayList<>();
 
-  @Option(
-      names = "--scheduler-name",
-      paramLabel = "NAME",
-      description = "Schedule the pods that ask for this scheduler, with the default profile; may be given several times.")
-  private List<String> schedulerNames = new ArrayList<>();
+  @Mixin private ProfileOptions profiles = new ProfileOptions();
 
-  @Option(names = "--config", paramLabel = "FILE", description = "A KubeSchedulerConfiguration with the profiles to use.")
-  private @Nullable Path config;
-
-  @Mixin private FeatureGatesOption featureGates = new FeatureGatesOption();
-
-  @Option(
-      names = "--ignore-volumes",
-      description = "Place pods as if they had no volumes. Without it a pod whose volumes matter to scheduling stays pending.")
-  private boolean ignoreVolumes;
+  @Mixin private OpscheOption opsche = new OpscheOption();
 
   @Mixin private TraceOptions trace = new TraceOptions();
 
@@ -204,7 +190,7 @@ public class SimulateCommand implements Callable<Integer> {
 
   /** The names of what is read. */
   protected List<String> read() {
-    Stream<String> options = Stream.of(config, script, replay).filter(Objects::nonNull).map(Path::toString);
+    Stream<String> options = Stream.of(profiles.file(), script, replay).filter(Objects::nonNull).map(Path::toString);
     return Stream.concat(inputs.stream(), options).toList();
   }
 
@@ -212,6 +198,7 @@ public class SimulateCommand implements Callable<Integer> {
     OptionChecks.refuseEmpty(spec);
     trace.check(spec);
     OptionChecks.refuseUnless(replay != null, "--replay", spec, List.of("--replay-mode"));
+    OptionChecks.refuseUnless(replay == null, "manifests or a trace", spec, List.of("--opsche"));
     if (replay == null && !trace.isMadeUp() && inputs.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "Missing required parameter: 'FILE|DIR|-'");
     }
@@ -239,12 +226,12 @@ public class SimulateCommand implements Callable<Integer> {
     if (input == null) {
       return false;
     }
-    var wishes = new Simulation.Wishes(explain, ignoreVolumes, plan, format != Format.TABLE);
+    var wishes = new Simulation.Wishes(explain, profiles.ignoresVolumes(), plan, format != Format.TABLE);
     Report report = Simulation.run(input, world, wishes, console, problems);
     if (report == null) {
       return false;
     }
-    write(recorder, () -> TableReport.of(report, world.resizes().text()), () -> world.resizes().addTo(ReportTree.of(report)));
+    write(recorder, () -> TableReport.of(report, world.sections()), () -> world.withSections(ReportTree.of(report)));
     return writePage(problems);
   }
 
@@ -332,7 +319,7 @@ public class SimulateCommand implements Callable<Integer> {
     if (report == null) {
       return false;
     }
-    write(recorder, report::text, report::tree);
+    write(recorder, () -> world.sections() + report.text(), () -> world.withSections(report.tree()));
     return writePage(problems);
   }
 
@@ -350,15 +337,15 @@ public class SimulateCommand implements Callable<Integer> {
   }
 
   private @Nullable World world(Problems problems) {
-    SchedulerConfiguration configuration = configuration(problems);
+    SchedulerConfiguration configuration = profiles.read(opsche.applyTo(plugins), problems);
     if (configuration == null) {
       return null;
     }
     try {
       boolean looksOn = replay != null && replayMode == RecordingPlayer.Mode.FOLLOW;
-      return looksOn ? World.watching(configuration) : World.of(configuration, pace());
+      return looksOn ? World.watching(configuration) : World.of(opsche.applyTo(configuration, spec), pace());
     } catch (IllegalArgumentException e) {
-      problems.error(Problem.ofFile(config == null ? "the default profile" : config.toString(), String.valueOf(e.getMessage()), ""));
+      problems.error(Problem.ofFile(Objects.toString(profiles.file(), "the default profile"), String.valueOf(e.getMessage()), ""));
       return null;
     }
   }
@@ -371,21 +358,5 @@ public class SimulateCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "--speed " + speed + " is no factor; give a number above 0, such as 1 or 60.");
     }
     return Pace.times(speed, console.nanoTime(), LockSupport::parkNanos);
-  }
-
-  private @Nullable SchedulerConfiguration configuration(Problems problems) {
-    if (config != null && !schedulerNames.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "--config and --scheduler-name do not go together: the file names the schedulers.");
-    }
-    if (schedulerNames.contains("")) {
-      throw new ParameterException(spec.commandLine(), "--scheduler-name is empty; give the name that pods have in spec.schedulerName.");
-    }
-    List<String> names = schedulerNames.isEmpty() ? List.of(Profile.DEFAULT_SCHEDULER_NAME) : schedulerNames.stream().distinct().toList();
-    var read = config == null ? SchedulerConfiguration.ofDefaults(names, plugins) : SchedulerConfiguration.read(config, plugins, problems);
-    if (read == null) {
-      return null;
-    }
-    SchedulerConfiguration gated = read.withGates(featureGates.gates());
-    return ignoreVolumes ? gated.without(UnsupportedVolumes.NAME) : gated;
   }
 }

@@ -60,10 +60,11 @@ final class Simulation {
 
   private void load() {
     var loader = new ClusterLoader(world.cluster(), problems);
+    AssumedStatus assumed = world.plans().isEnabled() ? new AssumedStatus(input) : null; // evictions need the status of budgets
     loader.load(input.classes());
-    loader.load(input.others());
+    loader.load(assumed == null ? input.others() : assumed.others());
     loader.load(input.nodes());
-    loader.load(input.running());
+    loader.load(assumed == null ? input.running() : assumed.running());
     loader.load(input.waiting());
   }
 
@@ -71,7 +72,9 @@ final class Simulation {
     var nodes = new ArrayList<>(input.nodes().stream().map(m -> m.object().getMetadata().getName()).toList());
     Utilisation before = ClusterLoader.utilisation(world.cluster(), nodes, world.requests());
     Devices devicesBefore = devices();
-    Caveats.tellUncountedBudgets(input.others(), problems);
+    if (!world.plans().isEnabled()) {
+      Caveats.tellUncountedBudgets(input.others(), problems);
+    }
     Caveats.tellAbsentConsumers(devicesBefore, input.podKeys(), problems);
     if (usesDevices(wishes.plan.script())) {
       world.runDevices();
@@ -150,7 +153,8 @@ final class Simulation {
   /** What was to be placed; a pod that was deleted and came again counts once. */
   private List<Manifest> wanted(ScriptPlayer player) {
     var wanted = new LinkedHashMap<String, Manifest>();
-    Stream.concat(input.waiting().stream(), player.createdPods().stream())
+    Stream.of(input.waiting(), player.createdPods(), world.plans().replacements())
+        .flatMap(List::stream)
         .forEach(manifest -> wanted.putIfAbsent(manifest.subject(), manifest));
     return List.copyOf(wanted.values());
   }

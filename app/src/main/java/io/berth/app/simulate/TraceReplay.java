@@ -86,8 +86,8 @@ final class TraceReplay {
   private TracedPod ending(Pod pod, Workload workload, Instant start) {
     var meta = pod.getMetadata();
     Instant boundAt = world.boundAt(meta.getNamespace() + "/" + meta.getName());
-    Duration placed = boundAt == null ? null : Duration.between(start, boundAt);
-    String node = pod.getSpec().getNodeName();
+    String node = pod.getSpec().getNodeName(); // none for the replacement of an evicted pod, though its name was bound
+    Duration placed = boundAt == null || node == null ? null : Duration.between(start, boundAt);
     String message = placed == null ? PendingReasons.conditionMessage(pod) : "";
     failed += placed == null ? 1 : 0;
     return new TracedPod(meta.getName(), node == null ? "" : node, workload.arrival(), placed, workload.departure(), message);

@@ -1,5 +1,6 @@
 package io.berth.app.simulate;
 
+import io.berth.opsche.config.Mode;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.simulator.trace.OpenbTrace;
 import java.util.Arrays;
@@ -63,6 +64,13 @@ abstract class WordReader<E extends Enum<E>> implements ITypeConverter<E> {
   static final class OfReplay extends WordReader<RecordingPlayer.Mode> {
     OfReplay() {
       super(RecordingPlayer.Mode.class);
+    }
+  }
+
+  /** The mode of OPSche. */
+  static final class OfOpsche extends WordReader<Mode> {
+    OfOpsche() {
+      super(Mode.class);
     }
   }
 }

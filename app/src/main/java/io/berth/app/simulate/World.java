@@ -60,6 +60,7 @@ final class World {
   private final Duration patience;
   private final EffectiveRequests requests;
   private final ResizeSimulation resizes;
+  private final SimulatedPlans plans;
 
   private final Pace pace;
 
@@ -102,7 +103,8 @@ final class World {
                     .podMaxBackoff(configuration.podMaxBackoff())
                     .manualCycles(watching)
                     .build());
-    configuration.profiles().forEach(profile -> builder.profile(heldDevices.watched(profile)));
+    plans = new SimulatedPlans(cluster, time);
+    configuration.profiles().forEach(profile -> builder.profile(heldDevices.watched(watching ? profile : plans.watched(profile))));
     scheduler = builder.build();
     kinds().forEach(cluster::register);
     preemptions = new Preemptions(cluster, time);
@@ -194,6 +196,7 @@ final class World {
     observer = recorder;
     preemptions.record(recorder);
     resizes.record(recorder::note);
+    plans.record(recorder::note);
     heldDevices.listen(recorder);
     recorder.watch(cluster);
   }
@@ -205,6 +208,20 @@ final class World {
 
   ResizeSimulation resizes() {
     return resizes;
+  }
+
+  SimulatedPlans plans() {
+    return plans;
+  }
+
+  /** Returns the sections that plans, resizes and queues add to a report. */
+  String sections() {
+    return plans.text() + resizes.text();
+  }
+
+  /** Returns the tree of a report with the same sections added. */
+  Map<String, Object> withSections(Map<String, Object> report) {
+    return resizes.addTo(plans.addTo(report));
   }
 
   VirtualTime time() {
@@ -227,13 +244,14 @@ final class World {
   void start() {
     beforeStart.run();
     resizes.watch(kinds());
+    plans.start();
     scheduler.start();
   }
 
   /**
    * Lets time pass until no pod is being tried any more, or those that are tried again and again (since a plugin fails, or there are no
    * nodes) have all been tried since the last binding: nothing else changes here. A pod whose binding waits for something, such as its
-   * devices, is waited for.
+   * devices, is waited for, and so is a plan.
    *
    * @param look called now and then
    */
@@ -246,7 +264,7 @@ final class World {
           look.run();
         }
       }
-      int under = departures == null ? 0 : departures.underWay();
+      int under = (departures == null ? 0 : departures.underWay()) + (plans.isDue() ? 1 : 0);
       if (bound() > before || under > 0) {
         quietSince = time.now();
       }

@@ -24,6 +24,7 @@ class SimulateDocTest {
     assertThat(blocks).hasSizeGreaterThanOrEqualTo(4);
     blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/preemption.md"))));
     blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/opsche.md"))));
+    blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/resize-offline.md"))));
     return blocks.stream().map(block -> DynamicTest.dynamicTest(block.command, () -> run(block))).toList();
   }
 

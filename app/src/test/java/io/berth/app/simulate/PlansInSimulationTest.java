@@ -1,0 +1,85 @@
+package io.berth.app.simulate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code berth simulate} with OPSche in the loop. */
+class PlansInSimulationTest {
+  private static final String FRAGMENTED = "../examples/manifests/fragmented";
+  private static final String ON_FAILURE = "--opsche=scheduling-failure";
+
+  @TempDir private Path folder;
+
+  @ParameterizedTest
+  @CsvSource({
+    "--opsche=scheduling-failure, 0s",
+    "--opsche=periodic, 8s",
+    "--opsche=stable-queue, 8",
+    "--config=../examples/config/opsche.yaml, 0s",
+    "--config=../examples/config/opsche.yaml --opsche=periodic, 8s"
+  })
+  void runGoesOnUntilThePlanIsDone(String options, String start) {
+    Ran ran = Ran.berth(("simulate " + FRAGMENTED + " " + options).split(" ", -1));
+    assertThat(ran.out()).contains("plan 1, " + start, ": done\n", "  place store/search-1 on ").endsWith("2 placed, 0 pending\n");
+    assertThat(ran.err()).isEmpty();
+  }
+
+  @Test
+  void timelineAndPageShowEachState() {
+    Path page = folder.resolve("page.html");
+    Ran ran = Ran.berth("simulate", FRAGMENTED, ON_FAILURE, "--timeline", "-o", "yaml", "--html=" + page);
+    String[] life = {"planSolving", "planValidating", "planEvicting", "planStep", "planActivating", "planRealising", "planDone"};
+    assertThat(ran.out()).containsSubsequence(life).contains("state: done");
+    assertThat(page).content().containsSubsequence(life);
+  }
+
+  @Test
+  void untilEndsTheRunInTheMiddleOfAPlan() {
+    assertThat(Ran.berth("simulate", FRAGMENTED, ON_FAILURE, "--until=10s").out()).contains("0s onwards: evicting", "1 pending");
+  }
+
+  @Test
+  void podsWithClaimsMoveWithoutAFeatureGate() {
+    Ran ran = Ran.berth("simulate", "src/test/resources/plan/shared-gpus.yaml", ON_FAILURE);
+    assertThat(ran.out()).contains(": done\n", "  move ").endsWith(" 0 pending\n");
+  }
+
+  /** Four nodes have one web pod each; each big pod needs a whole node. */
+  @ParameterizedTest
+  @CsvSource({"0, 0, 2", "1, 2, 0"})
+  void budgetCoversPodsPlacedInTheRunAndRecoversAfterAMove(int maxUnavailable, int plans, int pending) throws IOException {
+    String node = "{apiVersion: v1, kind: Node, metadata: {name: n%d}, status: {allocatable: {cpu: 4, pods: 9}}}\n---\n";
+    String spec = "spec: {containers: [{name: c, image: x, resources: {requests: {cpu: %d}}}]}";
+    String web =
+        """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: web}
+        spec: {replicas: 4, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, %s}}
+        ---
+        apiVersion: policy/v1
+        kind: PodDisruptionBudget
+        metadata: {name: web}
+        spec: {maxUnavailable: %d, selector: {matchLabels: {app: web}}}
+        """.formatted(spec.formatted(2), maxUnavailable);
+    String big = "- {at: %s, create: {apiVersion: v1, kind: Pod, metadata: {name: %s}, " + spec.formatted(4) + "}}\n";
+    Path script = Files.writeString(folder.resolve("s.yaml"), big.repeat(2).formatted("1m", "a", "2m", "b"));
+
+    Ran ran = Ran.withStdin(node.repeat(4).formatted(1, 2, 3, 4) + web, "simulate", "-", ON_FAILURE, "--script=" + script);
+
+    assertThat(ran.out()).endsWith(" " + pending + " pending\n");
+    assertThat(ran.out().lines()).filteredOn(line -> line.endsWith(": done")).hasSize(plans);
+  }
+
+  @Test
+  void unknownModeListsTheKnownOnes() {
+    assertThat(Ran.berth("simulate", FRAGMENTED, "--opsche=often").err()).contains("scheduling-failure, periodic or stable-queue");
+  }
+}

@@ -1,0 +1,95 @@
+package io.berth.app.simulate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code berth resize check} on {@code examples/manifests/queues}. */
+class ResizeCheckTest {
+  private static final String POD =
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: duo, namespace: ml, annotations: {pod-group-name: train}}
+      spec:
+        nodeName: elsewhere
+        containers: [{name: a, image: x, resources: {limits: {cpu: %s}}}, {name: b, image: x, resources: {limits: {cpu: %s}}}]
+      """;
+
+  @TempDir private Path folder;
+
+  private static Ran check(String... more) {
+    return Ran.berth(Stream.concat(Stream.of("resize", "check", "../examples/manifests/queues"), Stream.of(more)).toArray(String[]::new));
+  }
+
+  private String file(String name, String text) throws IOException {
+    return Files.writeString(folder.resolve(name), text).toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          -o yaml                                       | 0 | parent: company
+          --pod ml/train --requests cpu=4               | 0 | resize allowed for pod ml/train: it grows by CPU 1
+          --pod train --requests cpu=4001m -o json      | 4 | "reason": "OverLimit"
+          --pod api --requests memory=9Gi               | 4 | quota refuses the resize
+          --pod sweep --requests cpu=9                  | 0 | not scheduled yet
+          --pod api --requests cpu=7                    | 4 | more than the 6 that node ml-1 can allocate
+          --pod api --limits cpu=1                      | 4 | the cpu request 2 is above the limit 1
+          --pod api --limits cpu=2,memory=2Gi           | 4 | from Burstable to Guaranteed
+          --pod nobody --requests cpu=1                 | 2 | there is no pod nobody
+          --pod api                                     | 2 | give either --pod with --requests
+          --pod api -c x --requests cpu=1               | 2 | has no container x, only main
+          --pod api --requests cpu=lots                 | 2 | lots
+          """)
+  void answersWithMessageAndExitStatus(String options, int status, String message) {
+    Ran ran = check(options.split(" ", -1));
+    assertThat(ran.out() + ran.err()).contains(message);
+    assertThat(ran.status()).isEqualTo(status);
+  }
+
+  @Test
+  void proposedPodMayResizeSeveralContainersOnANodeThatIsNotGiven() throws IOException {
+    Ran ran = check(file("old.yaml", POD.formatted("250m", "250m")), "--proposed", file("new.yaml", POD.formatted("500m", "750m")));
+    assertThat(ran.out()).contains("Allocated 3500m + delta 750m = 4250m exceeds limit 4000m");
+  }
+
+  @Test
+  void admissionConfigIsApplied() throws IOException {
+    String config = file("admission.yaml", "spec: {admission: {inPlacePodResize: {blockUpsizeOnBoundedQueues: true}}}");
+    assertThat(check("--pod=train", "--requests=cpu=4", "--admission-config", config).out()).contains("blockUpsizeOnBoundedQueues is on");
+  }
+
+  @Test
+  void pageDrawsEveryQueueAndKeepsTextAsText() throws IOException {
+    String odd =
+        """
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: lost}, spec: {parentQueue: "</script><img>"}}
+        ---
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: loop}, spec: {parentQueue: loop}, status: {allocated: {cpu: 1}}}
+        """;
+    Path page = folder.resolve("queues.html");
+    Ran ran = check(file("odd.yaml", odd), "--pod=train", "--requests=cpu=5", "--html=" + page);
+
+    assertThat(page).content()
+        .contains("[\"CPU\",\"3 + 2 (quota 2, limit 4)\",1,600,400,400,800]", "[\"loop\",\"\",", "[\"lost\",\"\",", "resize refused")
+        .doesNotContain("<img>");
+    assertThat(ran.err()).contains("the status of queue loop reports more than its pods in the input use");
+  }
+
+  @Test
+  void pageNeverOverwritesAnInput() throws IOException {
+    String input = file("old.yaml", POD.formatted(1, 1));
+    assertThat(check(input, "--html", input).status()).isEqualTo(2);
+    assertThat(Path.of(input)).hasContent(POD.formatted(1, 1));
+  }
+}
