@@ -1,0 +1,17 @@
+# The rights that QueueCapacity needs in addition to the role system:kube-scheduler. Change the subject to your scheduler's identity.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: berth-queues}
+rules:
+  - {apiGroups: [scheduling.run.ai], resources: [queues, podgroups], verbs: [list, watch]}
+  - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [list, watch]}
+  # Only for writeQueueStatus:
+  - {apiGroups: [scheduling.run.ai], resources: [queues], verbs: [get]}
+  - {apiGroups: [scheduling.run.ai], resources: [queues/status], verbs: [update]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: berth-queues}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: berth-queues}
+subjects:
+  - {apiGroup: rbac.authorization.k8s.io, kind: User, name: "system:kube-scheduler"}
