@@ -79,6 +79,14 @@ final class QueueConfigurationTest {
   }
 
   @Test
+  void aSimulationWarnsOfOrphansAndGangSettings() throws IOException {
+    String cluster = CLUSTER.replace("futureField: 1", "parentQueue: lost").replace("minMember: 1", "minMember: 3, minSubGroup: 1");
+
+    assertThat(withExampleConfig("perContainer", "upstream").with("cluster.yaml", cluster).run(Berth.command(), SIMULATE).out())
+        .contains("warning: queue team is an orphan", "minSubGroup is ignored", "minMember is 3, but only 1 of its 2 pods");
+  }
+
+  @Test
   void anUnknownRuleOrArgumentIsRefused() throws IOException {
     assertThat(withExampleConfig("perContainer", "kai").run(Berth.command(), SIMULATE).refused())
         .contains("effectiveRequests: unknown rule \"kai\"; use one of [upstream, perContainer]");

@@ -11,6 +11,7 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.Finding;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.KubeletOptions;
 import io.berth.simulator.ResizeRule;
@@ -175,7 +176,17 @@ public final class ResizeSimulation {
         refusals.append(TimeText.of(attempt.at)).append(": ").append(Printable.line(attempt.verdict.message())).append('\n');
       }
     }
-    return (attempts.isEmpty() ? "" : "Resizes\n" + table + refusals + "\n") + (queuesEnabled ? "Queues\n" + report().table() + "\n" : "");
+    return (attempts.isEmpty() ? "" : "Resizes\n" + table + refusals + "\n") + (queuesEnabled ? queuesText() : "");
+  }
+
+  private String queuesText() {
+    var text = new StringBuilder("Queues\n").append(report().table());
+    findings().forEach(finding -> text.append("warning: ").append(Printable.line(finding)).append('\n'));
+    return text.append('\n').toString();
+  }
+
+  private List<String> findings() {
+    return queues.accounting().findings().stream().map(Finding::message).toList();
   }
 
   /** Returns the report's tree with the same sections added. */
@@ -186,6 +197,7 @@ public final class ResizeSimulation {
     }
     if (queuesEnabled) {
       tree.put("queues", report().entries());
+      tree.put("queueWarnings", findings());
     }
     return tree;
   }
