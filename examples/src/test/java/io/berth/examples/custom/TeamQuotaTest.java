@@ -75,6 +75,18 @@ final class TeamQuotaTest {
   }
 
   @Test
+  void aPodThatWasQueuedBeforeItsQuotaArrivedIsHeld() {
+    Scenario.withNodes(node("n1").cpu("8"))
+        .using("TeamQuota", TeamQuota::new)
+        .options(options -> options.manualCycles(true))
+        .arrives(web("a"))
+        .when("the quota arrives", stage -> stage.create(quota("500m")))
+        .cycle()
+        .then(stage -> assertThat(stage.pod("a")).isGatedBy("TeamQuota").isHeldBecause("quota of 500m CPU"))
+        .run();
+  }
+
+  @Test
   void anInvalidQuotaHoldsPodsUntilItIsCorrected() {
     withQuota("two")
         .arrives(web("a"))
