@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,8 @@ public final class ResizeInformers implements AutoCloseable {
   private final List<Feed<?>> feeds = new CopyOnWriteArrayList<>();
   private final List<ClusterEvents.Watch> watches = new CopyOnWriteArrayList<>();
   private final List<Feed<?>> accounted;
+  /** An outage interrupts all watches with the same message, which is reported once. */
+  private final AtomicReference<String> lastFailure = new AtomicReference<>("");
   private volatile @Nullable String problem;
 
   /** Creates informers that are not started yet. {@code warnings} is called on the threads of the watches. */
@@ -134,14 +137,17 @@ public final class ResizeInformers implements AutoCloseable {
       }
       if (optional && failure.reason() == WatchFailure.Reason.NOT_SERVED) { // a cluster without KAI
         up.remove(kind);
-      } else {
-        up.set(0, kind);
+        return;
+      }
+      up.set(0, kind);
+      if (!failure.message().equals(lastFailure.getAndSet(failure.message()))) {
         warnings.accept(failure.message() + "; retrying");
       }
     }
 
     @Override
     public void resumed() {
+      lastFailure.set("");
       up.set(1, kind);
     }
 

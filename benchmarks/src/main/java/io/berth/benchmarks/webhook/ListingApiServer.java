@@ -17,7 +17,8 @@ final class ListingApiServer implements AutoCloseable {
     this.workload = workload;
     this.port = vertx.createHttpServer()
         .webSocketHandler(watch -> {})
-        .requestHandler(request -> request.response().putHeader("Content-Type", "application/json").end(answer(request)))
+        .requestHandler(request -> vertx.executeBlocking(() -> answer(request), false)
+            .onSuccess(body -> request.response().putHeader("Content-Type", "application/json").end(body)))
         .listen(0, "127.0.0.1").await().actualPort();
   }
 

@@ -22,13 +22,13 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class QueueWorkload {
   private static final int MAX_DISTINCT_REVIEWS = 4000;
-  private static final int LISTED_VARIABLES = 20;
 
   private final int queues;
   private final int pods;
   private final int roots;
   private final int inner;
-  private final String template;
+  private final String listedPod;
+  private final String reviewedPod;
 
   /** A whole HTTP request, the size of its body, and the UID and verdict of the right answer. */
   @SuppressWarnings("ArrayRecordComponent") // written to the socket as it is; never compared
@@ -40,7 +40,9 @@ final class QueueWorkload {
     this.roots = Math.max(1, queues / 100);
     this.inner = Math.max(2, queues / 10);
     try (InputStream in = requireNonNull(QueueWorkload.class.getResourceAsStream("pod.json"))) {
-      this.template = new String(in.readAllBytes(), UTF_8).replaceAll("\\s", "");
+      String template = new String(in.readAllBytes(), UTF_8).replaceAll("\\s", "");
+      this.listedPod = withVariables(template, 20);
+      this.reviewedPod = withVariables(template, 3);
     }
   }
 
@@ -51,7 +53,7 @@ final class QueueWorkload {
 
   String object(String kind, int index) {
     if (kind.equals("pods")) {
-      return pod(index, 1, LISTED_VARIABLES);
+      return pod(listedPod, index, 1);
     }
     HasMetadata object = kind.equals("queues") ? queue(index)
         : KaiPodGroup.of("team", "job-" + index, "queue-" + leafOf(index)).withPreemptibility("non-preemptible");
@@ -83,11 +85,14 @@ final class QueueWorkload {
     return pod % 5 != 4;
   }
 
-  private String pod(int index, int cpu, int variables) {
+  private static String pod(String template, int index, int cpu) {
     return template.replace("$ID", Long.toString(100_000_000_000L + index))
         .replace("$ANNOTATION", hasGroup(index) ? "\"pod-group-name\":\"job-" + index / 5 + "\"" : "")
-        .replace("$CPU", Integer.toString(cpu))
-        .replace("$ENV_VALUES", numbered("{\"name\":\"SETTING_#\",\"value\":\"value-#\"}", variables))
+        .replace("$CPU", Integer.toString(cpu));
+  }
+
+  private static String withVariables(String template, int variables) {
+    return template.replace("$ENV_VALUES", numbered("{\"name\":\"SETTING_#\",\"value\":\"value-#\"}", variables))
         .replace("$ENV_FIELDS", numbered("\"k:{\\\"name\\\":\\\"SETTING_#\\\"}\":{\".\":{},\"f:name\":{},\"f:value\":{}}", variables));
   }
 
@@ -101,7 +106,8 @@ final class QueueWorkload {
         {"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"%s","kind":{"group":"","version":"v1","kind":"Pod"},\
         "resource":{"group":"","version":"v1","resource":"pods"},"subResource":"resize","namespace":"team","operation":"UPDATE",\
         "userInfo":{"username":"vpa-updater","groups":["system:authenticated"]},"object":%s,"oldObject":%s,"dryRun":false,\
-        "options":{"kind":"UpdateOptions","apiVersion":"meta.k8s.io/v1"}}}""".formatted(uid, pod(pod, cpu, 3), pod(pod, 1, 3));
+        "options":{"kind":"UpdateOptions","apiVersion":"meta.k8s.io/v1"}}}"""
+        .formatted(uid, pod(reviewedPod, pod, cpu), pod(reviewedPod, pod, 1));
     String request = "POST " + ResizeReviewHandler.PATH + "?timeout=10s HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
         + "Content-Length: " + body.length() + "\r\n\r\n" + body;
     return new Review(request.getBytes(UTF_8), body.length(), uid, cpu == 2 || !hasGroup(pod));
