@@ -113,7 +113,7 @@ final class Dispatcher {
       this.request = request;
       this.timer = vertx.setTimer(limits.requestTimeout().toMillis(), id -> timeOut());
       uploads++;
-      request.handler(this::append).exceptionHandler(failure -> release()).endHandler(end -> complete(handler));
+      request.handler(this::append).exceptionHandler(failure -> end()).endHandler(done -> complete(handler));
     }
 
     private void append(Buffer chunk) {
@@ -131,9 +131,8 @@ final class Dispatcher {
     }
 
     private void complete(Function<byte[], Reply> handler) {
-      vertx.cancelTimer(timer);
       Buffer received = body;
-      release();
+      end();
       if (received != null) {
         try {
           send(request, handler.apply(received.getBytes()));
@@ -152,6 +151,11 @@ final class Dispatcher {
     void refuse(Reply reply) {
       release();
       send(request, reply);
+    }
+
+    private void end() {
+      vertx.cancelTimer(timer);
+      release();
     }
 
     private void release() {
