@@ -1,6 +1,7 @@
 package io.berth.scenario;
 
 import io.berth.framework.cluster.Cluster;
+import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.EvictionOutcome;
@@ -77,10 +78,14 @@ final class ObservedCluster implements Cluster {
     return whileAlive(
         () -> {
           world.story().tell("scheduler evicts " + pod.name());
+          world.observe(observer -> observer.evicting(world, pod, process.known));
           return cluster.evict(pod, gracePeriodSeconds).thenApply(
               outcome -> {
                 if (outcome instanceof EvictionOutcome.Evicted) {
                   world.removes(pod.name());
+                }
+                if (process.isAlive()) {
+                  world.observe(observer -> observer.evictionAnswered(world, pod, outcome, process.known));
                 }
                 return outcome;
               });

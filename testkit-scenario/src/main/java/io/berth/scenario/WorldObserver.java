@@ -1,5 +1,6 @@
 package io.berth.scenario;
 
+import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
@@ -29,6 +30,12 @@ public interface WorldObserver {
 
   /** A binding was answered. */
   default void bound(World world, ObjectRef<Pod> pod, String nodeName, WriteOutcome<Pod> outcome, KnownCluster known) {}
+
+  /** Called before the scheduler requests an eviction. */
+  default void evicting(World world, ObjectRef<Pod> pod, KnownCluster known) {}
+
+  /** Called with the answer to an eviction, unless the scheduler has crashed meanwhile. */
+  default void evictionAnswered(World world, ObjectRef<Pod> pod, EvictionOutcome outcome, KnownCluster known) {}
 
   /** Another object than a pod is about to be created, or written anew, itself or its status. */
   default void writing(World world, HasMetadata object, KnownCluster known) {}

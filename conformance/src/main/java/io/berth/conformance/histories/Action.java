@@ -15,6 +15,11 @@ public sealed interface Action {
     /** Does it. A request that the cluster refuses is told in the story. */
     void happen(RunningHistory history);
 
+    /** Returns the actions that are carried out just before this one. */
+    default List<Action> preparations() {
+      return List.of();
+    }
+
     /** Plainer actions, each strictly plainer. */
     default List<Action> simpler() {
       return List.of();

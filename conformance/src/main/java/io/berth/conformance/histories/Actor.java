@@ -42,8 +42,10 @@ final class Actor {
 
   void act(Action action) {
     world.story().tell(action.toString());
+    history.themes().forEach(theme -> theme.before(action));
     try {
       if (action instanceof Action.OfTheme own) {
+        own.preparations().forEach(this::act);
         own.happen(history);
       } else if (!onNodes(action) && !onPods(action) && !onScheduler(action)) {
         onFaults(action);

@@ -1,13 +1,15 @@
 package io.berth.conformance.histories;
 
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs many histories, several at once, each on one thread; tells of those that fail in the order of their seeds. */
@@ -19,6 +21,7 @@ final class Batch {
   private final PrintStream out;
   private final AtomicLong next = new AtomicLong();
   private final AtomicLong events = new AtomicLong();
+  private final Map<String, Long> counts = new ConcurrentSkipListMap<>();
 
   Batch(CommandLine command, PrintStream out) {
     this.command = command;
@@ -40,6 +43,7 @@ final class Batch {
     if (told > TOLD) {
       out.println("and " + (told - TOLD) + " more");
     }
+    counts.forEach((name, count) -> out.printf("%8d %s%n", count, name));
     out.printf("%d histories, %d events, %.1f s, %.1f histories a second%n", command.count(), events.get(), seconds, command.count() / seconds);
     out.println((command.count() - failures.size()) + " passed, " + failures.size() + " failed");
     return failures.size();
@@ -72,6 +76,7 @@ final class Batch {
       long seed = command.seed() + i;
       HistoryRun.Result result = HistoryRun.of(HistoryGenerator.of(seed, command.options()));
       events.addAndGet(result.events());
+      result.counts().forEach((name, count) -> counts.merge(name, count, Long::sum));
       if (!result.passed()) {
         synchronized (failures) {
           failures.put(seed, result);

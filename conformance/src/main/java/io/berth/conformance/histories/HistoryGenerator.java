@@ -87,7 +87,11 @@ final class HistoryGenerator {
       add(0, Duration.ZERO, new Action.AddPodOn(pod, "n" + random.nextInt(nodeCount)));
     }
     add(0, Duration.ZERO, new Action.Start());
-    int most = podCount + random.nextInt(10, 50);
+    int others = random.nextInt(10, 50);
+    for (ThemeDraft theme : themes) {
+      others = theme.steps(others);
+    }
+    int most = podCount + others;
     for (int i = 0; i < most || podNames < podCount; i++) {
       next(podCount);
     }

@@ -16,9 +16,10 @@ import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a history from its start to its end, or to the first thing that does not hold. */
@@ -35,8 +36,15 @@ final class HistoryRun {
    * @param message what was wrong
    * @param story what happened
    * @param events how many events were run
+   * @param counts the cases that the themes counted
    */
-  record Result(@Nullable String rule, String message, String story, long events) {
+  record Result(@Nullable String rule, String message, String story, long events, Map<String, Long> counts) {
+    static Result of(@Nullable String rule, String message, World world, List<ThemeRun> themes) {
+      Map<String, Long> counts = new TreeMap<>();
+      themes.forEach(theme -> counts.putAll(theme.counts()));
+      return new Result(rule, message, world.story().toString(), world.time().eventsRun(), counts);
+    }
+
     boolean passed() {
       return rule == null;
     }
@@ -45,6 +53,7 @@ final class HistoryRun {
   static Result of(History history) {
     List<ThemeRun> themes = history.themes().stream().map(Theme::run).toList();
     themes.forEach(theme -> theme.meet(themes.stream().filter(other -> other != theme).toList()));
+    themes.forEach(theme -> theme.configure(history.seed()));
     NaiveFit fit = new NaiveFit(themes);
     WaitingChecks waiting = new WaitingChecks(fit, history.flushes());
     NaiveChecks naive = new NaiveChecks(fit, waiting, asks(history), themes);
@@ -69,11 +78,11 @@ final class HistoryRun {
         actor.act(step.action());
       }
       world.close();
-      return new Result(null, "", world.story().toString(), world.time().eventsRun());
+      return Result.of(null, "", world, themes);
     } catch (InvariantViolation violation) {
-      return new Result(violation.rule(), violation.what(), world.story().toString(), world.time().eventsRun());
+      return Result.of(violation.rule(), violation.what(), world, themes);
     } catch (RuntimeException failure) {
-      return new Result("exception", failure.toString(), world.story().toString(), world.time().eventsRun());
+      return Result.of("exception", failure.toString(), world, themes);
     }
   }
 
@@ -111,13 +120,15 @@ final class HistoryRun {
     }
     SchedulerOptions.Builder options = SchedulerOptions.builder().podMaxInUnschedulablePodsDuration(history.flushes() ? SOON : NEVER);
     FeatureGates gates = FeatureGates.defaults();
+    // The checks in SlowPlugins need the cluster as Filter saw it, so they run before DynamicResources waits for its writes.
+    List<String> postFilters = List.of(DefaultPreemption.NAME, SlowPlugins.NAME);
     for (ThemeRun theme : themes) {
       theme.enable(profile);
       theme.choose(options);
       gates = theme.gates(gates);
+      postFilters = theme.firstPostFilters(postFilters);
     }
-    // The checks in SlowPlugins need the cluster as Filter saw it, so they run before DynamicResources waits for its writes.
-    profile.firstAt(ExtensionPoint.POST_FILTER, Stream.of(DefaultPreemption.NAME, SlowPlugins.NAME).filter(profile::isEnabled).toList());
+    profile.firstAt(ExtensionPoint.POST_FILTER, postFilters.stream().filter(profile::isEnabled).toList());
     return WorldSettings.defaults()
         .withProfile(profile.build())
         .withSeed(history.seed())

@@ -163,7 +163,7 @@ final class PreemptionTheme implements Theme {
     }
   }
 
-  /** Pods of the app have a budget of so many disruptions. */
+  /** Pods of the app have a budget of so many disruptions. No controller runs, so its status always counts as current. */
   record SetBudget(String name, String app, int allowed) implements Action.OfTheme {
     @Override
     public void happen(RunningHistory history) {
@@ -174,7 +174,7 @@ final class PreemptionTheme implements Theme {
               .withMaxUnavailable(new IntOrString(allowed))
               .withNewSelector().addToMatchLabels("app", app).endSelector()
               .endSpec()
-              .withNewStatus().withDisruptionsAllowed(allowed).endStatus()
+              .withNewStatus().withDisruptionsAllowed(allowed).withObservedGeneration(Long.MAX_VALUE).endStatus()
               .build());
     }
   }

@@ -27,6 +27,11 @@ public interface ThemeDraft {
     return pod;
   }
 
+  /** Returns the number of steps beside those that add pods, given the usual number. */
+  default int steps(int usual) {
+    return usual;
+  }
+
   /** Of 100 steps so many are about the theme. */
   int share();
 

@@ -9,6 +9,7 @@ import io.berth.scheduler.SchedulerOptions;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,22 @@ public interface ThemeRun {
 
   /** Adds plugins to the profile, which starts as the default one. Called once, before {@link #begin}. */
   default void enable(Profile.Builder profile) {}
+
+  /** Called with the history's seed before the profile is made, for a theme whose histories differ in their configuration. */
+  default void configure(long seed) {}
+
+  /** Returns the plugins that run first at PostFilter, in order, given those of the other themes. */
+  default List<String> firstPostFilters(List<String> plugins) {
+    return plugins;
+  }
+
+  /** Called before each action of the history. */
+  default void before(Action action) {}
+
+  /** Returns how often each notable case occurred. The command prints the sums, to show what the histories cover. */
+  default Map<String, Long> counts() {
+    return Map.of();
+  }
 
   /** Changes the scheduler's options. Called once, before {@link #begin}. */
   default void choose(SchedulerOptions.Builder options) {}

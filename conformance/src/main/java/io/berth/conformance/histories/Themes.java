@@ -12,6 +12,7 @@ final class Themes {
   private static final Map<String, Supplier<Theme>> ALL = new TreeMap<>(Map.of("dra", () -> new DraTheme(false), "dra-alpha", () -> new DraTheme(true)));
 
   static {
+    ALL.put(OpscheTheme.NAME, OpscheTheme::new);
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
     ALL.put(QueuesTheme.NAME, QueuesTheme::new);
   }
@@ -30,6 +31,9 @@ final class Themes {
     }
     if (themes.stream().filter(DraTheme.class::isInstance).count() > 1) {
       throw new IllegalArgumentException("dra-alpha is dra, and more: only one of them");
+    }
+    if (themes.size() > 1 && themes.contains(new OpscheTheme())) {
+      throw new IllegalArgumentException("opsche cannot be combined with other themes; it enables preemption by itself");
     }
     return themes;
   }

@@ -1,0 +1,41 @@
+package io.berth.conformance.histories;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.berth.opsche.enforce.PlanState;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A few histories with plans; {@code conformance/histories --with opsche} runs any number. */
+final class OpscheHistoriesPropertyTest {
+  private static HistoryRun.Result run(long seed) {
+    return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named("opsche"))));
+  }
+
+  @Test
+  void everyRuleHoldsWhileRunsEndInEveryWay() {
+    Set<String> cases = new TreeSet<>();
+    for (long seed = 1; seed <= 36; seed++) {
+      HistoryRun.Result result = run(seed);
+      assertThat(result.message()).as("conformance/histories --with opsche --count 1 --seed %d", seed).isEmpty();
+      cases.addAll(result.counts().keySet());
+    }
+    Stream.of(PlanState.values()).filter(PlanState::isEnd)
+        .forEach(end -> assertThat(cases).as("%s", end).anyMatch(name -> name.startsWith("runs ended") && name.contains(": " + end)));
+    assertThat(cases).contains("evictions: Evicted", "pods placed by a plan", "restarts while evicting");
+  }
+
+  @Test
+  void theSameSeedGivesTheSameHistory() {
+    HistoryRun.Result first = run(3);
+    assertThat(run(3)).isEqualTo(first);
+  }
+
+  @Test
+  void otherThemesAreRefused() {
+    assertThatIllegalArgumentException().isThrownBy(() -> Themes.named("dra,opsche")).withMessageContaining("cannot be combined");
+  }
+}
