@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Compares what the cache says in several places, and its sums with sums made afresh. */
 final class CacheViolations {
@@ -43,10 +44,14 @@ final class CacheViolations {
         podsInSnapshot += entry.inSnapshot.pods().size();
       }
     }
-    check(nodes == tree.size(), nodes + " nodes, but " + tree.size() + " in the tree");
-    check(inSnapshot == snapshot.nodes().size(), "the snapshot has " + snapshot.nodes().size() + " nodes, not " + inSnapshot);
-    check(podsInSnapshot == snapshot.podCount(), "the snapshot counts " + snapshot.podCount() + " pods, not " + podsInSnapshot);
+    totals(nodes, inSnapshot, podsInSnapshot);
     return List.copyOf(found);
+  }
+
+  private void totals(int nodes, int inSnapshot, int podsInSnapshot) {
+    check(nodes == tree.size(), () -> nodes + " nodes, but " + tree.size() + " in the tree");
+    check(inSnapshot == snapshot.nodes().size(), () -> "the snapshot has " + snapshot.nodes().size() + " nodes, not " + inSnapshot);
+    check(podsInSnapshot == snapshot.podCount(), () -> "the snapshot counts " + snapshot.podCount() + " pods, not " + podsInSnapshot);
   }
 
   private void pods() {
@@ -54,46 +59,45 @@ final class CacheViolations {
       NodeEntry entry = entries.get(pod.nodeName());
       check(
           entry != null && entry.info.pod(pod.uid()) == pod,
-          "pod " + pod.key() + " is not on its node " + pod.nodeName());
+          () -> "pod " + pod.key() + " is not on its node " + pod.nodeName());
     }
     for (PodInfo pod : assumed.values()) {
-      check(pods.get(pod.uid()) == pod, "assumed pod " + pod.key() + " is not a pod of the cache");
+      check(pods.get(pod.uid()) == pod, () -> "assumed pod " + pod.key() + " is not a pod of the cache");
     }
   }
 
   private void sums(NodeEntry entry) {
     NodeInfo fresh = NodeInfo.missing(entry.name);
     for (PodInfo pod : entry.info.pods()) {
-      check(pods.get(pod.uid()) == pod, "node " + entry.name + " has pod " + pod.key() + ", which the cache has not");
+      check(pods.get(pod.uid()) == pod, () -> "node " + entry.name + " has pod " + pod.key() + ", which the cache has not");
       fresh = fresh.withPod(pod);
     }
     NodeInfo info = entry.info;
-    if (!fresh.requested().equals(info.requested())) { // the words would cost more than the question
-      check(false, entry.name + " requests " + info.requested() + ", not " + fresh.requested());
-    }
+    var sum = fresh.requested();
+    check(sum.equals(info.requested()), () -> entry.name + " requests " + info.requested() + ", not " + sum);
     check(
         fresh.nonZeroRequestedMilliCpu() == info.nonZeroRequestedMilliCpu()
             && fresh.nonZeroRequestedMemory() == info.nonZeroRequestedMemory(),
-        entry.name + ": the non-zero requests are not those of its pods");
+        () -> entry.name + ": the non-zero requests are not those of its pods");
     check(
         fresh.podsWithAffinity().size() == info.podsWithAffinity().size()
             && fresh.podsWithRequiredAntiAffinity().size() == info.podsWithRequiredAntiAffinity().size(),
-        entry.name + ": the pods with affinity are not those of its pods");
+        () -> entry.name + ": the pods with affinity are not those of its pods");
   }
 
   private void snapshotOf(NodeEntry entry) {
-    check(snapshot.node(entry.name) == entry.inSnapshot, "the snapshot of " + entry.name + " is not the noted one");
+    check(snapshot.node(entry.name) == entry.inSnapshot, () -> "the snapshot of " + entry.name + " is not the noted one");
     if (!entry.dirty) {
       check(
           entry.inSnapshot == (entry.hasNode() ? entry.info : null),
-          entry.name + " differs from the snapshot and is not marked as changed");
-      check(!entry.isVoid(), entry.name + " is kept for nothing");
+          () -> entry.name + " differs from the snapshot and is not marked as changed");
+      check(!entry.isVoid(), () -> entry.name + " is kept for nothing");
     }
   }
 
-  private void check(boolean holds, String otherwise) {
+  private void check(boolean holds, Supplier<String> otherwise) {
     if (!holds) {
-      found.add("cache: " + otherwise);
+      found.add("cache: " + otherwise.get());
     }
   }
 }
