@@ -254,6 +254,37 @@ class EnforcementScenarioTest {
     assertThat(w.nodesOf("s")).containsExactly("n1", "n1", "n2", "n2");
   }
 
+  /** The queue prefers {@code counted}, whose arrival on n1 would keep {@code picky} off its planned node. */
+  private void pickyBeforeCounted(PodFixture picky, String node) {
+    w.args.mode(Mode.PERIODIC);
+    w.profile = builder -> builder.disable("DefaultPreemption");
+    w.solver = PlanWorld.proposing("a-0>n3", "a-1>n3", "picky>" + node, "counted>n1");
+    w.start(node("n1").cpu("2").label("rack", "1"), node("n2").cpu("2").label("rack", "2"), node("n3").cpu("4"));
+    w.workload(pod("a").cpu("2"), "n1", "n2");
+    w.create(picky.cpu("1").label("app", "s")).create(only("n1", pod("counted").cpu("1").label("app", "s").priority(9)));
+  }
+
+  @Test
+  void podsTiedBySpreadArriveInTheValidatedOrder() {
+    pickyBeforeCounted(pod("picky").spreadConstraint(1, "rack", "DoNotSchedule", matching("app", "s")), "n1");
+    assertThat(w.settle().firstEnd()).isEqualTo("done: ");
+  }
+
+  @Test
+  void podsTiedByAffinityArriveInTheValidatedOrder() {
+    pickyBeforeCounted(pod("picky").podAffinityIn("app", "rack", AffinityKind.REQUIRED, "s"), "n2");
+    assertThat(w.settle().firstEnd()).isEqualTo("done: ");
+  }
+
+  @Test
+  void aPodThatNoLongerFitsLosesItsTurn() {
+    pickyBeforeCounted(pod("picky").podAffinityIn("app", "rack", AffinityKind.REQUIRED, "s"), "n2");
+    w.after(9).world.cluster().update(w.world.cluster().node("n2").edit().editSpec().withUnschedulable(true).endSpec().build());
+
+    assertThat(w.after(11).plugin.state()).isEqualTo(REALISING);
+    assertThat(w.nodesOf("counted")).containsExactly("n1");
+  }
+
   @Test
   void anActivationIsNotLostWhileThePodIsInItsFailingCycle() {
     w.solver = PlanWorld.proposing("four>n1");

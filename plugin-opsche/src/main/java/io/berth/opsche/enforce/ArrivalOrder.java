@@ -1,41 +1,78 @@
 package io.berth.opsche.enforce;
 
+import io.berth.framework.model.AffinityTerm;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.model.SpreadConstraint;
+import io.berth.framework.selector.Selector;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * The turns of pods that ask for different devices on one node. The allocator takes the first devices that fit, so such pods are known to
- * fit only in the order in which the plan was validated. All other pods may arrive in any order.
+ * The turns of pods that are known to fit only in the order in which the plan was validated: pods that ask for different devices on one
+ * node, since the allocator takes the first devices that fit, and pods tied together by a hard spread constraint or a required affinity,
+ * which are checked on arrival only. Each such group is a line. All lines follow the plan's order, so they cannot deadlock.
  */
 final class ArrivalOrder {
-  private final Map<String, Deque<Step>> lines = new HashMap<>();
+  private final Set<String> deviceNodes = new HashSet<>();
+  private final Map<Step, List<Deque<Step>>> linesByStep = new HashMap<>();
 
   ArrivalOrder(Plan plan) {
-    for (Step step : plan.arrivals()) {
+    List<Step> arrivals = plan.arrivals();
+    Map<String, List<Step>> deviceUsers = new LinkedHashMap<>();
+    Map<Selector, Set<Step>> subjects = new LinkedHashMap<>();
+    for (Step step : arrivals) {
       if (!step.pod().devices().demands().isEmpty()) {
-        lines.computeIfAbsent(step.to(), node -> new ArrayDeque<>()).add(step);
+        deviceUsers.computeIfAbsent(step.to(), node -> new ArrayList<>()).add(step);
       }
+      countedBy(step.pod().info()).forEach(selector -> subjects.computeIfAbsent(selector, key -> new HashSet<>()).add(step));
     }
-    lines.values().removeIf(line -> line.stream().map(step -> step.pod().devices().demands()).distinct().count() == 1);
+    deviceUsers.forEach((node, steps) -> {
+      if (steps.stream().map(step -> step.pod().devices().demands()).distinct().count() > 1) {
+        deviceNodes.add(node);
+        addLine(steps);
+      }
+    });
+    subjects.forEach((selector, steps) ->
+        addLine(arrivals.stream().filter(step -> steps.contains(step) || selector.matches(step.pod().info().labels())).toList()));
   }
 
-  boolean mattersOn(String node) {
-    return lines.containsKey(node);
+  /** Returns the selectors of the pods whose number decides where this pod fits. Ignoring namespaces only makes a line longer. */
+  private static Stream<Selector> countedBy(PodInfo pod) {
+    Stream<Selector> spread = pod.topologySpreadConstraints().stream()
+        .filter(constraint -> constraint.whenUnsatisfiable().equals(SpreadConstraint.DO_NOT_SCHEDULE))
+        .map(SpreadConstraint::mergedSelector);
+    return Stream.concat(spread, pod.requiredAffinityTerms().stream().map(AffinityTerm::selector));
+  }
+
+  private void addLine(List<Step> steps) {
+    Deque<Step> line = new ArrayDeque<>(steps);
+    steps.forEach(step -> linesByStep.computeIfAbsent(step, key -> new ArrayList<>()).add(line));
+  }
+
+  boolean decidesDevicesOn(String node) {
+    return deviceNodes.contains(node);
   }
 
   boolean mustWait(Step step) {
-    Deque<Step> line = lines.get(step.to());
-    return line != null && !step.equals(line.peek()) && line.contains(step);
+    List<Deque<Step>> lines = linesByStep.get(step);
+    return lines != null && lines.stream().anyMatch(line -> !step.equals(line.peek()));
   }
 
-  /** Takes the step out of its line. Returns the step that is first in that line now, or {@code null} if no step needs waking. */
-  @Nullable Step pass(Step step) {
-    Deque<Step> line = lines.get(step.to());
-    return line != null && line.remove(step) ? line.peek() : null;
+  /** Takes the step out of its lines. Returns the steps of those lines whose turn it is now. */
+  List<Step> pass(Step step) {
+    List<Deque<Step>> lines = Objects.requireNonNullElse(linesByStep.remove(step), List.of());
+    lines.forEach(line -> line.remove(step));
+    return lines.stream().flatMap(line -> Stream.ofNullable(line.peek())).distinct().filter(next -> !mustWait(next)).toList();
   }
 }

@@ -81,19 +81,19 @@ final class Slots {
 
   /** Returns whether the step must wait. A replacement whose node has no victims starts at once, to keep its outage short. */
   boolean mustWait(Step step) {
-    return activated ? order.mustWait(step) : step.isPlacement() || victimsByNode.containsKey(step.to()) || order.mattersOn(step.to());
+    return order.mustWait(step)
+        || (!activated && (step.isPlacement() || victimsByNode.containsKey(step.to()) || order.decidesDevicesOn(step.to())));
   }
 
   /** Wakes the planned pods. Where pods take turns, the devices of their nominations are given up: they were chosen in another order. */
   void activate() {
     activated = true;
-    byHolder.values().stream().filter(slot -> order.mattersOn(slot.step.to())).toList().forEach(this::withdraw);
+    byHolder.values().stream().filter(slot -> order.decidesDevicesOn(slot.step.to())).toList().forEach(this::withdraw);
     handle.activator().activate(waitingPods());
   }
 
   private void endTurn(Slot slot) {
-    Step next = order.pass(slot.step);
-    if (next != null) {
+    for (Step next : order.pass(slot.step)) {
       unfinished.stream().filter(each -> each.step.equals(next)).findFirst().map(each -> each.holder).ifPresent(handle::activate);
     }
   }
@@ -180,7 +180,7 @@ final class Slots {
 
   private Status nominate(Slot slot) {
     PodInfo pod = LivePods.latest(handle, slot.holder);
-    if (pod == null || slot.reserved || !LivePods.isPending(handle, pod) || (activated && order.mattersOn(slot.step.to()))) {
+    if (pod == null || slot.reserved || !LivePods.isPending(handle, pod) || (activated && order.decidesDevicesOn(slot.step.to()))) {
       return Status.SUCCESS;
     }
     return handle.planning().nominate(pod, slot.step.to(), victimsOn(slot));
@@ -203,15 +203,21 @@ final class Slots {
    */
   void clearWayFor(PodInfo pod) {
     Slot own = byHolder.get(pod.uid());
-    if (own == null) {
+    if (own == null || mustWait(own.step)) {
       return;
     }
+    boolean retried = false;
     for (PodInfo nominated : handle.nominator().nominatedPodsForNode(own.step.to())) {
       Slot other = byHolder.get(nominated.uid());
       if (other != null && !other.equals(own)) {
         withdraw(other);
-        handle.activate(pod);
+        retried = true;
       }
+    }
+    if (retried) {
+      handle.activate(pod);
+    } else if (!order.decidesDevicesOn(own.step.to())) {
+      endTurn(own); // an obstacle on this node must not stall the pods of other nodes
     }
   }
 
