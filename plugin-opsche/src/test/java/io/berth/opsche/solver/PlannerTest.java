@@ -103,7 +103,8 @@ class PlannerTest {
   void anOverdueSolverIsStoppedAndItsBestPlanCounts() {
     Result result = plan((problem, work, stop) -> {
       var best = new CompletableFuture<Plan>();
-      stop.onCancel(() -> best.complete(cluster.plan("pod4>n2", "pod3>n1")));
+      Plan found = cluster.plan("pod4>n2", "pod3>n1");
+      stop.onCancel(() -> best.complete(found));
       return best;
     });
     assertThat(result.kind()).isEqualTo(Kind.VALID);

@@ -75,7 +75,8 @@ record PlanReport(PlanSnapshot snapshot, Goal goal, Planner.Result result, Map<S
     if (placed == 0) {
       return pending.isEmpty() ? "No pod is pending." : "No plan found for " + all + ".";
     }
-    return placed + " of " + all + " can be placed" + moves + " and " + count(plan().evictions().size(), "eviction") + ".";
+    String losses = plan().evictions().isEmpty() ? "" : " and " + count(plan().evictions().size(), "eviction") + " without a new node";
+    return placed + " of " + all + " can be placed" + moves + losses + ".";
   }
 
   /** Returns lines that state what the plan wins, and what limited the search. */
