@@ -58,6 +58,17 @@ class ResizeScriptScenarioTest {
   }
 
   @Test
+  void infeasibleResizeIsShownButNotCounted() throws IOException {
+    String steps =
+        """
+        - {at: 1s, resize: pod/ml/api, requests: {cpu: 6}}
+        - {at: 2s, patch: node/ml-1, with: {status: {allocatable: {cpu: 5}}}}
+        """;
+    assertThat(simulate(steps, CONFIG).out())
+        .contains("1s  ml/api now counts as cpu 6", "2s  ml/api resize infeasible on ml-1", "2s  queue serving uses CPU 2");
+  }
+
+  @Test
   void podsOfOneStepDoNotShareTheLastRoom() throws IOException {
     String steps =
         """

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class BlockedThreadWatchdog {
   private static final Duration PERIOD = Duration.ofMillis(250);
 
-  /** A task of one second is seen by this many samples. */
-  private static final int SAMPLES = 4;
+  /** A call of one second shows in this many stacks; none is taken when a task is first seen, since that pauses the thread. */
+  private static final int STACKS_FOR_A_PLUGIN = 3;
+
+  private static final int STACKS_FOR_OTHER_CODE = 19;
+  private static final Pattern CLASS_LOADING = Pattern.compile("<clinit>|loadClass|linkCallSite");
 
   private static final Duration QUIET_TIME = Duration.ofMinutes(1);
 
@@ -31,6 +35,7 @@ public final class BlockedThreadWatchdog {
   private final Consumer<String> log;
   private final Map<String, Set<String>> pluginsByClass = new HashMap<>();
   private final Map<String, Instant> quietUntil = new HashMap<>();
+  private final Map<String, Integer> stacksInTask = new HashMap<>();
   private long task;
   private int samples;
   private Timers.@Nullable Timer timer;
@@ -68,9 +73,12 @@ public final class BlockedThreadWatchdog {
     Thread busy = thread.busyThread();
     samples = current == task ? samples + 1 : 1;
     task = current;
-    if (busy != null && samples % SAMPLES == 0) {
+    if (samples == 1) {
+      stacksInTask.clear();
+    } else if (busy != null) {
       List<StackTraceElement> stack = List.of(busy.getStackTrace());
-      if (thread.tasksStarted() == current) {
+      // The first cycles of a throttled process spend seconds loading classes.
+      if (thread.tasksStarted() == current && stack.stream().noneMatch(frame -> CLASS_LOADING.matcher(frame.getMethodName()).matches())) {
         inspect(stack);
       }
     }
@@ -82,11 +90,11 @@ public final class BlockedThreadWatchdog {
     for (int i = 0; i < stack.size(); i++) {
       Set<String> plugins = pluginsOf(stack.get(i).getClassName());
       if (!plugins.isEmpty()) {
-        report("plugin " + String.join(" or ", plugins), stack.subList(0, i + 1));
+        report("plugin " + String.join(" or ", plugins), STACKS_FOR_A_PLUGIN, stack.subList(0, i + 1));
         return;
       }
     }
-    report("a task", stack);
+    report("a task", STACKS_FOR_OTHER_CODE, stack);
   }
 
   private Set<String> pluginsOf(String className) {
@@ -95,9 +103,9 @@ public final class BlockedThreadWatchdog {
     return plugins.isEmpty() && nested > 0 ? pluginsOf(className.substring(0, nested)) : plugins;
   }
 
-  private void report(String culprit, List<StackTraceElement> stack) {
+  private void report(String culprit, int threshold, List<StackTraceElement> stack) {
     Instant now = timers.now();
-    if (now.isBefore(quietUntil.getOrDefault(culprit, Instant.MIN))) {
+    if (stacksInTask.merge(culprit, 1, Integer::sum) < threshold || now.isBefore(quietUntil.getOrDefault(culprit, Instant.MIN))) {
       return;
     }
     quietUntil.put(culprit, now.plus(QUIET_TIME));

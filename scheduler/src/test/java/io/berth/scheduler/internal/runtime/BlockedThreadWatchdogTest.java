@@ -46,4 +46,22 @@ class BlockedThreadWatchdogTest {
     assertThat(log).isEmpty();
     assertThat(time.waitingTimers()).isZero();
   }
+
+  @Test
+  void classLoadingIsNotBlamedOnAPlugin() {
+    var slowLoader =
+        new ClassLoader() {
+          @Override
+          public Class<?> loadClass(String name) {
+            plugin.callService(ofSeconds(10));
+            return Object.class;
+          }
+        };
+    watchdog.start();
+    thread.execute(() -> slowLoader.loadClass("Any"));
+    assertThat(log).isEmpty();
+
+    thread.execute(() -> time.advance(ofSeconds(10)));
+    assertThat(log).singleElement().asString().startsWith("a task is blocking").contains("about 5s");
+  }
 }
