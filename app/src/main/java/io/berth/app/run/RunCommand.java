@@ -113,6 +113,7 @@ public final class RunCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     LogTimes.show();
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log.io.berth.scheduler.HeldPods", "info");
+    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log.io.berth.opsche", "info");
     OptionChecks.refuseEmpty(spec);
     SchedulerConfiguration configuration = configuration();
     if (configuration == null) {

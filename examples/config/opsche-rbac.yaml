@@ -1,0 +1,17 @@
+# The right that OPSche needs beyond the role system:kube-scheduler. Name your scheduler's service account as the subject.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: berth-opsche
+rules:
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: berth-opsche
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: berth-opsche}
+subjects:
+  - {apiGroup: rbac.authorization.k8s.io, kind: User, name: "system:kube-scheduler"}
