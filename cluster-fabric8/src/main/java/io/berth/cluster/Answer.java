@@ -36,6 +36,11 @@ final class Answer {
     return refused(0, call + ": no answer: " + Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName()));
   }
 
+  /** Returns this response with another body. */
+  Answer withBody(String text) {
+    return new Answer(code, text.getBytes(UTF_8), retryAfterSeconds, failure);
+  }
+
   /** Returns the HTTP status, or 0 if no response arrived. */
   int code() {
     return code;

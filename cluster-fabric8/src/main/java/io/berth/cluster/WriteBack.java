@@ -2,6 +2,7 @@ package io.berth.cluster;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.Objects;
@@ -29,6 +30,7 @@ final class WriteBack {
   private final RestCalls calls;
   private final KubernetesSerialization json;
   private final ResourceKind<?> kind;
+  private final ObjectRef<?> ref;
   private final String path;
   private final String target;
   private final String text;
@@ -39,7 +41,8 @@ final class WriteBack {
     this.calls = calls;
     this.json = json;
     this.kind = kind;
-    this.path = KindResources.object(ObjectRef.of(kind, object));
+    this.ref = ObjectRef.of(kind, object);
+    this.path = KindResources.object(ref);
     this.target = path + subresource;
     this.text = json.asJson(object);
     this.version = Objects.requireNonNullElse(object.getMetadata().getResourceVersion(), "");
@@ -95,7 +98,24 @@ final class WriteBack {
   }
 
   private CompletionStage<Answer> read(String accept, Function<Answer, CompletionStage<Answer>> next) {
-    return calls.get(path, accept).thenCompose(answer -> answer.isSuccess() ? next.apply(answer) : completed(answer));
+    return calls
+        .get(path, accept)
+        .thenCompose(answer -> answer.code() == 403 && accept.equals(JSON) ? readByList(answer) : completed(answer))
+        .thenCompose(answer -> answer.isSuccess() ? next.apply(answer) : completed(answer));
+  }
+
+  /** A role that allows a plugin to watch and update a kind need not allow {@code get}. */
+  private CompletionStage<Answer> readByList(Answer forbidden) {
+    WatchScope<?> scope = (kind.namespaced() ? kind.all().inNamespace(ref.namespace()) : kind.all()).named(ref.name());
+    return calls.get(KindResources.list(scope, 0, ""), JSON).thenApply(list -> list.code() == 403 ? forbidden : onlyItem(list));
+  }
+
+  private Answer onlyItem(Answer list) {
+    if (!list.isSuccess()) {
+      return list;
+    }
+    JsonNode items = tree(list.body()).path("items");
+    return items.isEmpty() ? Answer.refused(404, path + " not found") : list.withBody(items.get(0).toString());
   }
 
   private boolean isStale(String current) {

@@ -121,6 +121,26 @@ final class WriteBackTest {
   }
 
   @Test
+  void aCustomResourceIsUpdatedWithoutTheRightToGetIt() throws InterruptedException {
+    String metadata = "\"metadata\":{\"name\":\"g\",\"namespace\":\"team\",\"resourceVersion\":\"5\"}";
+    String list = "GET " + KindResources.collection(Gadget.KIND, "team");
+    server.answer("GET " + GADGET, request -> PlayedApiServer.response(403, "cannot get"));
+    server.answerOnce(list, 200, "{\"items\":[{" + metadata + ",\"newer\":1}]}");
+    server.answerOnce(list, 200, "{\"items\":[]}");
+    server.answerOnce(list, 403, "cannot list");
+    server.answerOnce("PUT " + GADGET, 200, "{" + metadata + "}");
+    Gadget gadget = json.unmarshal("{" + metadata + "}", Gadget.class);
+    gadget.getMetadata().setFinalizers(List.of("f"));
+
+    Answers.is(cluster.update(Gadget.KIND, gadget), WriteOutcome.Done.class);
+
+    assertThat(server.requestsSoFar()).contains(list + "?fieldSelector=metadata.name%3Dg&limit=0");
+    assertThat(nextPut().getUtf8Body()).contains("\"newer\":1", "\"finalizers\":[\"f\"]");
+    Answers.is(cluster.update(Gadget.KIND, gadget), WriteOutcome.NotFound.class);
+    assertThat(Answers.of(cluster.update(Gadget.KIND, gadget)).describe()).contains("cannot get");
+  }
+
+  @Test
   void theSchemaHasEveryFieldOfTheModelClasses() {
     List.of(ResourceClaim.class, ResourceClaimTemplate.class, DeviceClass.class).forEach(this::assertCovered);
   }
