@@ -34,10 +34,14 @@ final class RateLimiter {
 
   /** Takes a token and returns how long to wait for it. Takes none and returns {@code null} if that is longer than {@code maxWait}. */
   @Nullable Duration reserve(URI request, Duration maxWait) {
-    if (qps == 0 || !RESOURCE.matcher(request.getPath()).find() || WATCH.matcher(requireNonNullElse(request.getRawQuery(), "")).find()) {
+    if (qps == 0 || !isResource(request) || WATCH.matcher(requireNonNullElse(request.getRawQuery(), "")).find()) {
       return Duration.ZERO;
     }
     return (request.getPath().contains("/apis/events.k8s.io/") ? events : requests).take(maxWait);
+  }
+
+  static boolean isResource(URI request) {
+    return RESOURCE.matcher(request.getPath()).find();
   }
 
   private final class Bucket {

@@ -98,6 +98,9 @@ final class SessionHttpClient extends StandardHttpClient<SessionHttpClient, Sess
   }
 
   private CompletableFuture<Session> admit(StandardHttpRequest request) {
+    if (isLivenessProbe(request)) { // Even a 401 shows that the server runs, whereas a wait for credentials would look like an outage.
+      return completedFuture(shared.sessions.currentOrPrevious());
+    }
     Duration timeout = request.getTimeout();
     Duration maxWait = timeout == null || timeout.isZero() ? DEFAULT_MAX_WAIT : Duration.ofMillis(timeout.toMillis() / 2);
     Duration wait = shared.limiter.reserve(request.uri(), maxWait);
@@ -110,6 +113,10 @@ final class SessionHttpClient extends StandardHttpClient<SessionHttpClient, Sess
     return new CompletableFuture<Duration>()
         .completeOnTimeout(maxWait.minus(wait), wait.toNanos(), TimeUnit.NANOSECONDS)
         .thenCompose(this::sessionWithin);
+  }
+
+  private static boolean isLivenessProbe(StandardHttpRequest request) {
+    return request.uri().getPath().endsWith("/livez") && !RateLimiter.isResource(request.uri());
   }
 
   private CompletableFuture<Session> sessionWithin(Duration limit) {

@@ -78,6 +78,11 @@ final class Sessions implements AutoCloseable {
     return next;
   }
 
+  /** Returns a session at once: during a renewal, the one that is being replaced. */
+  synchronized Session currentOrPrevious() {
+    return current().getNow(session);
+  }
+
   /** Records that the server answered 401 to a request of this session. */
   synchronized void reject(Session used) {
     rejected |= used.equals(session);

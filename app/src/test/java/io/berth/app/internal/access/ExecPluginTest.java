@@ -72,7 +72,8 @@ final class ExecPluginTest extends ConnectionFixture {
     server.requests.clear();
 
     advanceSeconds(1);
-    var waiting = List.of(get(client, "a"), get(client, "b"));
+    var waiting = List.of(get(client, "a"), get(client, "api/v1/nodes/livez"));
+    assertThat(get(client, "livez").join().code()).as("the liveness probe does not wait").isEqualTo(200);
     HttpClient http = client.getHttpClient();
     HttpRequest hasty = http.newHttpRequestBuilder().uri(server.url()).timeout(20, TimeUnit.MILLISECONDS).build();
     assertThatThrownBy(() -> ((SessionHttpClient) http).consumeBytesDirect((StandardHttpRequest) hasty, (bytes, body) -> {}).join())
@@ -80,7 +81,7 @@ final class ExecPluginTest extends ConnectionFixture {
     write("gate", "open\n");
     waiting.forEach(CompletableFuture::join);
 
-    assertThat(server.requests).map(LoopbackServer.Seen::authorization).containsExactly("Bearer new", "Bearer new");
+    assertThat(server.requests).map(LoopbackServer.Seen::authorization).containsExactly("Bearer old", "Bearer new", "Bearer new");
     assertThat(calls()).isEqualTo(2);
   }
 
