@@ -85,14 +85,16 @@ final class Engine {
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
     podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, parts.stores(), meter);
     watches = new Watches(parts.cluster(), parts.thread(), parts.timers(), parts.health(), requiredKinds.values(), this::retryAll);
+    watches.onSettled(parts.holds()::startReporting);
     snapshots = new SnapshotFeed(parts.cache(), profiles.values());
     cycle =
         new SchedulingCycle(
             cycleContext(), profiles, snapshots, parts.random(), options.percentageOfNodesToScore());
     planning =
         new PlanningService(
-            new PlanningService.Parts(parts.cache(), snapshots, parts.usage(), profiles, parts.runnerServices(SchedulerMetrics.NONE)),
-            () -> watches.allSynced() && !closed,
+            new PlanningService.Parts(
+                parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, parts.runnerServices(SchedulerMetrics.NONE)),
+            () -> watches.isSettled() && !closed,
             this::isRunning,
             cycle);
     waits = new PodWaits(parts, queue.view(), cycle.bindings());

@@ -23,6 +23,7 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Planning;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
@@ -120,14 +121,14 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   }
 
   @Override
-  public PlanningService planning() {
+  public Planning planning() {
     guard.checkThread("Handle.planning");
-    return there(planning, "planning");
+    return new ProfilePlanning(there(planning, "planning"), profileName, guard);
   }
 
   private void changeQueue(Consumer<SchedulingQueue> change) {
     SchedulingQueue target = queue();
-    planning().outsideTrial(() -> change.accept(target));
+    there(planning, "planning").outsideTrial(() -> change.accept(target));
   }
 
   @Override

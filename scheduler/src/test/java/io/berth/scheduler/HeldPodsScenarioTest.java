@@ -22,6 +22,7 @@ import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Profile;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.fake.Plugins;
 import io.berth.scheduler.fake.SchedulerHarness;
@@ -132,6 +133,18 @@ class HeldPodsScenarioTest {
     assertThat(conditions()).hasSize(1);
     assertThat(harness.cluster.events()).singleElement().asString().contains("SchedulingHeld", "Quota: team web is full" + SINCE);
     assertThat(state().since()).isEqualTo(FakeTimers.START);
+  }
+
+  @Test
+  void nothingIsWrittenBeforeTheFirstListsAreComplete() {
+    harness = SchedulerHarness.unsynced(Plugins.profile(Profile.DEFAULT_SCHEDULER_NAME).enable("Quota", given -> quota()).build());
+    harness.given(pod("p").obj()).advance(ofSeconds(60));
+    assertThat(conditions()).isEmpty();
+
+    harness.cluster.sink(ResourceKind.NODES).synced();
+    harness.cluster.sink(ResourceKind.PODS).synced();
+    harness.run().advance(ofMillis(1));
+    assertThat(conditions()).containsExactly("SchedulingHeld: held in PreEnqueue by Quota: team web is full" + SINCE);
   }
 
   @Test

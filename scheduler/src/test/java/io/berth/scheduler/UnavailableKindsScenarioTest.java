@@ -8,7 +8,11 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.CycleState;
+import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.PostBindPlugin;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Profile;
 import io.berth.framework.Status;
@@ -20,6 +24,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.fake.SchedulerHarness;
 import io.fabric8.kubernetes.api.model.Service;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class UnavailableKindsScenarioTest {
   private Handle reader;
+  private Handle other;
   private SchedulerHarness harness;
   private Informer<Service> services;
 
@@ -35,6 +41,18 @@ final class UnavailableKindsScenarioTest {
     public Status preEnqueue(PodInfo pod) {
       return Status.SUCCESS;
     }
+  }
+
+  private interface Full extends FilterPlugin {
+    @Override
+    default String name() {
+      return "Full";
+    }
+  }
+
+  private record Passive(String name, Set<ResourceKind<?>> reads) implements PostBindPlugin {
+    @Override
+    public void postBind(CycleState state, PodInfo pod, String nodeName) {}
   }
 
   @ParameterizedTest
@@ -75,6 +93,29 @@ final class UnavailableKindsScenarioTest {
   }
 
   @Test
+  void otherProfilesGoOnPlanningButNotForThePodsThatAreHeld() {
+    start(required());
+    assertThat(other.planning().isSynced()).isFalse();
+
+    fail(SERVICES, Reason.FORBIDDEN);
+
+    PodInfo held = other.pod("default/p");
+    assertThat(other.planning().isSynced()).isTrue();
+    assertThat(other.planning().trial(trial -> trial.place(held, "n1")).message()).contains("services.v1 is forbidden");
+    assertThat(other.planning().nominate(held, "n1", List.of()).message()).contains("services.v1 is forbidden");
+  }
+
+  @Test
+  void theHoldEndsAlsoInAProfileWithoutPreEnqueuePlugins() {
+    start(required().enable("Full", handle -> (Full) (state, pod, node) -> Status.unschedulable("full")));
+    fail(SERVICES, Reason.FORBIDDEN);
+
+    servicesAppear();
+
+    assertThat(harness.scheduler().queue().waitOf("default/p").orElseThrow().stage()).isEqualTo(PodWait.Stage.UNSCHEDULABLE);
+  }
+
+  @Test
   void aKindWhoseListKeepsFailingIsSkippedAfterThirtySeconds() {
     start(optional());
 
@@ -94,6 +135,7 @@ final class UnavailableKindsScenarioTest {
     harness.cluster.sink(PODS).synced();
 
     assertThat(harness.run().advance(Duration.ofSeconds(9)).nodeOf("p")).isEmpty();
+    assertThat(harness.scheduler().notReadyReason()).get().asString().endsWith("waiting for the first lists of services.v1");
     assertThat(harness.advance(Duration.ofSeconds(1)).nodeOf("p")).isEqualTo("n1");
   }
 
@@ -132,8 +174,18 @@ final class UnavailableKindsScenarioTest {
             });
   }
 
+  private static Profile.Builder required() {
+    return profile("default-scheduler").enable("Required", handle -> new Passive("Required", Set.of(SERVICES)));
+  }
+
+  private Passive keepOther(Handle handle) {
+    other = handle;
+    return new Passive("Other", Set.of());
+  }
+
   private void start(Profile.Builder profile) {
-    harness = SchedulerHarness.unsynced(profile.build(), profile("other").build()).given(node("n1").obj(), pod("p").obj());
+    Profile second = profile("other").enable("Other", this::keepOther).build();
+    harness = SchedulerHarness.unsynced(profile.build(), second).given(node("n1").obj(), pod("p").obj());
     harness.cluster.sink(NODES).synced();
     harness.cluster.sink(PODS).synced();
     harness.run();

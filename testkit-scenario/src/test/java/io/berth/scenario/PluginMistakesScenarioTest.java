@@ -51,6 +51,13 @@ class PluginMistakesScenarioTest {
   }
 
   @Test
+  void planningThatIsPassedToTheWorkExecutorFails() {
+    assertThatThrownBy(() -> schedule((handle, pod) -> handle.blocking(handle.planning()::currentSnapshot)))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("plugin Careless called Planning.currentSnapshot from a task of workExecutor()");
+  }
+
+  @Test
   void callAfterABlockingCallIsOnTheRightThread() {
     assertThat(schedule((handle, pod) -> handle.blocking(pod::key).thenAccept(handle::pod))).isOn("n1");
   }

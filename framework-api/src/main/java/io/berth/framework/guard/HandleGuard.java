@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 /** Detects a caller's misuse of a handle, and says what is wrong, where, and what to do. Thread-safe. */
 public final class HandleGuard {
   private static final Pattern FORWARDERS =
-      Pattern.compile("java\\..*|io\\.berth\\..*\\.(guard\\.\\w+|\\w*Handle|FakeChecks|Lister|Scheduler|Engine|QueueView)(\\$.*)?");
+      Pattern.compile(
+          "java\\..*|io\\.berth\\..*\\.(guard\\.\\w+|\\w*Handle|ProfilePlanning|FakeChecks|Lister|Scheduler|Engine|QueueView)(\\$.*)?");
 
   private final String caller;
   private final ThreadConfinement thread;

@@ -15,7 +15,10 @@ import java.util.function.Function;
  * for the PostFilter plugins after it, the scheduler filters the pod again.
  */
 public interface Planning {
-  /** Returns whether the scheduler has read the whole cluster and is not closed. Otherwise a snapshot may lack nodes and pods. */
+  /**
+   * Returns whether the scheduler has read all kinds that the caller's profile requires, and is not closed. Otherwise a snapshot may lack
+   * nodes and pods, and a lister or the disruption budgets may be empty although objects exist.
+   */
   boolean isSynced();
 
   /** Returns whether the scheduler runs cycles: it has started, is healthy and is not closed. Background work should stop otherwise. */

@@ -41,6 +41,11 @@ public final class RequiredKinds implements PreEnqueuePlugin {
     return !status.isSuccess();
   }
 
+  /** Returns success, or the rejection that names the unavailable kinds. */
+  public Status status() {
+    return status;
+  }
+
   boolean requires(WatchScope<?> scope) {
     return scopes.contains(scope) || scope.kind().equals(ResourceKind.PODS) || scope.kind().equals(ResourceKind.NODES);
   }
@@ -52,7 +57,7 @@ public final class RequiredKinds implements PreEnqueuePlugin {
             .filter(watch -> watch.isSkipped() && requires(watch.scope))
             .map(watch -> watch.problem().map(WatchFailure::message).orElse("waiting for the first list of " + watch.scope))
             .toArray(String[]::new);
-    status = reasons.length == 0 ? Status.SUCCESS : Status.unresolvable(reasons);
+    status = reasons.length == 0 ? Status.SUCCESS : Status.unresolvable(reasons).withPlugin(name());
     preEnqueue.remove(this);
     if (isHolding()) {
       preEnqueue.add(0, this);

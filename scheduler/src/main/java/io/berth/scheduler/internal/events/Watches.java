@@ -41,10 +41,11 @@ public final class Watches {
   private final Runnable onLateList;
   private final List<ClusterEvents.Watch> open = new ArrayList<>();
   private final List<WatchState> states = new CopyOnWriteArrayList<>();
+  private Runnable onSettled = () -> {};
   private volatile boolean opened;
   private boolean settled;
   private boolean outage;
-  private boolean inGrace;
+  private volatile boolean inGrace;
 
   /**
    * Opens nothing yet.
@@ -60,6 +61,11 @@ public final class Watches {
     this.health = health;
     this.profiles = profiles;
     this.onLateList = onLateList;
+  }
+
+  /** Sets the callback that runs when the watches have {@linkplain #isSettled settled}. */
+  public void onSettled(Runnable callback) {
+    onSettled = callback;
   }
 
   /** Opens all watches; what pods depend on comes before them. */
@@ -136,10 +142,18 @@ public final class Watches {
       outage = unreachable.isPresent();
       LOG.warn("{}", unreachable.map(failure -> failure.message() + "; retrying").orElse("the API server is reachable again"));
     }
-    settled = opened && states.stream().noneMatch(watch -> watch.isPending() || (inGrace && watch.isSkipped()));
+    boolean wasSettled = settled;
+    settled = opened && states.stream().noneMatch(this::isAwaited);
     if (settled) {
       profiles.forEach(profile -> profile.update(states));
+      if (!wasSettled) {
+        onSettled.run();
+      }
     }
+  }
+
+  private boolean isAwaited(WatchState watch) {
+    return watch.isPending() || (inGrace && watch.isSkipped());
   }
 
   /** Returns whether every watch has delivered its first list or has been skipped. */
@@ -168,7 +182,7 @@ public final class Watches {
     }
     var reasons = new StringJoiner("; ");
     states.forEach(watch -> watch.problem().ifPresent(failure -> reasons.add(failure.message())));
-    List<String> pending = states.stream().filter(WatchState::isPending).map(watch -> watch.scope.toString()).toList();
+    List<String> pending = states.stream().filter(this::isAwaited).map(watch -> watch.scope.toString()).toList();
     if (!pending.isEmpty()) {
       reasons.add("waiting for the first lists of " + String.join(", ", pending));
     }

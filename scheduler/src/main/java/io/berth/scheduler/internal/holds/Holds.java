@@ -8,6 +8,7 @@ import io.berth.scheduler.SchedulingObserver;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -24,11 +25,12 @@ public final class Holds {
   /** The pause after a failed report doubles this many times at most. */
   private static final int MAX_DOUBLINGS = 6;
 
-  private final Map<String, Hold> byUid = new HashMap<>();
+  private final Map<String, Hold> byUid = new LinkedHashMap<>();
   private final Timers timers;
   private final Executor thread;
   private final SchedulingObserver observer;
   private @Nullable Reporter reporter;
+  private boolean reporting;
 
   /** A receiver of holds that last. */
   public interface Reporter {
@@ -46,6 +48,12 @@ public final class Holds {
   /** Sets the reporter, before the first hold. */
   public void reportTo(Reporter value) {
     reporter = value;
+  }
+
+  /** Starts the reports. Until the first lists are complete, a plugin may hold a pod for an object that merely has not arrived yet. */
+  public void startReporting() {
+    reporting = true;
+    byUid.values().forEach(Hold::scheduleReport);
   }
 
   /** Records that exactly these plugins hold the pod now, for these reasons. */
@@ -134,7 +142,7 @@ public final class Holds {
     }
 
     private void scheduleReport() {
-      if (timer == null && reporter != null && isCurrent()) {
+      if (timer == null && reporting && reporter != null && isCurrent()) {
         Duration delay = Duration.between(timers.now(), earliestReport);
         timer = timers.schedule(delay.isNegative() ? Duration.ZERO : delay, () -> thread.execute(this::report));
       }

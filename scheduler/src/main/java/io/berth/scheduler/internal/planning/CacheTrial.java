@@ -95,9 +95,9 @@ final class CacheTrial implements Trial {
     }
     PodInfo pending = pod.withNodeName("");
     ProfileRunner runner = runners.computeIfAbsent(pod.schedulerName(), name -> parts.profileOf(pod).quiet(services));
-    Status trust = parts.snapshots().trust(runner);
-    if (!trust.isSuccess()) {
-      return name -> trust;
+    Status readiness = parts.readiness(runner);
+    if (!readiness.isSuccess()) {
+      return name -> readiness;
     }
     PreFilterOutcome preFilter = runner.runPreFilterPlugins(state, pending, snapshot);
     Set<String> only = preFilter.nodes();

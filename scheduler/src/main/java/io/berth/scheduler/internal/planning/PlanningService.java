@@ -9,20 +9,22 @@ import io.berth.framework.planning.Trial;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.cycle.SchedulingCycle;
 import io.berth.scheduler.internal.cycle.SnapshotFeed;
+import io.berth.scheduler.internal.events.RequiredKinds;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.scheduler.internal.runtime.RunnerServices;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The one {@link Planning} of a scheduler. Owned by the scheduler's thread. */
-public final class PlanningService implements Planning {
+/** The implementation of {@link Planning} that all profiles share. Owned by the scheduler's thread. */
+public final class PlanningService {
   private final Parts parts;
-  private final BooleanSupplier synced;
+  private final BooleanSupplier settled;
   private final BooleanSupplier running;
   private final SchedulingCycle cycle;
   private final Queue<Runnable> deferred = new ArrayDeque<>();
@@ -34,38 +36,53 @@ public final class PlanningService implements Planning {
    * @param quiet services that measure nothing
    */
   public record Parts(
-      SchedulerCache cache, SnapshotFeed snapshots, UsageFeed usage, Map<String, ProfileRunner> profiles, RunnerServices quiet) {
+      SchedulerCache cache,
+      SnapshotFeed snapshots,
+      UsageFeed usage,
+      Map<String, ProfileRunner> profiles,
+      Map<String, RequiredKinds> requiredKinds,
+      RunnerServices quiet) {
     /** Returns the pod's profile; the first profile stands in for other schedulers. */
     ProfileRunner profileOf(PodInfo pod) {
       return profiles.getOrDefault(pod.schedulerName(), profiles.values().iterator().next());
     }
+
+    /** Returns success, or why the profile's plugins cannot judge a pod: a required kind is unavailable, or an index is broken. */
+    Status readiness(ProfileRunner profile) {
+      Status kinds = kindsOf(profile.name()).status();
+      return kinds.isSuccess() ? snapshots.trust(profile) : kinds;
+    }
+
+    RequiredKinds kindsOf(String profile) {
+      return Objects.requireNonNull(requiredKinds.get(profile));
+    }
   }
 
   /** Creates the service. */
-  public PlanningService(Parts parts, BooleanSupplier synced, BooleanSupplier running, SchedulingCycle cycle) {
+  public PlanningService(Parts parts, BooleanSupplier settled, BooleanSupplier running, SchedulingCycle cycle) {
     this.parts = parts;
-    this.synced = synced;
+    this.settled = settled;
     this.running = running;
     this.cycle = cycle;
   }
 
-  @Override
-  public boolean isSynced() {
-    return synced.getAsBoolean();
+  /** Returns whether the first lists are over and the profile has all kinds that it requires. */
+  public boolean isSynced(String profile) {
+    return settled.getAsBoolean() && !parts.kindsOf(profile).isHolding();
   }
 
-  @Override
+  /** Implements {@link Planning#isRunning}. */
   public boolean isRunning() {
     return running.getAsBoolean();
   }
 
-  @Override
+  /** Implements {@link Planning#currentSnapshot}. */
   public Snapshot currentSnapshot() {
     checkAvailable();
     return parts.snapshots().update();
   }
 
-  @Override
+  /** Implements {@link Planning#trial}. */
   public <T> T trial(Function<Trial, T> steps) {
     checkAvailable();
     CacheTrial trial = new CacheTrial(parts);
@@ -104,7 +121,7 @@ public final class PlanningService implements Planning {
     }
   }
 
-  @Override
+  /** Implements {@link Planning#nominate}. */
   public Status nominate(PodInfo pod, String nodeName, List<PodInfo> victims) {
     Snapshot snapshot = currentSnapshot();
     if (snapshot.node(nodeName) == null) {
@@ -114,6 +131,10 @@ public final class PlanningService implements Planning {
       return Status.unresolvable("pod " + pod.key() + " already has a node");
     }
     ProfileRunner profile = parts.profileOf(pod).quiet(parts.quiet());
+    Status readiness = parts.readiness(profile);
+    if (!readiness.isSuccess()) {
+      return readiness;
+    }
     CycleState state = new CycleState();
     // A rejection is no obstacle: it may last only until the victims are gone.
     Status status = profile.runPreFilterPlugins(state, pod, snapshot).status();
@@ -128,7 +149,7 @@ public final class PlanningService implements Planning {
     return status;
   }
 
-  @Override
+  /** Implements {@link Planning#withdraw}. */
   public void withdraw(PodInfo pod, String nodeName, List<PodInfo> spared) {
     if (!spared.isEmpty()) {
       parts.profileOf(pod).runNominationExtensionsVictimsSpared(pod, nodeName, spared);

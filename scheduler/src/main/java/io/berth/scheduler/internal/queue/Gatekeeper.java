@@ -43,7 +43,7 @@ final class Gatekeeper {
     String profile = pod.pod().schedulerName();
     List<PreEnqueuePlugin> mine = plugins.getOrDefault(profile, List.of());
     if (mine.isEmpty()) {
-      pod.ungate();
+      ungate(pod);
       return;
     }
     boolean measure = metrics != SchedulerMetrics.NONE;
@@ -78,11 +78,15 @@ final class Gatekeeper {
         }
       }
     }
-    if (gate != null) {
+    ungate(pod);
+    return Code.SUCCESS;
+  }
+
+  private void ungate(QueuedPod pod) {
+    if (pod.gated()) {
       holds.release(pod.uid());
     }
     pod.ungate();
-    return Code.SUCCESS;
   }
 
   private Status ask(PreEnqueuePlugin plugin, QueuedPod pod, boolean sampled) {
