@@ -22,12 +22,10 @@ class AnyInputPropertyTest {
 
   private static List<byte[]> seeds() throws IOException {
     var seeds = new ArrayList<byte[]>();
-    try (var files = Files.walk(Path.of("..", "examples", "manifests"))) {
-      StringBuilder all = new StringBuilder();
-      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        all.append(Files.readString(file)).append("---\n");
+    try (var examples = Files.list(Path.of("..", "examples", "manifests"))) {
+      for (Path example : examples.sorted().toList()) {
+        seeds.add(concatenated(example));
       }
-      seeds.add(all.toString().getBytes(StandardCharsets.UTF_8));
     }
     seeds.add(
         """
@@ -49,6 +47,16 @@ class AnyInputPropertyTest {
         """
             .getBytes(StandardCharsets.UTF_8));
     return seeds;
+  }
+
+  private static byte[] concatenated(Path folder) throws IOException {
+    StringBuilder all = new StringBuilder();
+    try (var files = Files.walk(folder)) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        all.append(Files.readString(file)).append("---\n");
+      }
+    }
+    return all.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   @Test
