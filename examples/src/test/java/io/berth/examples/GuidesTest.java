@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,12 +19,22 @@ final class GuidesTest {
   private static final Pattern BLOCK = Pattern.compile("^```java\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
 
   @ParameterizedTest
-  @ValueSource(strings = {"docs/plugins.md", "docs/testing.md", "docs/record.md"})
+  @ValueSource(strings = {"README.md", "docs/plugins.md", "docs/testing.md", "docs/record.md"})
   void whatAGuideShowsIsCompiledAndRun(String guide) throws IOException {
     List<String> blocks = BLOCK.matcher(Files.readString(ROOT.resolve(guide))).results().map(found -> found.group(1)).toList();
     assertThat(blocks).isNotEmpty();
     List<String> samples = samples();
     assertThat(blocks).allSatisfy(block -> assertThat(samples).as(block).anyMatch(sample -> sample.contains(block)));
+  }
+
+  @Test
+  void theBuildFilesInTheInstallGuideAreThoseOfTheConsumerProjects() throws IOException {
+    StringBuilder projects = new StringBuilder();
+    for (String file : List.of("pom.xml", "reactor.xml", "build.gradle")) {
+      projects.append(Files.readString(ROOT.resolve("conformance/consumer").resolve(file)).replaceAll("<!--.*?-->", ""));
+    }
+    var blocks = Pattern.compile("```(?:xml|groovy)\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(ROOT.resolve("docs/install.md")));
+    assertThat(blocks.results()).isNotEmpty().allSatisfy(block -> assertThat(projects).containsIgnoringWhitespaces(block.group(1)));
   }
 
   /** The sources as they are, and with the indentation of what stands in a class or in a method taken off. */
