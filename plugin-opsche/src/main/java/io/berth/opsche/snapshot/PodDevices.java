@@ -3,6 +3,7 @@ package io.berth.opsche.snapshot;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The node-local DRA devices of a pod, reduced to numbers. Devices are numbered within a snapshot, and amounts are shares of a device in
@@ -40,6 +41,11 @@ public record PodDevices(Map<Integer, Integer> held, List<Demand> demands) {
     /** Returns the share that the request takes of this device, or {@link #UNSUITABLE}. */
     public int share(int device) {
       return shares[device];
+    }
+
+    /** Returns whether any devices that serve this request can also serve the other request of the same snapshot. */
+    public boolean includes(Demand other) {
+      return count >= other.count && IntStream.range(0, shares.length).allMatch(device -> shares[device] >= other.shares[device]);
     }
 
     /** Returns a lower bound of the sum of shares that the request takes on any node. */

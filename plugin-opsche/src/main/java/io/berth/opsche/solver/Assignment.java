@@ -23,6 +23,7 @@ final class Assignment {
   private static final int MOVE_LOSS = 2;
   private static final int EVICTION_LOSS = 3;
   private static final int STEPS_PER_CHANGE = 8;
+  private static final int STEPS_PER_PACKED_POD = 3;
 
   /** A journal entry. {@code slot} is the pod's place in the list of its old node, {@code previous} its entry before this one. */
   record Change(int pod, int from, int to, int slot, int previous) {}
@@ -180,7 +181,7 @@ final class Assignment {
   }
 
   private boolean arrivalsFit(int node) {
-    work.spend(movable[node].length);
+    work.spend(movable[node].length * (model.nodes.get(node).devices().isEmpty() ? 1 : STEPS_PER_PACKED_POD));
     for (int pod : movable[node]) {
       if (model.home[pod] != node && (isOvercommitted(pod, node) || isCut(pod, node))) {
         return false;

@@ -90,11 +90,15 @@ final class ChainSearch {
       int[] order = nodes.fullestFirst();
       for (int i = order.length - 1; i >= 0 && !isPruned(); i--) {
         work.spend(1);
-        if (order[i] != displaced.from() && model.shape(displaced.pod()).allowedNodes.get(order[i])) {
+        if (order[i] != displaced.from() && couldHost(order[i], displaced.pod())) {
           makeRoom(displaced.pod(), order[i], blockers(displaced.pod(), order[i]), 0, displaced.next(), depth);
         }
       }
     }
+  }
+
+  private boolean couldHost(int node, int pod) {
+    return model.shape(pod).allowedNodes.get(node) && Model.covers(model.capacity[node], model.requests[pod]);
   }
 
   /** Tries the best-fitting nodes. The other pods of the chain can spoil at most one node each, so a few are enough. */

@@ -54,6 +54,8 @@ final class Model {
   private final Constraints constraints;
   private final Map<Integer, Map<Integer, List<int[]>>> cuts = new HashMap<>();
   private final Map<List<Object>, Shape> shapes = new HashMap<>();
+  private final Map<List<Object>, Integer> families = new HashMap<>();
+  private final Map<List<Demand>, Boolean> inclusions = new HashMap<>();
   private final Shape[] shapeOfPod;
   private final double[] weights;
   private final long[] disruptionCosts;
@@ -61,9 +63,12 @@ final class Model {
   /** The class of pods that fit in exactly the same places; compared by identity. */
   static final class Shape {
     final BitSet allowedNodes;
+    /** The number of the shape's constraints apart from amounts. */
+    private final int family;
 
-    Shape(BitSet allowedNodes) {
+    Shape(BitSet allowedNodes, int family) {
       this.allowedNodes = allowedNodes;
+      this.family = family;
     }
   }
 
@@ -120,11 +125,34 @@ final class Model {
           allowed.clear(node);
         }
       });
-      List<Object> key = List.of(allowed, given.requests(), given.holds(), given.devices().demands(), rules.checkedFor(pod),
-          rules.counting(pod), given.info().neverPreempts(), cuts.containsKey(pod) ? pod : -1);
-      shapeOfPod[pod] = shapes.computeIfAbsent(key, absent -> new Shape(allowed));
+      int family = families.computeIfAbsent(
+          List.of(allowed, rules.checkedFor(pod), rules.counting(pod), cuts.containsKey(pod) ? pod : -1), absent -> families.size());
+      List<Object> key = List.of(family, given.requests(), given.devices().demands());
+      shapeOfPod[pod] = shapes.computeIfAbsent(key, absent -> new Shape(allowed, family));
     }
     return shapeOfPod[pod];
+  }
+
+  /** Returns whether the other pod fits wherever this pod does. */
+  boolean needsAtLeastAsMuch(int pod, int other) {
+    if (!covers(requests[pod], requests[other]) || shape(pod).family != shape(other).family) {
+      return false;
+    }
+    List<Demand> own = pods.get(pod).devices().demands();
+    List<Demand> others = pods.get(other).devices().demands();
+    if (own.size() == 1 && others.size() == 1) {
+      return inclusions.computeIfAbsent(List.of(own.get(0), others.get(0)), pair -> pair.get(0).includes(pair.get(1)));
+    }
+    return others.isEmpty() || own.equals(others);
+  }
+
+  static boolean covers(long[] room, long[] amounts) {
+    for (int column = 0; column < room.length; column++) {
+      if (amounts[column] > room[column]) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns what the pod takes on the node. */

@@ -89,12 +89,12 @@ final class OpenNodes {
   boolean haveRoomInTotal(List<Integer> pods) {
     long[] sum = new long[model.columns];
     pods.forEach(pod -> Arrays.setAll(sum, column -> sum[column] + model.requests[pod][column]));
-    return covers(totalFree, sum);
+    return Model.covers(totalFree, sum);
   }
 
   /** Returns the nodes whose free resources suffice for the pod, best fit first. */
   int[] withRoomFor(int pod) {
-    return covers(largestFree, model.requests[pod]) ? withRoom.computeIfAbsent(model.shape(pod), shape -> scan(pod)) : NONE;
+    return Model.covers(largestFree, model.requests[pod]) ? withRoom.computeIfAbsent(model.shape(pod), shape -> scan(pod)) : NONE;
   }
 
   private int[] scan(int pod) {
@@ -103,19 +103,10 @@ final class OpenNodes {
     int[] found = new int[open.length];
     int count = 0;
     for (int node : open) {
-      if (covers(free[node], model.requests[pod]) && allowed.get(node)) {
+      if (Model.covers(free[node], model.requests[pod]) && allowed.get(node)) {
         found[count++] = node;
       }
     }
     return Arrays.copyOf(found, count);
-  }
-
-  private static boolean covers(long[] room, long[] amounts) {
-    for (int column = 0; column < room.length; column++) {
-      if (amounts[column] > room[column]) {
-        return false;
-      }
-    }
-    return true;
   }
 }

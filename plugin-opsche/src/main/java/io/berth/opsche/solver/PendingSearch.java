@@ -6,10 +6,8 @@ import io.berth.opsche.solver.ChainSearch.Reach;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 
 /**
  * The search for {@link Goal#PLACE_PENDING}. Tiers are handled from the highest priority down; a pod moves pods of its own or a lower
@@ -93,15 +91,15 @@ final class PendingSearch {
   }
 
   private void pass(List<Integer> pods, Reach reach) {
-    Set<Model.Shape> failed = new HashSet<>();
+    List<Integer> failed = new ArrayList<>();
     for (int pod : pods) {
       // A victim always gets its look for free room, so that an early stop does not turn a move into an eviction.
       boolean affordable = work.remaining() > 0 || (reach.isDirect() && model.home[pod] != Model.NOWHERE);
       if (affordable
           && state.position(pod) == Model.NOWHERE
-          && !failed.contains(model.shape(pod))
+          && failed.stream().noneMatch(other -> model.needsAtLeastAsMuch(pod, other))
           && !chains.place(pod, reach, Math.max(MIN_STEPS, work.remaining() / SHARES_OF_BUDGET))) {
-        failed.add(model.shape(pod));
+        failed.add(pod);
       }
     }
   }
