@@ -127,7 +127,7 @@ public final class Berth {
     Objects.requireNonNull(factory, () -> "factory of plugin " + name);
     return args -> {
       ArgsReader.of(name + "Args", args).finish();
-      return factory;
+      return new NamedFactory(name, factory);
     };
   }
 
@@ -137,7 +137,7 @@ public final class Berth {
     Objects.requireNonNull(factory, () -> "factory of plugin " + name);
     return tree -> {
       A args = TypedArgs.read(name + "Args", tree, type);
-      return handle -> factory.apply(handle, args);
+      return new NamedFactory(name, handle -> factory.apply(handle, args));
     };
   }
 

@@ -82,7 +82,8 @@ class PluginMistakesScenarioTest {
           throw new IllegalStateException("no token");
         };
     assertThatThrownBy(Scenario.withNodes().using("Approval", broken)::run)
-        .hasMessageStartingWith("the factory of plugin Approval failed")
-        .hasRootCauseMessage("no token");
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessage("no token")
+        .hasStackTraceContaining("the factory of plugin Approval failed");
   }
 }

@@ -19,7 +19,6 @@ import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.ReservePlugin;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.SnapshotListener;
-import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.planning.TrialExtensions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -101,10 +100,10 @@ public final class ProfilePlugins {
   private static Plugin create(Profile.EnabledPlugin enabled, Handle handle) {
     try {
       return enabled.factory().create(handle);
-    } catch (InvalidArgsException e) {
-      throw e; // names the arguments already
     } catch (RuntimeException e) {
-      throw new IllegalArgumentException("the factory of plugin " + enabled.name() + " failed: " + e, e);
+      // Not wrapped: programs catch their own factories' exceptions by type.
+      e.addSuppressed(new IllegalArgumentException("the factory of plugin " + enabled.name() + " failed"));
+      throw e;
     }
   }
 
