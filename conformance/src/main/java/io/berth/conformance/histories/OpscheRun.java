@@ -19,12 +19,16 @@ import io.berth.scenario.Component;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
+import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +38,10 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   /** Longer than the longest backoff and an idle window. */
   private static final Duration QUIET = Duration.ofSeconds(10);
   private static final Duration CONVERGENCE = Duration.ofMinutes(5);
+  private static final int ENDLESS_PREEMPTIONS = 6;
 
   private final Map<String, Long> counts = new TreeMap<>();
-  private final Set<String> preemptors = new HashSet<>();
+  private final List<String> preemptors = new ArrayList<>();
   private final Set<String> removable = new HashSet<>();
   private final Set<String> nominatedByOthers = new HashSet<>();
   private final Set<String> planned = new HashSet<>();
@@ -99,6 +104,18 @@ final class OpscheRun implements ThemeRun, WorldObserver {
       preemptors.add(preemptor.uid());
       choice.victims().forEach(victim -> removable.add(victim.name()));
       requireNonNull(checks).preempts(preemptor, choice.node());
+      endUpstreamsPreemptionLoop(preemptor, choice);
+    }
+  }
+
+  /** A nomination counts on one node only, so a victim's replacement can block the preemptor from a neighbouring node, for ever. */
+  private void endUpstreamsPreemptionLoop(PodInfo preemptor, Candidate choice) {
+    boolean spansNodes = preemptor.hasRequiredAntiAffinity() || !preemptor.topologySpreadConstraints().isEmpty()
+        || choice.victims().stream().anyMatch(PodInfo::hasRequiredAntiAffinity);
+    if (spansNodes && Collections.frequency(preemptors, preemptor.uid()) >= ENDLESS_PREEMPTIONS) {
+      count("preemptors deleted to end a loop");
+      InMemoryCluster cluster = requireNonNull(world).cluster();
+      world.time().executor().execute(() -> Optional.ofNullable(cluster.get(preemptor.pod())).ifPresent(cluster::remove));
     }
   }
 

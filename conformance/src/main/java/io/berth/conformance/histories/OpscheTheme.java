@@ -3,6 +3,8 @@ package io.berth.conformance.histories;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.WriteInterceptor.WriteDecision;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -113,12 +115,13 @@ record OpscheTheme() implements Theme {
     }
 
     private Action fault() {
-      return switch (random.nextInt(10)) {
+      return switch (random.nextInt(11)) {
         case 0, 1, 2 -> new UnreliableSolver.NextAnswer(any(List.of(UnreliableSolver.Answer.values())), random.nextInt(3) * 900);
         case 3 ->
             new UnreliableSolver.NextAnswer(chance(40) ? UnreliableSolver.Answer.WRONG : UnreliableSolver.Answer.RECKLESS, 0);
         case 4, 5 -> new BreakRequest(ResourceKind.PODS, Verb.EVICT, RandomFaults.write(random));
         case 6 -> new PreemptionTheme.SetBudget("b" + random.nextInt(2), specs.app(), random.nextInt(3));
+        case 7 -> new BreakRequest(ResourceKind.PODS, Verb.EVICT, new WriteDecision.Late(upToSeconds(6), upToSeconds(12)));
         default -> new RandomFaults(random, kinds()).fault();
       };
     }
@@ -126,6 +129,10 @@ record OpscheTheme() implements Theme {
     @Override
     public List<ResourceKind<?>> kinds() {
       return List.of(ResourceKind.POD_DISRUPTION_BUDGETS);
+    }
+
+    private Duration upToSeconds(int seconds) {
+      return Duration.ofMillis(random.nextInt(seconds * 1000));
     }
 
     private boolean chance(int percent) {
