@@ -1,5 +1,6 @@
 package io.berth.webhook.http;
 
+import io.berth.framework.config.LibraryVersions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -32,6 +33,7 @@ public final class WebServer implements AutoCloseable {
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   private WebServer(Builder builder) {
+    LibraryVersions.checkHttp();
     vertx = Vertx.vertx(new VertxOptions()
         .setEventLoopPoolSize(1)
         .setWorkerPoolSize(Math.max(1, Dispatcher.WORKERS_PER_ROUTE * builder.getRoutes.size()))

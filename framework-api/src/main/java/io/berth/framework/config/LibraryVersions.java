@@ -33,8 +33,7 @@ public final class LibraryVersions {
   private static final Library PROTOBUF = new Library("com.google.protobuf", "protobuf-java", "com.google.protobuf.ByteString");
   private static final Library NETTY = new Library("io.netty", "netty-transport", "io.netty.channel.Channel");
 
-  private static final Optional<String> REFUSAL =
-      Boolean.getBoolean("berth.skipLibraryCheck") ? Optional.empty() : refusal(LibraryVersions.class.getClassLoader());
+  private static final Optional<String> REFUSAL = refusal(LibraryVersions.class.getClassLoader());
 
   private final ClassLoader loader;
   private final List<String> tooOld = new ArrayList<>();
@@ -49,22 +48,38 @@ public final class LibraryVersions {
    * @throws LinkageError with one line that names each library, the version found and the version needed
    */
   public static void check() {
-    if (REFUSAL.isPresent()) {
+    REFUSAL.ifPresent(LibraryVersions::refuse);
+  }
+
+  /** Checks the libraries of the HTTP client and server as {@link #check} does. A simulation does not need them. */
+  public static void checkHttp() {
+    var versions = new LibraryVersions(LibraryVersions.class.getClassLoader());
+    versions.require(NETTY, "4.2.18"); // the version that Vert.x is built with; 4.2.7 lacks fields that it reads
+    versions.message().ifPresent(LibraryVersions::refuse);
+  }
+
+  private static void refuse(String message) {
+    if (!Boolean.getBoolean("berth.skipLibraryCheck")) {
       // An Error leaves a static initialiser unwrapped, and the place of the first use explains nothing.
-      var error = new LinkageError(REFUSAL.get());
+      var error = new LinkageError(message);
       error.setStackTrace(new StackTraceElement[0]);
       throw error;
     }
   }
 
   static Optional<String> refusal(ClassLoader loader) {
-    List<String> tooOld = new LibraryVersions(loader).findTooOld();
+    var versions = new LibraryVersions(loader);
+    versions.requireCore();
+    return versions.message();
+  }
+
+  private Optional<String> message() {
     return tooOld.isEmpty()
         ? Optional.empty()
         : Optional.of("Berth needs " + String.join(", ", tooOld) + "; import berth-bom before other BOMs, and do not pin older versions");
   }
 
-  private List<String> findTooOld() {
+  private void requireCore() {
     require(MODEL, "8.0");
     require(CLIENT, "8.0");
     // Jackson 3.N is released with the annotations 2.(20+N).
@@ -73,10 +88,6 @@ public final class LibraryVersions {
       require(GUAVA, "31.0");
       require(PROTOBUF, "4.35.1"); // the version that generated CEL's classes
     }
-    if (has("io.vertx.core.VerticleBase")) { // a class that is new in Vert.x 5
-      require(NETTY, "4.2");
-    }
-    return tooOld;
   }
 
   private void require(Library library, String minimum) {

@@ -2,6 +2,7 @@ package io.berth.app.internal.access;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.config.LibraryVersions;
 import io.fabric8.kubernetes.api.model.AuthInfo;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -58,6 +59,7 @@ public final class Connector {
    * @param burst requests that may be sent at once before the limit applies
    */
   public KubernetesClient connect(@Nullable Path kubeconfig, double qps, int burst) throws AccessException {
+    LibraryVersions.checkHttp();
     var loader = new KubeconfigLoader();
     Target target = kubeconfig == null ? loader.discover(environment, serviceAccount) : loader.load(kubeconfig);
     URI server = target.server();
