@@ -79,7 +79,7 @@ record ProvokePlan(List<Action> faults, PodSpec pod, int excessMilliCpu, PlanSta
       case RESTART -> world.replaceScheduler();
       case KUBELETS_STOP -> {
         world.kubelets().stop();
-        world.time().schedule(Duration.ofSeconds(12), world.kubelets()::start);
+        world.time().schedule(Duration.ofSeconds(12), () -> world.kubelets().start());
       }
       case POD_DELETED -> remove(history, pod.name());
       case PENDING_PODS_DISRUPTED ->
