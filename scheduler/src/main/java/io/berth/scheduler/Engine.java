@@ -85,7 +85,7 @@ final class Engine {
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
     podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, parts.stores(), meter);
     watches = new Watches(parts.cluster(), parts.thread(), parts.timers(), parts.health(), requiredKinds.values(), this::retryAll);
-    watches.onSettled(parts.holds()::startReporting);
+    watches.onSettled(this::firstListsComplete);
     snapshots = new SnapshotFeed(parts.cache(), profiles.values());
     cycle =
         new SchedulingCycle(
@@ -116,6 +116,11 @@ final class Engine {
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices(parts.metrics())));
     requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), plugins.preEnqueue()));
     return handles.values();
+  }
+
+  private void firstListsComplete() {
+    queue.recheckGates(); // PreEnqueue saw the first pods while listers and usage were incomplete
+    parts.holds().startReporting();
   }
 
   private void retryAll() {

@@ -23,6 +23,7 @@ import io.berth.framework.cluster.WatchFailure.Reason;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.fake.SchedulerHarness;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -53,6 +54,24 @@ final class UnavailableKindsScenarioTest {
   private record Passive(String name, Set<ResourceKind<?>> reads) implements PostBindPlugin {
     @Override
     public void postBind(CycleState state, PodInfo pod, String nodeName) {}
+  }
+
+  private record ClosedByAService(String name, Informer<Service> services) implements PreEnqueuePlugin {
+    @Override
+    public Status preEnqueue(PodInfo pod) {
+      return services.list().isEmpty() ? Status.SUCCESS : Status.unschedulable("closed");
+    }
+  }
+
+  @Test
+  void preEnqueueHoldsAPodThatWasListedBeforeTheObjectThatHoldsIt() {
+    start(optional().enable("Gate", handle -> new ClosedByAService("Gate", handle.informer(SERVICES))));
+
+    harness.cluster.sink(SERVICES).added(new ServiceBuilder().withNewMetadata().withNamespace("default").withName("s").endMetadata().build());
+    servicesAppear();
+
+    assertThat(harness.nodeOf("p")).isEmpty();
+    assertThat(harness.scheduler().queue().waitOf("default/p").orElseThrow().isHeldBy("Gate")).isTrue();
   }
 
   @ParameterizedTest

@@ -121,6 +121,17 @@ final class Places {
     return true;
   }
 
+  /** Moves the pods of the active queue that PreEnqueue now refuses into the pool. The others keep their order. */
+  void recheckActive(String event) {
+    for (QueuedPod pod : active.sorted()) {
+      gatekeeper.check(pod);
+      if (pod.gated()) {
+        active.remove(pod);
+        addToPool(pod, event);
+      }
+    }
+  }
+
   /** Gates a pod of the pool if this plugin's PreEnqueue refuses it. */
   void gateIfRefused(QueuedPod pod, String plugin) {
     if (pod.place == QueuePlace.UNSCHEDULABLE && gatekeeper.checkOnly(plugin, pod) && pool.contains(pod)) {

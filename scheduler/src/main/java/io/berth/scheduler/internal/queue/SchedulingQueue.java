@@ -89,6 +89,12 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     settle();
   }
 
+  /** Runs PreEnqueue again for the pods in the active queue. */
+  public void recheckGates() {
+    places.recheckActive(QueueEvents.UNSCHEDULED_POD_ADD.label());
+    settle();
+  }
+
   /**
    * A pod without a node has changed. In flight, the change is remembered. In the pool, its hints decide. A pod that is nowhere is
    * added; so is one whose UID is not the old one's, after that is deleted.
