@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** A time limit expressed in search steps. A step is one look at a node or a pod. */
 final class WorkBudget {
-  /** Low enough that a slow machine finishes within the limit; {@code benchmarks/opsche-snapshot} prints the time actually used. */
+  /** A little less than one idle core manages; {@code benchmarks/opsche-snapshot} prints the time actually used. */
   private static final long STEPS_PER_MILLISECOND = 10_000;
 
   private final long total;
