@@ -15,6 +15,10 @@ public final class WebhookScope {
     this.schedulerNames = schedulerNames.stream().distinct().toList();
     this.namespaces = namespaces.stream().map(WebhookScope::requireNamespace).distinct().toList();
     this.excludedNamespaces = excludedNamespaces.stream().map(WebhookScope::requireNamespace).distinct().toList();
+    if (!namespaces.isEmpty() && excludedNamespaces.containsAll(namespaces)) {
+      throw new IllegalArgumentException("no pod would be checked: each of the namespaces " + namespaces
+          + " is excluded or is the webhook's own; remove the exclusion, or install the webhook in another namespace");
+    }
   }
 
   /** Returns the pods of these schedulers, in all namespaces. */

@@ -10,9 +10,11 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -84,8 +86,13 @@ public final class QueueAccounting {
 
   /** Returns the problems of one queue. */
   public List<Finding> queueFindings(String name) {
+    return queueFindings(name, EnumSet.allOf(QueueResource.class));
+  }
+
+  /** Returns the problems of one queue, comparing only the usage of these resources with its bounds. */
+  public List<Finding> queueFindings(String name, Set<QueueResource> counted) {
     QueueInfo queue = tree.queue(name);
-    return queue == null ? List.of() : QueueFindings.of(queue, tree);
+    return queue == null ? List.of() : QueueFindings.of(queue, tree, counted);
   }
 
   /** Returns the problems of the PodGroup with this {@code namespace/name}. */

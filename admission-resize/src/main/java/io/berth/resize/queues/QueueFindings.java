@@ -18,15 +18,17 @@ final class QueueFindings {
     this.queue = queue;
   }
 
-  static List<Finding> of(QueueInfo queue, QueueTree tree) {
+  static List<Finding> of(QueueInfo queue, QueueTree tree, Set<QueueResource> counted) {
     var checks = new QueueFindings(queue);
     String defect = tree.defect(queue.name());
     if (defect != null) {
       checks.add("Orphan", defect);
     }
     for (Breach breach : Breach.existing(queue, tree.usage(queue.name()))) {
-      checks.add(breach.bound().reason(),
-          breach.describe() + "; nothing is evicted, and growth is blocked until usage falls or the " + breach.bound() + " is raised");
+      if (counted.contains(breach.resource())) {
+        checks.add(breach.bound().reason(),
+            breach.describe() + "; nothing is evicted, and growth is blocked until usage falls or the " + breach.bound() + " is raised");
+      }
     }
     checks.resourceKeys();
     List<QueueInfo> children = tree.children(queue.name());

@@ -5,12 +5,16 @@ import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.resize.admission.LiveResizeAdmission;
 import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueResource;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** Reports exceeded bounds, orphans and other problems of queues: once in the log, and as a gauge while they last. Not thread-safe. */
 final class QueueProblems {
+  /** The webhook watches neither nodes nor claims, so its count of GPUs is not the scheduler's. */
+  private static final Set<QueueResource> COUNTED = Set.of(QueueResource.CPU, QueueResource.MEMORY);
+
   private final LiveResizeAdmission admission;
   private final Consumer<String> log;
   private final Gauge gauge;
@@ -28,7 +32,7 @@ final class QueueProblems {
   void report() {
     Set<Labels> current = new HashSet<>();
     for (QueueInfo queue : admission.read(accounting -> accounting.tree().queues())) {
-      for (Finding finding : admission.read(accounting -> accounting.queueFindings(queue.name()))) {
+      for (Finding finding : admission.read(accounting -> accounting.queueFindings(queue.name(), COUNTED))) {
         var labels = new Labels(queue.name(), finding.reason());
         current.add(labels);
         if (!reported.contains(labels)) {

@@ -47,8 +47,8 @@ final class RunningWebhookTest {
       assertThat(get(http, metrics.resolve("/readyz"))).startsWith("503 waiting for the first list");
 
       Pod pod = Fixtures.pod("a").cpu("8").on("n1").obj();
-      pod.getMetadata().setAnnotations(Map.of(KaiPodGroup.ANNOTATION, "g"));
-      cluster.of(KaiQueue.KIND).add(KaiQueue.of("q", "").withLimit("cpu", 6000));
+      pod.getMetadata().setAnnotations(Map.of(KaiPodGroup.ANNOTATION, "g", "gpu-memory", "1000")); // of unknown share: no warning
+      cluster.of(KaiQueue.KIND).add(KaiQueue.of("q", "").withLimit("cpu", 6000).withLimit("gpu", 0.5));
       cluster.of(KaiPodGroup.KIND).add(KaiPodGroup.of(pod.getMetadata().getNamespace(), "g", "q"));
       cluster.of(ResourceKind.PODS).add(pod);
       cluster.syncAll();

@@ -103,6 +103,7 @@ final class WebhookCommandTest {
     assertThat(refusal("--ledger", "manifests")).contains("after the word manifests");
     assertThat(refusal("manifests", "--ledger-timeout", "5")).contains("--ledger");
     assertThat(refusal("manifests", "--namespace", "a: b")).contains("invalid namespace");
+    assertThat(refusal("manifests", "--namespace=ml", "--only-namespace=ml")).contains("no pod would be checked");
     assertThat(refusal("manifests", "--ca-bundle", file("text"))).contains("PEM");
     assertThat(refusal("manifests", "--admission-config", file("spec: {admission: {inPlacePodResize: {validateQuota: 1, strict: true}}}")))
         .contains("validateQuota is not a boolean", "strict is unknown");
