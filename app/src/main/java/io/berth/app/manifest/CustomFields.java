@@ -15,7 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
  * class may be any that fabric8's client accepts.
  */
 final class CustomFields {
-  private static final TreeBinder BINDER = new TreeBinder(JsonMapper.builder());
+  private static final TreeBinder BINDER = new TreeBinder(KaiFields.strictSpecs(JsonMapper.builder()));
 
   private final ResourceKind<?> kind;
   private final Binder.Issues issues;
@@ -62,7 +62,8 @@ final class CustomFields {
   private void report(TreeBinder.Issue issue, int objectLine) {
     Integer line = lines.get(issue.path().replaceFirst("[.\\[].*", ""));
     if (!issue.unknownField()) {
-      issues.wrong(line == null ? objectLine : line, issue.path(), issue.text(), "correct its value");
+      String advice = KaiFields.advice(kind, issue.path()).orElse("correct its value");
+      issues.wrong(line == null ? objectLine : line, issue.path(), issue.text(), advice);
     } else if (line != null) { // a class need not have fields for apiVersion and kind
       issues.unknownField(line, issue.path(), issue.path().replaceAll("\\[\\d+]", "[]"));
     }

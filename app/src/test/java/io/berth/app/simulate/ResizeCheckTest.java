@@ -63,6 +63,62 @@ class ResizeCheckTest {
     assertThat(ran.out()).contains("Allocated 3500m + delta 750m = 4250m exceeds limit 4000m");
   }
 
+  private String podLevel(String name, String resources) throws IOException {
+    return file(name, POD.formatted("250m", "250m") + "  resources: " + resources);
+  }
+
+  @Test
+  void podLevelResourcesAreValidatedAndCharged() throws IOException {
+    String old = podLevel("old.yaml", "{requests: {cpu: 1}, limits: {cpu: 2}}");
+    assertThat(check(old, "--pod=duo", "-c", "a", "--requests=cpu=3", "--limits=cpu=3").out())
+        .contains("request 1 must cover the containers' total of 3250m", "limit 2 must cover that of container a");
+    assertThat(check(old, "--pod=duo", "-c", "a", "--requests=cpu=750m", "--limits=cpu=2").out()).contains("it does not grow");
+    assertThat(check(old, "--proposed", podLevel("new.yaml", "{}")).out()).contains("spec.resources: the cpu request cannot be removed");
+    assertThat(check(old, "--proposed", podLevel("new.yaml", "{requests: {cpu: 2}, limits: {cpu: 2}}")).out())
+        .contains("Allocated 4000m + delta 1000m");
+  }
+
+  @Test
+  void podLevelLimitAndRuntimeOverheadOfAManifestAreCounted() throws IOException {
+    String input =
+        """
+        {apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {name: vm}, handler: vm, overhead: {podFixed: {cpu: 100m}}}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: whole, namespace: ml, annotations: {pod-group-name: train}}
+        spec: {nodeName: ml-1, runtimeClassName: vm, resources: {limits: {cpu: 500m}}, containers: [{name: a, image: x}]}
+        """;
+    assertThat(check(file("whole.yaml", input), "--pod=train", "--requests=cpu=4").out()).contains("Allocated 3600m + delta 1000m");
+  }
+
+  @Test
+  void typosAndEveryBreakOfTheTreeAreReported() throws IOException {
+    String input =
+        """
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: a}, spec: {parentqueue: company, resources: {cpu: {limits: 1}}}}
+        ---
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: b}, spec: {parentQueue: nobody}}
+        ---
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: c}, spec: {parentQueue: c}}
+        ---
+        {apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {preemptable: false, markUnschedulable: true}}
+        ---
+        """;
+    Ran ran = check(file("typos.yaml", input + POD.formatted(1, 1).replace("train", "trian")));
+    assertThat(ran.status()).isZero();
+    assertThat(ran.err())
+        .contains("spec.parentqueue: unknown field", "spec.resources.cpu.limits: unknown field", "spec.preemptable: unknown field")
+        .contains("queue b is an orphan", "cycle (c -> c)", "its PodGroup trian is missing")
+        .doesNotContain("markUnschedulable");
+  }
+
+  @Test
+  void boundWithASuffixIsRefusedWithTheUnits() throws IOException {
+    String queue = "{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: a}, spec: {resources: {memory: {limit: 16Gi}}}}";
+    assertThat(check(file("queue.yaml", queue)).err()).contains("should be a number", "memory in MB");
+  }
+
   @Test
   void admissionConfigIsApplied() throws IOException {
     String config = file("admission.yaml", "spec: {admission: {inPlacePodResize: {blockUpsizeOnBoundedQueues: true}}}");

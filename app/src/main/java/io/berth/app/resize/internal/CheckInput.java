@@ -12,17 +12,18 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
-import io.fabric8.kubernetes.api.model.Container;
+import io.berth.simulator.Admission;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.Quantity;
-import java.util.LinkedHashMap;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,17 +43,30 @@ final class CheckInput {
     new ManifestReader(inventory, problems, (source, bytes, count) -> {}, KINDS).read(Sources.of(files, console.in(), problems));
     var input = new CheckInput(inventory.manifests().stream().map(Manifest::object).toList());
     if (!problems.hasErrors()) {
-      input.all(Pod.class).flatMap(pod -> ResizeRequest.containers(pod).stream()).forEach(CheckInput::defaultRequests);
+      Admission admission = Admission.of(input.objects);
+      input.all(Pod.class).forEach(pod -> defaultResources(pod, admission));
     }
     return input;
   }
 
-  /** A manifest that no API server has seen may give limits only. */
-  private static void defaultRequests(Container container) {
-    var resources = ResizeRequest.resources(container);
-    Map<String, Quantity> requests = new LinkedHashMap<>(resources.getRequests());
-    resources.getLimits().forEach(requests::putIfAbsent);
-    resources.setRequests(requests);
+  /** Fills in requests and overhead as an API server does. Only those fields are admitted, because classes may be missing here. */
+  private static void defaultResources(Pod pod, Admission admission) {
+    PodSpec spec = pod.getSpec();
+    boolean stored = pod.getMetadata().getUid() != null;
+    Pod part = new PodBuilder().withNewMetadata().endMetadata().withNewSpec().endSpec().build();
+    part.getSpec().setContainers(spec.getContainers());
+    part.getSpec().setInitContainers(spec.getInitContainers());
+    part.getSpec().setResources(spec.getResources());
+    if (admission.admit(part) instanceof Admission.Result.Admitted<Pod> admitted) {
+      PodSpec complete = admitted.object().getSpec();
+      spec.setContainers(complete.getContainers());
+      spec.setInitContainers(complete.getInitContainers());
+      spec.setResources(stored ? spec.getResources() : complete.getResources());
+    }
+    part.getSpec().setRuntimeClassName(spec.getRuntimeClassName());
+    if (!stored && admission.admit(part) instanceof Admission.Result.Admitted<Pod> admitted && spec.getOverhead().isEmpty()) {
+      spec.setOverhead(admitted.object().getSpec().getOverhead());
+    }
   }
 
   <T> Stream<T> all(Class<T> type) {
@@ -86,7 +100,11 @@ final class CheckInput {
     if (accounting.tree().queues().isEmpty()) {
       problems.error(new Problem(null, "", "", "the input has no queues", "add those of kubectl get queues.scheduling.run.ai -o yaml"));
     }
-    accounting.findings().forEach(finding -> problems.warning(finding.reason(), new Problem(null, "", "", finding.message(), "")));
+    all(Pod.class).forEach(pod -> warnIfUncharged(accounting.pod(ResizeRequest.key(pod)), accounting, problems));
+    for (Finding finding : accounting.findings()) {
+      boolean breaksTree = finding.reason().equals("Orphan"); // each missing parent and each cycle needs its own remedy
+      problems.warning(breaksTree ? finding.message() : finding.reason(), new Problem(null, "", "", finding.message(), ""));
+    }
     for (QueueInfo queue : accounting.tree().queues()) {
       QueueAmounts missing = queue.reportedUsage().allocated().minus(accounting.tree().usage(queue.name()).allocated());
       if (missing.get(QueueResource.CPU).signum() > 0 || missing.get(QueueResource.MEMORY).signum() > 0) {
@@ -95,5 +113,12 @@ final class CheckInput {
       }
     }
     return accounting;
+  }
+
+  private static void warnIfUncharged(@Nullable QueuePod pod, QueueAccounting accounting, Problems problems) {
+    if (pod != null && accounting.membership(pod).podGroupMissing()) {
+      String what = "pod " + pod.key() + " counts in no queue: its PodGroup " + accounting.membership(pod).podGroup() + " is missing";
+      problems.warning("PodGroup missing", new Problem(null, "", "", what, "add it, or correct the annotation " + KaiPodGroup.ANNOTATION));
+    }
   }
 }

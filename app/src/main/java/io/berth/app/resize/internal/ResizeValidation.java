@@ -6,6 +6,8 @@ import io.berth.app.timeline.AmountText;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.framework.resource.PodRequests;
+import io.berth.framework.resource.PodResourcesOptions;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.Container;
@@ -16,6 +18,7 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -35,8 +38,11 @@ final class ResizeValidation {
     List<Container> before = ResizeRequest.containers(old);
     List<Container> after = ResizeRequest.containers(proposed);
     for (int i = 0; i < after.size(); i++) {
-      checkContainer(before.get(i), after.get(i), errors);
+      Container container = after.get(i);
+      checkAmounts(ResizeRequest.resources(before.get(i)), ResizeRequest.resources(container),
+          text -> errors.add("container " + container.getName() + ": " + text));
     }
+    checkPodLevel(old, proposed, text -> errors.add("spec.resources: " + text));
     if (errors.isEmpty() && !qosClass(old).equals(qosClass(proposed))) {
       errors.add("the QoS class may not change from " + qosClass(old) + " to " + qosClass(proposed));
     }
@@ -46,15 +52,38 @@ final class ResizeValidation {
     return errors;
   }
 
-  private static void checkContainer(Container before, Container after, List<String> errors) {
-    ResourceRequirements was = ResizeRequest.resources(before);
-    ResourceRequirements is = ResizeRequest.resources(after);
-    Consumer<String> error = text -> errors.add("container " + after.getName() + ": " + text);
+  private static void checkPodLevel(Pod old, Pod proposed, Consumer<String> error) {
+    ResourceRequirements whole = podLevel(proposed);
+    checkAmounts(podLevel(old), whole, error);
+    Map<String, ExactQuantity> totals =
+        PodRequests.podRequests(proposed, PodResourcesOptions.SPEC.withSkipPodLevelResources(true).withExcludeOverhead(true));
+    for (String name : RESIZABLE) {
+      ExactQuantity total = totals.getOrDefault(name, ExactQuantity.ZERO);
+      if (exceeds(total, whole.getRequests(), name)) {
+        error.accept("the " + name + " request " + whole.getRequests().get(name) + " must cover the containers' total of " + total);
+      }
+      for (Container container : proposed.getSpec().getContainers()) {
+        if (exceeds(amount(ResizeRequest.resources(container).getLimits(), name), whole.getLimits(), name)) {
+          error.accept("the " + name + " limit " + whole.getLimits().get(name) + " must cover that of container " + container.getName());
+        }
+      }
+    }
+  }
+
+  private static ResourceRequirements podLevel(Pod pod) {
+    return Objects.requireNonNullElseGet(pod.getSpec().getResources(), ResourceRequirements::new);
+  }
+
+  private static boolean exceeds(ExactQuantity value, Map<String, Quantity> bounds, String name) {
+    return bounds.containsKey(name) && value.compareTo(amount(bounds, name)) > 0;
+  }
+
+  private static void checkAmounts(ResourceRequirements was, ResourceRequirements is, Consumer<String> error) {
     checkChanges("request", was.getRequests(), is.getRequests(), error);
     checkChanges("limit", was.getLimits(), is.getLimits(), error);
     for (String name : RESIZABLE) {
       ExactQuantity request = amount(is.getRequests(), name);
-      if (is.getLimits().containsKey(name) && request.compareTo(amount(is.getLimits(), name)) > 0) {
+      if (exceeds(request, is.getLimits(), name)) {
         error.accept("the " + name + " request " + request + " is above the limit " + is.getLimits().get(name) + ", so set both");
       }
     }
@@ -83,9 +112,9 @@ final class ResizeValidation {
   }
 
   private static String qosClass(Pod pod) {
-    ResourceRequirements podLevel = pod.getSpec().getResources();
+    ResourceRequirements podLevel = podLevel(pod);
     List<ResourceRequirements> all =
-        podLevel != null && !isBestEffort(podLevel)
+        !isBestEffort(podLevel)
             ? List.of(podLevel)
             : ResizeRequest.containers(pod).stream().map(ResizeRequest::resources).toList();
     if (all.stream().allMatch(ResizeValidation::isBestEffort)) {
