@@ -96,6 +96,7 @@ final class Engine {
                 parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, parts.runnerServices(SchedulerMetrics.NONE)),
             () -> watches.isSettled() && !closed,
             this::isRunning,
+            () -> closed,
             cycle);
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));

@@ -23,6 +23,11 @@ record ProfilePlanning(PlanningService service, String profile, HandleGuard guar
   }
 
   @Override
+  public boolean isClosed() {
+    return checked("Planning.isClosed").isClosed();
+  }
+
+  @Override
   public Snapshot currentSnapshot() {
     return checked("Planning.currentSnapshot").currentSnapshot();
   }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * Collects the keys of changed objects and processes them together, a fixed time after the first change. A batch with a delay also
- * waits until the scheduler has listed the cluster. No timer runs while nothing changes.
+ * waits until the scheduler has listed the cluster. No timer runs while nothing changes, and none is renewed after close.
  */
 final class Batch {
   private final Handle handle;
@@ -57,6 +57,9 @@ final class Batch {
   }
 
   private void process() {
+    if (handle.planning().isClosed()) {
+      return;
+    }
     scheduled = false;
     if (!delay.isZero() && !handle.planning().isSynced()) {
       schedule();

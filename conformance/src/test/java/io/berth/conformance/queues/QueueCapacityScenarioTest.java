@@ -7,14 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.resource.RequestRule;
+import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Outcome;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
+import io.berth.scheduler.Scheduler;
+import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RecordedEvent;
 import io.berth.simulator.ResizeRule;
+import io.berth.testkit.FakeTimers;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -71,6 +75,23 @@ final class QueueCapacityScenarioTest {
         .after(A_WHILE)
         .then(stage -> assertThat(condition(stage, "b", "PodScheduled")).startsWith("True").doesNotContain("limit"))
         .run();
+  }
+
+  @Test
+  void aClosedSchedulerLeavesNothingOnTheEmbeddersTimers() {
+    var time = new FakeTimers();
+    InMemoryCluster cluster = InMemoryCluster.builder(time, time).build();
+    cluster.register(KaiQueue.KIND);
+    cluster.register(KaiPodGroup.KIND);
+    cluster.create(Q);
+    var profile = DefaultProfile.builder("queued").enable(QueueCapacity.NAME, QueueCapacity.factory()).build();
+    try (Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile).singleThreaded(time, time).build()) {
+      scheduler.start();
+      time.run();
+      assertThat(scheduler.isSynced()).isTrue();
+    }
+    time.advance(Duration.ofMinutes(1));
+    assertThat(time.waitingTimers()).isZero();
   }
 
   @Test

@@ -24,6 +24,11 @@ public interface Planning {
   /** Returns whether the scheduler runs cycles: it has started, is healthy and is not closed. Background work should stop otherwise. */
   boolean isRunning();
 
+  /** Returns whether the scheduler is closed. A plugin that polls must stop then, because an embedder's timers keep running. */
+  default boolean isClosed() {
+    return false;
+  }
+
   /** Returns the cluster as it is now, with reserved pods. The snapshot is immutable and may be passed to other threads. */
   Snapshot currentSnapshot();
 

@@ -26,6 +26,7 @@ public final class PlanningService {
   private final Parts parts;
   private final BooleanSupplier settled;
   private final BooleanSupplier running;
+  private final BooleanSupplier closed;
   private final SchedulingCycle cycle;
   private final Queue<Runnable> deferred = new ArrayDeque<>();
   private boolean inTrial;
@@ -59,10 +60,11 @@ public final class PlanningService {
   }
 
   /** Creates the service. */
-  public PlanningService(Parts parts, BooleanSupplier settled, BooleanSupplier running, SchedulingCycle cycle) {
+  public PlanningService(Parts parts, BooleanSupplier settled, BooleanSupplier running, BooleanSupplier closed, SchedulingCycle cycle) {
     this.parts = parts;
     this.settled = settled;
     this.running = running;
+    this.closed = closed;
     this.cycle = cycle;
   }
 
@@ -74,6 +76,11 @@ public final class PlanningService {
   /** Implements {@link Planning#isRunning}. */
   public boolean isRunning() {
     return running.getAsBoolean();
+  }
+
+  /** Implements {@link Planning#isClosed}. */
+  public boolean isClosed() {
+    return closed.getAsBoolean();
   }
 
   /** Implements {@link Planning#currentSnapshot}. */
