@@ -4,6 +4,7 @@ import io.berth.framework.Code;
 import io.berth.framework.Status;
 import io.berth.framework.planning.Trial;
 import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -61,22 +63,50 @@ final class FilterCheck {
     Map<String, List<String>> staying = new LinkedHashMap<>();
     snapshot.nodes().forEach(node -> staying.put(node.name(), List.copyOf(movable(node).map(SnapshotPod::uid).toList())));
     List<Cut> cuts = new ArrayList<>();
-    // All nodes on which the same plugin objects are cut at once, or a large cluster would take one round per node.
-    rejected.forEach((step, status) -> {
-      Map<String, Status> elsewhere = trial.fits(step.pod().info(), staying.keySet());
-      staying.forEach((node, pods) -> {
-        Status other = elsewhere.getOrDefault(node, Status.SUCCESS);
-        if (!node.equals(step.to()) && !other.isSuccess() && Objects.equals(other.plugin(), status.plugin())) {
-          cuts.add(new Cut(step.pod().uid(), node, other.code() == Code.UNSCHEDULABLE ? pods : List.of()));
-        }
-      });
-    });
+    rejected.forEach((step, status) ->
+        cutsOnAllNodes(step.pod(), status, staying).filter(cut -> !cut.node().equals(step.to())).forEach(cuts::add));
+    for (SnapshotPod pod : snapshot.pending()) {
+      if (!removed.contains(pod)) {
+        sameRejection(pod, rejected).ifPresent(status -> cutsOnAllNodes(pod, status, staying).forEach(cuts::add));
+      }
+    }
     for (Step step : rejected.keySet()) {
       cuts.add(new Cut(step.pod().uid(), step.to(), fitsAfterClearing(step) ? staying.getOrDefault(step.to(), List.of()) : List.of()));
     }
     Map.Entry<Step, Status> first = rejected.entrySet().iterator().next();
     String reason = first.getValue().plugin() + " rejects pod " + first.getKey().pod() + " on node " + first.getKey().to();
     return new Verdict.Rejected("Filter", reason + ": " + first.getValue().message(), cuts);
+  }
+
+  /** Cuts all nodes on which the same plugin objects, or a large cluster would take one round per node. */
+  private Stream<Cut> cutsOnAllNodes(SnapshotPod pod, Status rejection, Map<String, List<String>> staying) {
+    Map<String, Status> statuses = trial.fits(pod.info(), staying.keySet());
+    return staying.entrySet().stream().flatMap(node -> Stream.ofNullable(statuses.get(node.getKey()))
+        .filter(status -> isFromSamePlugin(status, rejection))
+        .map(status -> new Cut(pod.uid(), node.getKey(), status.code() == Code.UNSCHEDULABLE ? node.getValue() : List.of())));
+  }
+
+  /**
+   * Returns the rejection that a pod outside of the plan would get in a rejected pod's place. Without cuts of their own, such pods would
+   * take one round each. A rejection that evictions might resolve is tried on replicas of the same workload only.
+   */
+  private Optional<Status> sameRejection(SnapshotPod pod, Map<Step, Status> rejected) {
+    String workload = Pods.workload(pod.info());
+    Map<String, Status> byNode = new LinkedHashMap<>();
+    rejected.forEach((step, status) -> {
+      if (status.code() != Code.UNSCHEDULABLE || (workload != null && workload.equals(Pods.workload(step.pod().info())))) {
+        byNode.putIfAbsent(step.to(), status);
+      }
+    });
+    Map<String, Status> own = byNode.isEmpty() ? Map.of() : trial.fits(pod.info(), byNode.keySet());
+    return byNode.entrySet().stream()
+        .filter(node -> isFromSamePlugin(own.getOrDefault(node.getKey(), Status.SUCCESS), node.getValue()))
+        .map(Map.Entry::getValue)
+        .findFirst();
+  }
+
+  private static boolean isFromSamePlugin(Status status, Status rejection) {
+    return !status.isSuccess() && Objects.equals(status.plugin(), rejection.plugin());
   }
 
   /** Returns whether other victims on the destination could help. Leaves the trial without that node's movable pods. */

@@ -156,14 +156,15 @@ public final class Planner {
         if (rounds == MAX_ROUNDS || new HashSet<>(problem.cuts()).containsAll(rejected.cuts())) {
           end(Kind.REJECTED, lastRejection);
         } else {
-          solve(problem.plusCuts(widened(rejected.cuts(), problem.snapshot())));
+          solve(problem.plusCuts(widened(rejected.cuts(), plan, problem.snapshot())));
         }
       }
     }
 
-    private List<Cut> widened(List<Cut> cuts, PlanSnapshot snapshot) {
+    private List<Cut> widened(List<Cut> cuts, Plan plan, PlanSnapshot snapshot) {
       List<Cut> all = new ArrayList<>(cuts);
-      for (String pod : cuts.stream().map(Cut::pod).distinct().toList()) {
+      List<String> planned = plan.steps().stream().map(step -> step.pod().uid()).toList();
+      for (String pod : cuts.stream().map(Cut::pod).distinct().filter(planned::contains).toList()) {
         if (rejections.merge(pod, 1, Integer::sum) >= MAX_REJECTIONS_OF_POD) {
           snapshot.nodes().forEach(node -> all.add(new Cut(pod, node.name(), List.of())));
         }
