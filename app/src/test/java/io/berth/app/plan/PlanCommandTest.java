@@ -87,7 +87,7 @@ class PlanCommandTest {
   void aUsersFilterPluginChangesThePlanOfBothSolvers() {
     berth = berth.plugin("Mine", handle -> new RejectNode("Mine", "worker-4"));
     for (String solver : List.of("local", "exec:python3 '" + SAMPLE + "'")) {
-      JsonNode plan = plan(EXAMPLE, "-o", "json", "--solver", solver).json();
+      JsonNode plan = plan(EXAMPLE, "-o", "json", "--solver", solver, "--time-limit", "5m").json();
       assertThat(plan.at("/placements/0/to").asString()).isEqualTo("worker-3");
       assertThat(plan.get("solverRuns").asInt()).isGreaterThan(1);
     }
@@ -135,6 +135,49 @@ class PlanCommandTest {
   }
 
   @Test
+  void pendingDaemonSetPodsKeepTheirRoom() throws IOException {
+    var yaml = new StringBuilder(workload("DaemonSet", "agent", "", 1, "") + workload("Deployment", "web", "replicas: 2", 2, ""));
+    Stream.of("a", "b", "c").forEach(name ->
+        yaml.append("---\n{apiVersion: v1, kind: Node, metadata: {name: " + name + "}, status: {allocatable: {cpu: 4, pods: 9}}}\n"));
+    assertThat(plan(file(yaml.toString()), "--fewest-nodes").out()).startsWith("1 of 3 nodes can be removed").doesNotContain("PENDING");
+  }
+
+  @Test
+  void manyPodsThatThePluginsRejectDoNotUseUpTheSolverRuns() throws IOException {
+    var yaml = new StringBuilder();
+    for (int i = 0; i < 50; i++) {
+      yaml.append(workload("StatefulSet", "data" + i, "", 4, "volumes: [{name: d, persistentVolumeClaim: {claimName: d}}]"));
+    }
+    JsonNode plan = plan(EXAMPLE, file(yaml.toString()), "-o", "json").json();
+    assertThat(plan.get("placements").findValuesAsString("pod")).containsExactly("store/search-1");
+    assertThat(plan.get("solverRuns").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  void oneRejectedReplicaCutsItsWholeWorkload() throws IOException {
+    berth = berth.plugin("Mine", handle -> new RejectNode("Mine", ""));
+    String node = "{apiVersion: v1, kind: Node, metadata: {name: a}, status: {allocatable: {cpu: 4, pods: 9}}}\n";
+    assertThat(plan(file(node + workload("Deployment", "web", "replicas: 20", 4, ""))).out()).startsWith("No plan found for 20");
+  }
+
+  private static String workload(String kind, String name, String specField, int cpu, String podField) {
+    return """
+        ---
+        apiVersion: apps/v1
+        kind: %1$s
+        metadata: {name: %2$s}
+        spec:
+          %3$s
+          selector: {matchLabels: {app: %2$s}}
+          template:
+            metadata: {labels: {app: %2$s}}
+            spec:
+              containers: [{name: c, image: i, resources: {requests: {cpu: %4$s}}}]
+              %5$s
+        """.formatted(kind, name, specField, cpu, podField);
+  }
+
+  @Test
   void podsThatAreNotPlannedAreListedWithTheReason() throws IOException {
     String pods = file("""
         ---
@@ -168,7 +211,7 @@ class PlanCommandTest {
       --also-move all               | 2 | use jobs, not-safe-to-evict
       --feature-gates Nope=true     | 2 | Nope
       --html src                    | 2 | cannot be written
-      --solver exec:false           | 1 | false exited with status 1
+      --solver exec:false --time-limit 5m | 1 | false exited with status 1
       """)
   void aFailureNamesItsCause(String options, int status, String message) {
     Run run = plan((EXAMPLE + " " + options).split(" ", -1));
@@ -181,7 +224,8 @@ class PlanCommandTest {
   void theJsonThatASolverReadsAndWritesHasTheFieldsOfTheSchemas() {
     Path problem = folder.resolve("problem");
     Path answer = folder.resolve("answer");
-    plan(GPUS, EXAMPLE, "--solver", "exec:sh -c 'tee \"" + problem + "\" | python3 " + SAMPLE + " | tee \"" + answer + "\"'");
+    plan(GPUS, EXAMPLE, "--time-limit", "5m",
+        "--solver", "exec:sh -c 'tee \"" + problem + "\" | python3 " + SAMPLE + " | tee \"" + answer + "\"'");
     JsonMapper json = JsonMapper.shared();
     assertThat(List.of("cuts", "rules", "deviceDemands", "budgets")).noneMatch(part -> json.readTree(problem).get(part).isEmpty());
     for (Path file : List.of(problem, answer)) {

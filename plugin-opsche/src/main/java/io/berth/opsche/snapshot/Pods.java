@@ -84,7 +84,8 @@ public final class Pods {
         || Arrays.asList(annotation(pod, SAFE_TO_EVICT + "-local-volumes").split(",", -1)).contains(volume.getName());
   }
 
-  private static boolean isNodeAgent(PodInfo pod) {
+  /** Returns whether the pod belongs to its node: it is a DaemonSet pod or a static pod. */
+  public static boolean isNodeAgent(PodInfo pod) {
     OwnerReference owner = controller(pod);
     return (owner != null && ("DaemonSet".equals(owner.getKind()) || "Node".equals(owner.getKind())))
         || !annotation(pod, "kubernetes.io/config.mirror").isEmpty();

@@ -61,8 +61,10 @@ record Question(Goal goal, Solver solver, Duration timeLimit, int maxMoves, Set<
       return null;
     }
     Executor schedulerThread = probes.get(0).handle().schedulingExecutor();
+    CompletableFuture<Void> bound = CompletableFuture.runAsync(() -> ProtectedPods.bind(probes.get(0).handle(), goal), schedulerThread);
+    time.advance(Duration.ofSeconds(1));
     CompletableFuture<Optional<PlanReport>> report =
-        CompletableFuture.completedFuture(probes.get(0)).thenComposeAsync(probe -> ask(probe, problems), schedulerThread);
+        bound.thenComposeAsync(done -> ask(probes.get(0), problems), schedulerThread);
     time.run(); // both solvers finish within one task
     return report.join().orElse(null);
   }
