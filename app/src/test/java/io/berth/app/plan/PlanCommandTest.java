@@ -160,6 +160,18 @@ class PlanCommandTest {
     assertThat(plan(file(node + workload("Deployment", "web", "replicas: 20", 4, ""))).out()).startsWith("No plan found for 20");
   }
 
+  @Test
+  void aPodWhoseClaimIsNotInTheDumpStays() throws IOException {
+    String pod = file("""
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: gpu}
+        spec: {nodeName: worker-4, resourceClaims: [{name: g, resourceClaimName: absent}], containers: [{name: c, image: i}]}
+        """);
+    assertThat(plan(EXAMPLE, pod, "--empty", "worker-4", "--also-move", "standalone").out())
+        .contains("default/gpu has a resource claim that is missing", "Not moved without their resourceclaims in the input: 1 pod");
+  }
+
   private static String workload(String kind, String name, String specField, int cpu, String podField) {
     return """
         ---

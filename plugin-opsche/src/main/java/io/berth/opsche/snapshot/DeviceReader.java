@@ -93,6 +93,9 @@ final class DeviceReader {
     if (!movesClaims) {
       return Pin.DEVICE_CLAIM;
     }
+    if (claimNames(pod.pod()).anyMatch(name -> claims.get(pod.namespace(), name) == null)) {
+      return Pin.MISSING_CLAIM;
+    }
     return claimsOf(pod).anyMatch(c -> c.getStatus() != null && c.getStatus().getReservedFor().size() > 1) ? Pin.SHARED_CLAIM : null;
   }
 
@@ -122,15 +125,15 @@ final class DeviceReader {
   }
 
   private Stream<ResourceClaim> claimsOf(PodInfo info) {
-    Pod pod = info.pod();
+    return claimNames(info.pod()).flatMap(name -> Stream.ofNullable(claims.get(info.namespace(), name)));
+  }
+
+  private static Stream<String> claimNames(Pod pod) {
     Stream<String> named = pod.getSpec().getResourceClaims().stream().map(PodResourceClaim::getResourceClaimName);
     Stream<String> generated = Stream.ofNullable(pod.getStatus())
         .flatMap(status -> status.getResourceClaimStatuses().stream())
         .map(status -> status.getResourceClaimName());
-    return Stream.concat(named, generated)
-        .filter(Objects::nonNull)
-        .distinct()
-        .flatMap(name -> Stream.ofNullable(claims.get(info.namespace(), name)));
+    return Stream.concat(named, generated).filter(Objects::nonNull).distinct();
   }
 
   private Optional<Demand> demand(DeviceRequest request) {

@@ -19,6 +19,7 @@ public record Pin(String name, String description) {
   public static final Pin SEVERAL_BUDGETS = new Pin("several-budgets", "has more than one disruption budget, so it cannot be evicted");
   public static final Pin DEVICE_CLAIM = new Pin("device-claim", "has a resource claim, and the feature gate DRAPreemption is off");
   public static final Pin SHARED_CLAIM = new Pin("shared-claim", "shares a resource claim with another consumer");
+  public static final Pin MISSING_CLAIM = new Pin("missing-claim", "has a resource claim that is missing; a dump needs resourceclaims");
   public static final Pin STANDALONE = new Pin("standalone", "has no controller that would create it again");
   public static final Pin JOB = new Pin("jobs", "belongs to a Job");
   public static final Pin NOT_SAFE_TO_EVICT = new Pin("not-safe-to-evict", "has the annotation safe-to-evict=false");

@@ -96,6 +96,10 @@ record PlanReport(PlanSnapshot snapshot, Goal goal, Planner.Result result, Map<S
 
   private void addLimits(List<String> notes) {
     List<SnapshotPod> relevant = snapshot.pods().stream().filter(pod -> goal.nodes().isEmpty() || kept.containsKey(pod.node())).toList();
+    long withoutClaim = relevant.stream().filter(pod -> Pin.MISSING_CLAIM.equals(pod.pin())).count();
+    if (withoutClaim > 0) {
+      notes.add("Not moved without their resourceclaims in the input: " + count(withoutClaim, "pod"));
+    }
     for (Pin pin : Pin.LIFTABLE) {
       long pods = relevant.stream().filter(pod -> pin.equals(pod.pin())).count();
       if (pods > 0) {
