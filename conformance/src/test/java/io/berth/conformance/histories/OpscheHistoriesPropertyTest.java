@@ -18,7 +18,7 @@ final class OpscheHistoriesPropertyTest {
   @Test
   void everyRuleHoldsWhileRunsEndInEveryWay() {
     Set<String> cases = new TreeSet<>();
-    for (long seed = 1; seed <= 36; seed++) {
+    for (long seed = 1; seed <= 72; seed++) {
       HistoryRun.Result result = run(seed);
       assertThat(result.message()).as("conformance/histories --with opsche --count 1 --seed %d", seed).isEmpty();
       cases.addAll(result.counts().keySet());
