@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tests that the documentation names are there. */
+/** The tests that COVERAGE.md and the pages for contributors name exist, and the pages for users name none. */
 class DocumentedTestsTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*Test)((?:\\.\\w+)*)`");
@@ -42,7 +42,9 @@ class DocumentedTestsTest {
   @Test
   void everyTestThatTheDocumentationNamesIsThere() throws IOException {
     List<String> missing = new ArrayList<>();
-    for (Path page : files(ROOT.resolve("docs"), ".md")) {
+    List<Path> pages = new ArrayList<>(files(ROOT.resolve("docs"), ".md"));
+    pages.add(ROOT.resolve("conformance/COVERAGE.md"));
+    for (Path page : pages) {
       boolean inTable = false;
       for (String line : Files.readAllLines(page)) {
         inTable = line.startsWith("|") && (inTable || line.endsWith(TEST_COLUMN));
@@ -54,6 +56,17 @@ class DocumentedTestsTest {
       }
     }
     assertThat(missing).isEmpty();
+  }
+
+  @Test
+  void pagesForUsersNameNoTests() throws IOException {
+    for (Path page : files(ROOT.resolve("docs"), ".md")) {
+      if (!page.getParent().endsWith("adr") && !page.endsWith("histories.md") && !page.endsWith("parity.md")) {
+        assertThat(Files.readAllLines(page))
+            .as("%s: run scripts/move-proofs", page)
+            .noneMatch(line -> line.endsWith(TEST_COLUMN) || CLASS.matcher(line).find());
+      }
+    }
   }
 
   private static Stream<String> classes(String line) {
