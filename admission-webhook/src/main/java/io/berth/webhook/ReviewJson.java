@@ -16,8 +16,10 @@ import io.fabric8.kubernetes.api.model.admission.v1.AdmissionRequest;
 import io.fabric8.kubernetes.api.model.admission.v1.AdmissionResponse;
 import io.fabric8.kubernetes.api.model.admission.v1.AdmissionReview;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
@@ -31,17 +33,21 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.LogicalType;
 
 /**
- * Reads and writes fabric8's {@link AdmissionReview}. Only the fields that the decision needs are bound; the parser skips the rest, which
- * is most of a review. Thread-safe.
+ * Reads and writes fabric8's {@link AdmissionReview}. Only the fields that the decision needs are bound; the rest, which is most of a
+ * review, is skipped. Thread-safe.
  */
 final class ReviewJson {
+  /** The bound fields whose keys are data. */
+  private static final List<String> MAPS = List.of("labels", "annotations", "requests", "overhead", "allocatedResources");
+
+  private final JsonPruner pruner = new JsonPruner(boundFields(), MAPS);
   private final ObjectReader withPods = mapper(RequestWithPods.class).readerFor(AdmissionReview.class);
   private final ObjectReader withoutPods = mapper(RequestWithoutPods.class).readerFor(AdmissionReview.class);
   private final ObjectWriter writer = JsonMapper.shared().writerFor(AdmissionReview.class);
 
   /** Reads a review whose objects are pods. Throws {@link JacksonException} on any other input. */
   @Nullable AdmissionReview read(byte[] body) {
-    return withPods.readValue(body);
+    return withPods.readValue(pruner.prune(body));
   }
 
   /** Reads a review and leaves out its objects. Throws {@link JacksonException} on any other input. */
@@ -53,6 +59,13 @@ final class ReviewJson {
     var review = new AdmissionReview();
     review.setResponse(response);
     return writer.writeValueAsString(review);
+  }
+
+  private static List<String> boundFields() {
+    return Stream.of(ReviewJson.class.getDeclaredClasses())
+        .flatMap(mixIn -> Stream.of(mixIn.getAnnotationsByType(JsonIncludeProperties.class)))
+        .flatMap(included -> Stream.of(included.value()))
+        .toList();
   }
 
   private static JsonMapper mapper(Class<?> requestFields) {
