@@ -25,7 +25,7 @@ public final class ResizeDecision {
 
   /** Names come from annotations, which may hold any text; the API server drops warnings with control characters. */
   private static String oneLine(String text) {
-    return text.isEmpty() ? text : UNPRINTABLE.matcher(text).replaceAll("?");
+    return text.chars().allMatch(c -> c >= ' ' && c <= '~') ? text : UNPRINTABLE.matcher(text).replaceAll("?");
   }
 
   /** Returns whether the resize may proceed. */

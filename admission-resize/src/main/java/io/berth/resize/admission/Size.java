@@ -31,7 +31,7 @@ record Size(BigInteger milliCpu, BigInteger memory) {
   }
 
   boolean isZero() {
-    return equals(ZERO);
+    return milliCpu.signum() == 0 && memory.signum() == 0;
   }
 
   QueueAmounts amounts() {

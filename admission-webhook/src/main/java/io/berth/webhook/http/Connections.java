@@ -3,28 +3,28 @@ package io.berth.webhook.http;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The open connections of a server, each with a deadline for the headers of its next request. Unlike an idle timeout, the deadline
- * also ends a connection on which headers trickle in. Confined to the event loop.
+ * also ends a connection on which headers trickle in. Thread-safe.
  */
 final class Connections {
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
   private final Vertx vertx;
   private final Limits limits;
-  private final Map<HttpConnection, Long> timers = new HashMap<>();
+  private final Map<HttpConnection, Long> timers = new ConcurrentHashMap<>();
 
   Connections(Vertx vertx, Limits limits) {
     this.vertx = vertx;
     this.limits = limits;
   }
 
-  void opened(HttpConnection connection) {
+  synchronized void opened(HttpConnection connection) {
     connection.exceptionHandler(failure -> LOG.debug("connection failed", failure));
     if (timers.size() >= limits.connections()) {
       connection.close();
@@ -35,7 +35,8 @@ final class Connections {
   }
 
   void requestBegan(HttpConnection connection) {
-    if (cancelDeadline(connection)) {
+    Long timer = timers.get(connection); // stays in the map, which counts the connections
+    if (timer != null && vertx.cancelTimer(timer)) {
       closeAfter(connection, Limits.IDLE_TIMEOUT.plus(limits.requestTimeout()));
     }
   }
@@ -44,8 +45,10 @@ final class Connections {
     timers.put(connection, vertx.setTimer(timeout.toMillis(), timer -> connection.close()));
   }
 
-  private boolean cancelDeadline(HttpConnection connection) {
+  private void cancelDeadline(HttpConnection connection) {
     Long timer = timers.remove(connection);
-    return timer != null && vertx.cancelTimer(timer);
+    if (timer != null) {
+      vertx.cancelTimer(timer);
+    }
   }
 }

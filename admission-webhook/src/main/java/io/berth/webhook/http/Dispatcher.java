@@ -8,15 +8,18 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Routes requests to their handlers and enforces the limits on requests. Confined to the event loop. */
+/** Routes requests to their handlers and enforces the limits on requests. Shared by all event loops. */
 final class Dispatcher {
   /** Each GET route has this many worker threads to itself, so a blocked handler cannot starve the other routes. */
   static final int WORKERS_PER_ROUTE = 16;
@@ -28,9 +31,9 @@ final class Dispatcher {
   private final Limits limits;
   private final Map<String, Function<Request, Reply>> getRoutes;
   private final Map<String, Function<byte[], Reply>> postRoutes;
-  private final Map<String, Integer> busyWorkers = new HashMap<>();
-  private int uploads;
-  private long bufferedBytes;
+  private final Map<String, Semaphore> idleWorkers = new ConcurrentHashMap<>();
+  private final AtomicInteger uploads = new AtomicInteger();
+  private final AtomicLong bufferedBytes = new AtomicLong();
 
   Dispatcher(Vertx vertx, Limits limits, Map<String, Function<Request, Reply>> getRoutes, Map<String, Function<byte[], Reply>> postRoutes) {
     this.vertx = vertx;
@@ -53,10 +56,6 @@ final class Dispatcher {
   }
 
   private void get(HttpServerRequest request, String route, Function<Request, Reply> handler) {
-    if (busyWorkers.getOrDefault(route, 0) >= WORKERS_PER_ROUTE) {
-      send(request, BUSY);
-      return;
-    }
     Request decoded;
     try {
       decoded = new Request(request);
@@ -64,14 +63,19 @@ final class Dispatcher {
       send(request, Reply.text(400, "invalid percent escape in the URL"));
       return;
     }
-    busyWorkers.merge(route, 1, Integer::sum);
+    Semaphore idle = idleWorkers.computeIfAbsent(route, any -> new Semaphore(WORKERS_PER_ROUTE));
+    if (!idle.tryAcquire()) {
+      send(request, BUSY);
+      return;
+    }
     vertx.executeBlocking(() -> handler.apply(decoded), false).otherwise(Dispatcher::internalError).onSuccess(reply -> {
-      busyWorkers.merge(route, -1, Integer::sum);
+      idle.release();
       send(request, reply);
     });
   }
 
   private void post(HttpServerRequest request, Function<byte[], Reply> handler) {
+    int inFlight = uploads.incrementAndGet(); // until the upload releases its body
     var upload = new Upload(request, handler);
     String type = Objects.requireNonNullElse(request.getHeader(HttpHeaders.CONTENT_TYPE), "");
     if (!request.method().equals(HttpMethod.POST)) {
@@ -79,7 +83,7 @@ final class Dispatcher {
       upload.refuse(Reply.text(405, "use POST"));
     } else if (!type.split(";", 2)[0].strip().equalsIgnoreCase("application/json")) {
       upload.refuse(Reply.text(415, "use Content-Type: application/json"));
-    } else if (uploads > limits.concurrentRequests()) {
+    } else if (inFlight > limits.concurrentRequests()) {
       upload.refuse(BUSY);
     }
   }
@@ -112,7 +116,6 @@ final class Dispatcher {
     Upload(HttpServerRequest request, Function<byte[], Reply> handler) {
       this.request = request;
       this.timer = vertx.setTimer(limits.requestTimeout().toMillis(), id -> timeOut());
-      uploads++;
       request.handler(this::append).exceptionHandler(failure -> end()).endHandler(done -> complete(handler));
     }
 
@@ -122,10 +125,10 @@ final class Dispatcher {
       }
       if (chunk.length() > limits.bodyBytes() - body.length()) {
         refuse(Reply.text(413, "the body is larger than " + limits.bodyBytes() + " bytes"));
-      } else if (bufferedBytes + chunk.length() > limits.bufferedBytes()) {
+      } else if (bufferedBytes.addAndGet(chunk.length()) > limits.bufferedBytes()) {
+        bufferedBytes.addAndGet(-chunk.length());
         refuse(BUSY);
       } else {
-        bufferedBytes += chunk.length();
         body.appendBuffer(chunk);
       }
     }
@@ -160,8 +163,8 @@ final class Dispatcher {
 
     private void release() {
       if (body != null) {
-        uploads--;
-        bufferedBytes -= body.length();
+        uploads.decrementAndGet();
+        bufferedBytes.addAndGet(-body.length());
         body = null;
       }
     }

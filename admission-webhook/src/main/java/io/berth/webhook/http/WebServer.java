@@ -15,8 +15,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -29,16 +31,19 @@ public final class WebServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
 
   private final Vertx vertx;
-  private final HttpServer server;
+  private final List<HttpServer> servers = new CopyOnWriteArrayList<>(); // one for each event loop, on one socket
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   private WebServer(Builder builder) {
     LibraryVersions.checkHttp();
     vertx = Vertx.vertx(new VertxOptions()
-        .setEventLoopPoolSize(1)
+        .setEventLoopPoolSize(builder.eventLoops)
         .setWorkerPoolSize(Math.max(1, Dispatcher.WORKERS_PER_ROUTE * builder.getRoutes.size()))
         .setUseDaemonThread(true)
         .setFileSystemOptions(new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+  }
+
+  private void listen(Builder builder) {
     var limits = new Limits(builder.maxBodyBytes, builder.requestTimeout, builder.maxConcurrentRequests);
     var connections = new Connections(vertx, limits);
     var dispatcher = new Dispatcher(vertx, limits, builder.getRoutes, builder.postRoutes);
@@ -46,13 +51,20 @@ public final class WebServer implements AutoCloseable {
     if (builder.certificate != null) {
       options.setSsl(true).setKeyCertOptions(KeyCertOptions.wrap(builder.certificate.keyManagers()));
     }
-    server = vertx.createHttpServer(options)
-        .exceptionHandler(failure -> LOG.debug("a connection could not be established", failure))
-        .connectionHandler(connections::opened)
-        .requestHandler(request -> {
-          connections.requestBegan(request.connection());
-          dispatcher.dispatch(request);
-        });
+    SocketAddress address = builder.address.getPort() == 0
+        ? SocketAddress.sharedRandomPort(1, builder.address.getAddress().getHostAddress())
+        : SocketAddress.inetSocketAddress(builder.address);
+    for (int loop = 0; loop < builder.eventLoops; loop++) { // each deployment gets the next event loop
+      join(vertx.deployVerticle(context -> vertx.createHttpServer(options)
+          .exceptionHandler(failure -> LOG.debug("a connection could not be established", failure))
+          .connectionHandler(connections::opened)
+          .requestHandler(request -> {
+            connections.requestBegan(request.connection());
+            dispatcher.dispatch(request);
+          })
+          .listen(address)
+          .map(servers::add)));
+    }
   }
 
   /** Returns a builder of a server on the given address and port; port 0 takes any free port. */
@@ -62,19 +74,20 @@ public final class WebServer implements AutoCloseable {
 
   /** Returns the port on which the server listens. */
   public int port() {
-    return server.actualPort();
+    return servers.get(0).actualPort();
   }
 
   /** Presents another certificate to new connections of a server that was started with TLS. Open connections are kept. */
   public void replaceCertificate(ServingCertificate certificate) {
-    join(server.updateSSLOptions(new ServerSSLOptions().setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers())), true));
+    var options = new ServerSSLOptions().setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()));
+    servers.forEach(server -> join(server.updateSSLOptions(options, true)));
   }
 
   /** Stops accepting connections, waits at most {@code grace} for the requests in flight, and releases all threads. Idempotent. */
   public void stop(Duration grace) {
     if (stopped.compareAndSet(false, true)) {
       try {
-        join(server.shutdown(grace.toMillis(), TimeUnit.MILLISECONDS));
+        join(Future.join(servers.stream().map(server -> server.shutdown(grace.toMillis(), TimeUnit.MILLISECONDS)).toList()));
       } finally {
         join(vertx.close());
       }
@@ -100,6 +113,7 @@ public final class WebServer implements AutoCloseable {
     private int maxBodyBytes = 7 << 20;
     private Duration requestTimeout = Duration.ofSeconds(10);
     private int maxConcurrentRequests = 256;
+    private int eventLoops = 1;
 
     private Builder(InetSocketAddress address) {
       this.address = address;
@@ -111,9 +125,16 @@ public final class WebServer implements AutoCloseable {
       return this;
     }
 
-    /** Accepts JSON bodies at exactly this path. The handler runs on the server's event loop and must not block. */
+    /** Accepts JSON bodies at exactly this path. The handler runs on the connection's event loop and must not block. */
     public Builder postJson(String path, Function<byte[], Reply> handler) {
       postRoutes.put(path, handler);
+      return this;
+    }
+
+    /** Sets the number of threads that serve connections and run the handlers of {@link #postJson}. The default is 1. */
+    public Builder eventLoops(int threads) {
+      requirePositive("eventLoops", threads);
+      this.eventLoops = threads;
       return this;
     }
 
@@ -155,7 +176,7 @@ public final class WebServer implements AutoCloseable {
     public WebServer start() throws IOException {
       var started = new WebServer(this);
       try {
-        join(started.server.listen(SocketAddress.inetSocketAddress(address)));
+        started.listen(this);
         return started;
       } catch (CompletionException e) {
         join(started.vertx.close());

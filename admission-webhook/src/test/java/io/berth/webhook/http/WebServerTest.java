@@ -50,6 +50,13 @@ final class WebServerTest {
   }
 
   @Test
+  void connectionsAreSpreadOverTheEventLoops() throws IOException {
+    server = builder.eventLoops(2).postJson("/number", body -> Reply.text(200, Thread.currentThread().getName())).start();
+
+    assertThat(List.of(call(post(1) + "1"), call(post(1) + "1"))).allMatch(answer -> answer.startsWith("200")).doesNotHaveDuplicates();
+  }
+
+  @Test
   void refusesABodyAboveTheLimit() throws IOException {
     server = builder.maxBodyBytes(4).start();
 
@@ -108,14 +115,16 @@ final class WebServerTest {
 
   @Test
   void gracefulStopAnswersTheRequestInFlight() throws IOException {
-    server = builder.start();
+    server = builder.eventLoops(2).start();
     Socket idle = open("");
+    Socket onTheOtherLoop = beginUpload();
     Socket inFlight = beginUpload();
 
     var stopped = CompletableFuture.runAsync(() -> server.stop(Duration.ofMinutes(5)));
 
     assertThat(finish(idle, "")).isEmpty();
     assertThat(finish(inFlight, "7")).isEqualTo("200 got 7");
+    assertThat(finish(onTheOtherLoop, "8")).isEqualTo("200 got 8");
     stopped.join();
   }
 
@@ -133,7 +142,7 @@ final class WebServerTest {
     Path certificate = Files.writeString(folder.resolve("tls.crt"), first.certificatePem());
     Path key = Files.writeString(folder.resolve("tls.key"), first.keyPem());
     var files = new CertificateFiles(certificate, key);
-    server = builder.tls(files.current()).start();
+    server = builder.eventLoops(2).tls(files.current()).start();
     assertThat(files.reload()).isFalse();
 
     Files.writeString(certificate, second.certificatePem());

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class RunningWebhook implements AutoCloseable {
   static final Duration TICK = Duration.ofSeconds(1);
 
+  private static final int MAX_EVENT_LOOPS = 4;
   private static final int TICKS_PER_REPORT = 10;
   private static final Duration STOP_GRACE = Duration.ofSeconds(5);
   private static final double[] LATENCY_BUCKETS = {0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.1, 1};
@@ -71,7 +72,8 @@ final class RunningWebhook implements AutoCloseable {
   void start(ClusterEvents cluster, ServerOptions options, ServingCertificate certificate) throws UnusableException {
     informers.start(cluster, settings.followKaiConfig());
     expiry.set((double) certificate.notAfter().getEpochSecond());
-    WebServer.Builder reviews = options.reviewServer().tls(certificate).postJson(ResizeReviewHandler.PATH, timedHandler());
+    WebServer.Builder reviews = options.reviewServer().tls(certificate).postJson(ResizeReviewHandler.PATH, timedHandler())
+        .eventLoops(Math.min(Runtime.getRuntime().availableProcessors(), MAX_EVENT_LOOPS));
     String https = "https://" + listen(reviews, options.host(), "--port");
     Optional<WebServer.Builder> probes = options.probeServer();
     String probeUrl = probes.isEmpty() ? https : "http://" + listen(probes.get(), options.host(), "--probe-port");

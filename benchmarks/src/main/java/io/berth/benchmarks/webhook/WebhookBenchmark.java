@@ -32,7 +32,7 @@ public final class WebhookBenchmark implements Callable<Integer> {
   private int seconds = 60;
 
   @Option(names = "--warmup-seconds", description = "The time at that rate before the measurement.")
-  private int warmupSeconds = 30;
+  private int warmupSeconds = 90;
 
   @Option(names = "--step-seconds", description = "The time at each rate in the search for the highest one; 0 skips the search.")
   private int stepSeconds = 10;

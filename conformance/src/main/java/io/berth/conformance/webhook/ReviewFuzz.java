@@ -68,7 +68,7 @@ public final class ReviewFuzz implements AutoCloseable {
     this.random = new SplittableRandom(seed);
     this.bodies = new FuzzBodies(random);
     this.tls = certificate.clientContext();
-    this.server = WebServer.on(InetAddress.getLoopbackAddress(), 0).tls(certificate).maxBodyBytes(MAX_BODY_BYTES)
+    this.server = WebServer.on(InetAddress.getLoopbackAddress(), 0).tls(certificate).maxBodyBytes(MAX_BODY_BYTES).eventLoops(2)
         .requestTimeout(Duration.ofSeconds(30)).postJson(ResizeReviewHandler.PATH, handler::handle).start();
     this.connection = connect();
   }
