@@ -65,8 +65,11 @@ final class QueueConfigurationTest {
 
   @Test
   void theFileCanChooseUpstreamsRule() throws IOException {
-    assertThat(withExampleConfig("perContainer", "upstream").run(Berth.command(), SIMULATE).clean())
-        .contains("30% -> 40%", "1 placed, 0 pending");
+    Workspace.Result result = withExampleConfig("perContainer", "upstream").run(Berth.command(), SIMULATE);
+
+    assertThat(result.status()).isZero();
+    assertThat(result.out()).contains("30% -> 40%", "1 placed, 0 pending");
+    assertThat(result.err()).hasLineCount(1).contains("spec.futureField: unknown field");
   }
 
   @Test
