@@ -8,12 +8,16 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Reports exceeded bounds, orphans and other problems of queues: once in the log, and as a gauge while they last. Not thread-safe. */
 final class QueueProblems {
   /** The webhook watches neither nodes nor claims, so its count of GPUs is not the scheduler's. */
   private static final Set<QueueResource> COUNTED = Set.of(QueueResource.CPU, QueueResource.MEMORY);
+
+  /** The lock is not fair: without a pause, this thread takes it again before a waiting review has woken up. */
+  private static final long PAUSE_NANOS = 300_000;
 
   private final LiveResizeAdmission admission;
   private final Consumer<String> log;
@@ -32,6 +36,7 @@ final class QueueProblems {
   void report() {
     Set<Labels> current = new HashSet<>();
     for (QueueInfo queue : admission.read(accounting -> accounting.tree().queues())) {
+      LockSupport.parkNanos(PAUSE_NANOS);
       for (Finding finding : admission.read(accounting -> accounting.queueFindings(queue.name(), COUNTED))) {
         var labels = new Labels(queue.name(), finding.reason());
         current.add(labels);

@@ -68,6 +68,7 @@ public final class WebhookBenchmark implements Callable<Integer> {
     try (var apiServer = new ListingApiServer(workload);
         var webhook = new WebhookProcess(apiServer.kubeconfig(), certificate);
         var client = new OpenLoopClient(certificate.clientContext(), webhook.awaitReady(), connections, reviews)) {
+      System.gc(); // tenures the prepared reviews, so that this process's own pauses stay short
       if (warmupSeconds > 0) {
         line.put("warmupP99Millis", client.run(rate, rate * warmupSeconds).p99Millis());
       }
