@@ -74,7 +74,7 @@ final class GrowthLedger {
     }
     Size charged = Size.of(pod.requests());
     long version = parse(object.getMetadata().getResourceVersion());
-    boolean settled = version == NO_VERSION || held.version() == NO_VERSION
+    boolean settled = (version == NO_VERSION || held.version() == NO_VERSION)
         ? held.target().above(charged).isZero()
         : version > held.version() && !PodRequests.isPodResizeInfeasible(object);
     set(pod.uid(), settled ? null : new Reservation(pod, held.version(), charged, held.target(), held.expiry()));
