@@ -5,7 +5,7 @@ import java.util.Collection;
 
 /**
  * Removes unwanted members from a JSON document before it is parsed. Most of a review is managed fields, and a parser that skips them
- * token by token spends half of the webhook's time there.
+ * token by token spends about a third of the webhook's time there.
  *
  * <p>This is only a shortcut. It may keep unwanted members, and it returns malformed or unusual documents unchanged, so that the parser
  * alone decides what is an error. Thread-safe.

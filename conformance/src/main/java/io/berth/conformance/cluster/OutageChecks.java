@@ -6,7 +6,7 @@ import static io.berth.conformance.cluster.Checks.expectEquals;
 import java.io.IOException;
 import java.time.Duration;
 
-/** What {@code berth run} reports while the API server is killed or frozen, and once it is back. */
+/** Checks the reports of {@code berth run} while the API server is killed or frozen, and once it is back. */
 final class OutageChecks {
   private static final Duration WITHIN = Duration.ofSeconds(15);
 

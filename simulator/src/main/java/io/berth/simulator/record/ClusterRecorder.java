@@ -168,7 +168,7 @@ public final class ClusterRecorder {
   private final class Feed<T extends HasMetadata> implements EventSink<T> {
     final Kept<T> kept;
 
-    /** Whether the start of the recording still waits for this watch. */
+    /** True while the start of the recording still waits for this watch. */
     boolean awaited = true;
 
     Feed(Kept<T> kept) {
