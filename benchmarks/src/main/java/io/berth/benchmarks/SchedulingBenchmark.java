@@ -15,6 +15,9 @@ final class SchedulingBenchmark {
   private static final int UNUSABLE = 2;
   private static final int NOT_ALL_BOUND = 1;
   private static final int WARM_AFTER_PODS = 5000;
+  /** Workloads in one JVM undo each other's compiled code at first, so a ratio needs a longer warm-up and a median. */
+  private static final int COMPARABLE_AFTER_PODS = 30_000;
+  private static final int RUNS_FOR_A_RATIO = 11;
   private static final int MOST_WARMUPS = 10;
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -39,8 +42,9 @@ final class SchedulingBenchmark {
       }
       all = options.names().stream().map(Contender::of).map(contender -> series(contender, options)).toList();
       int fewest = all.stream().mapToInt(Series::pods).min().orElse(WARM_AFTER_PODS);
-      warmups = options.number("warmups", Math.min((WARM_AFTER_PODS + fewest - 1) / fewest, MOST_WARMUPS));
-      runs = options.positive("runs", 1);
+      int warmAfter = all.size() == 1 ? WARM_AFTER_PODS : COMPARABLE_AFTER_PODS;
+      warmups = options.number("warmups", Math.min((warmAfter + fewest - 1) / fewest, MOST_WARMUPS));
+      runs = options.positive("runs", all.size() == 1 ? 1 : RUNS_FOR_A_RATIO);
     } catch (IllegalArgumentException wrong) {
       err.println("benchmarks/run: " + wrong.getMessage());
       return UNUSABLE;

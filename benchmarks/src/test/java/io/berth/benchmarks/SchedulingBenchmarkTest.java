@@ -26,7 +26,7 @@ class SchedulingBenchmarkTest {
   @ParameterizedTest
   @EnumSource
   void bindsEveryPodOfEachWorkloadAndPrintsOneLine(Workload workload) throws InterruptedException {
-    assertThat(run(workload.toString(), "--nodes", "50", "--pods", "100")).isZero();
+    assertThat(run(workload.toString(), "--nodes", "50", "--pods", "100", "--warmups", "1")).isZero();
 
     List<String> lines = out.toString(StandardCharsets.UTF_8).lines().toList();
     assertThat(lines).hasSize(1);
@@ -60,8 +60,8 @@ class SchedulingBenchmarkTest {
 
   @Test
   void comparesTheOthersWithTheFirstInTheSameRun() throws InterruptedException {
-    assertThat(run("basic", "basic:DRAPreemption=true,DRAListTypeAttributes=false", "dra-preempt", "--nodes", "20", "--pods", "30", "--runs", "2"))
-        .isZero();
+    assertThat(run("basic", "basic:DRAPreemption=true,DRAListTypeAttributes=false", "dra-preempt", "--nodes", "20", "--pods", "30",
+        "--warmups", "0", "--runs", "2")).isZero();
 
     List<JsonNode> lines = out.toString(StandardCharsets.UTF_8).lines().map(line -> new JsonMapper().readTree(line)).toList();
     assertThat(lines)

@@ -1,10 +1,8 @@
 package io.berth.resize.fairshare;
 
 import io.berth.resize.queues.QueueResource;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** A queue's sort key among its siblings. The first of eight steps that tells two queues apart decides. Immutable. */
 public final class QueueRank {
@@ -23,8 +21,6 @@ public final class QueueRank {
     FAIR_SHARE, QUOTA, PRIORITY, ZERO_SHARE, DOMINANT_WITH_JOB, DOMINANT, ALLOCATABLE, AGE
   }
 
-  private static final Step[] STEPS = Step.values();
-
   /**
    * Ranks a queue.
    *
@@ -40,24 +36,24 @@ public final class QueueRank {
     for (QueueResource resource : ShareAmounts.RESOURCES) {
       overInAll = overInAll && (!total.has(resource) || allocated.exceeds(share.fairShare(), resource));
       if (withJob.has(resource)) {
-        double allocatable = share.approximateAllocatable(resource);
-        double base = Double.isInfinite(allocatable) ? total.get(resource).doubleValue() : allocatable;
+        double allocatable = share.allocatable().rounded(resource);
+        double base = Double.isInfinite(allocatable) ? total.rounded(resource) : allocatable;
         zeroShare |= allocatable == 0;
-        before = Math.max(before, ratio(allocated.get(resource), base));
-        after = Math.max(after, ratio(withJob.get(resource), base));
+        before = Math.max(before, ratio(allocated.rounded(resource), base));
+        after = Math.max(after, ratio(withJob.rounded(resource), base));
       }
     }
     this.share = share;
     this.overFairShare = overInAll;
     this.overQuota = !withJob.isWithin(share.quota());
-    this.priority = share.queue().priority();
+    this.priority = share.priority();
     this.usesZeroShare = zeroShare;
     this.dominantWithJob = after;
     this.dominant = before;
   }
 
-  private static double ratio(BigDecimal used, double base) {
-    return base == 0 ? used.doubleValue() * ZERO_SHARE_PENALTY : used.doubleValue() / base;
+  private static double ratio(double used, double base) {
+    return base == 0 ? used * ZERO_SHARE_PENALTY : used / base;
   }
 
   /**
@@ -65,13 +61,24 @@ public final class QueueRank {
    * not be transitive: use a heap, not {@link List#sort}.
    */
   public static int compare(QueueRank a, QueueRank b) {
-    for (Step step : STEPS) {
-      int order = a.compareAt(step, b);
-      if (order != 0) {
-        return order;
-      }
+    return a.compareAt(a.decidingStep(b), b);
+  }
+
+  private Step decidingStep(QueueRank other) {
+    if (overFairShare != other.overFairShare) {
+      return Step.FAIR_SHARE;
+    } else if (overQuota != other.overQuota) {
+      return Step.QUOTA;
+    } else if (priority != other.priority) {
+      return Step.PRIORITY;
+    } else if (usesZeroShare != other.usesZeroShare) {
+      return Step.ZERO_SHARE;
+    } else if (dominantWithJob != other.dominantWithJob) {
+      return Step.DOMINANT_WITH_JOB;
+    } else if (dominant != other.dominant) {
+      return Step.DOMINANT;
     }
-    return 0;
+    return compareAt(Step.ALLOCATABLE, other) != 0 ? Step.ALLOCATABLE : Step.AGE;
   }
 
   private int compareAt(Step step, QueueRank other) {
@@ -95,8 +102,7 @@ public final class QueueRank {
 
   /** Returns a sentence on why this queue goes before a later one. */
   public String explainLeadOver(QueueRank later) {
-    Step deciding = Stream.of(STEPS).filter(step -> compareAt(step, later) != 0).findFirst().orElse(Step.AGE);
-    return "queue " + queue() + " goes before " + later.queue() + ": " + switch (deciding) {
+    return "queue " + queue() + " goes before " + later.queue() + ": " + switch (decidingStep(later)) {
       case FAIR_SHARE -> later.queue() + " is over its fair share of every resource";
       case QUOTA -> "only " + queue() + " stays within its quota";
       case PRIORITY -> "its priority is " + priority + " against " + later.priority;

@@ -9,16 +9,11 @@ import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A queue with its fair share and its ancestors, as of one division. Immutable, and compared by identity. */
 public final class QueueShare {
-  /** Larger than any number in a queue's spec. It is only compared, never added. */
-  private static final BigDecimal UNLIMITED = new BigDecimal("1e400");
-
   static final Comparator<QueueInfo> OLDER_FIRST =
       (a, b) -> a.created().equals(b.created()) ? a.name().compareTo(b.name()) : a.created().compareTo(b.created());
 
@@ -28,7 +23,7 @@ public final class QueueShare {
   private final ShareAmounts fairShare;
   private final ShareAmounts quota;
   private final ShareAmounts allocatable;
-  private final Map<QueueResource, Double> approximateAllocatable = new EnumMap<>(QueueResource.class);
+  private final int priority;
 
   /** Creates the share of a queue below a parent, or of a root. */
   public QueueShare(QueueInfo queue, @Nullable QueueShare parent, ShareAmounts fairShare) {
@@ -39,11 +34,11 @@ public final class QueueShare {
     this.quota = ShareAmounts.of(resource -> bound(queue, Bound.QUOTA, resource));
     this.allocatable =
         ShareAmounts.of(resource -> quota.get(resource).max(fairShare.get(resource)).min(bound(queue, Bound.LIMIT, resource)));
-    ShareAmounts.RESOURCES.forEach(resource -> approximateAllocatable.put(resource, allocatable.get(resource).doubleValue()));
+    this.priority = queue.priority();
   }
 
   static BigDecimal bound(QueueInfo queue, Bound bound, QueueResource resource) {
-    return requireNonNullElse(queue.bound(bound, resource), UNLIMITED).max(BigDecimal.ZERO);
+    return requireNonNullElse(queue.bound(bound, resource), ShareAmounts.UNLIMITED).max(BigDecimal.ZERO);
   }
 
   /** Returns the queue. */
@@ -70,9 +65,8 @@ public final class QueueShare {
     return allocatable;
   }
 
-  /** Returns the allocatable share for ratios; infinite if unlimited. */
-  double approximateAllocatable(QueueResource resource) {
-    return requireNonNull(approximateAllocatable.get(resource));
+  int priority() {
+    return priority;
   }
 
   /** Returns this queue and then its ancestors. */

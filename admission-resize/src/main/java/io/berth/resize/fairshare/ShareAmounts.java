@@ -9,35 +9,72 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An exact amount of each {@link QueueResource}, in that resource's unit. Immutable. */
+/**
+ * An exact amount of each {@link QueueResource}, in that resource's unit. Immutable.
+ *
+ * <p>Every pop of a pod compares dozens of these. Each amount is therefore kept as the nearest double, and as a decimal only if a double
+ * cannot hold one of them. Rounding keeps the order, so the decimals are needed only for ties.
+ */
 public final class ShareAmounts {
   /** Zero of every resource. */
-  public static final ShareAmounts ZERO = new ShareAmounts(BigDecimal.ZERO, BigDecimal.ZERO, BigDecimal.ZERO);
+  public static final ShareAmounts ZERO = new ShareAmounts(0, 0, 0, null);
 
   static final List<QueueResource> RESOURCES = List.of(QueueResource.values());
 
-  private final BigDecimal cpu;
-  private final BigDecimal memory;
-  private final BigDecimal gpu;
+  /** Larger than any number in a queue's spec. Its double is infinite. */
+  static final BigDecimal UNLIMITED = new BigDecimal("1e400");
 
-  private ShareAmounts(BigDecimal cpu, BigDecimal memory, BigDecimal gpu) {
+  private static final double WHOLE_BELOW = 0x1p53;
+
+  private final double cpu;
+  private final double memory;
+  private final double gpu;
+  private final @Nullable Decimals decimals;
+
+  private record Decimals(BigDecimal cpu, BigDecimal memory, BigDecimal gpu) {}
+
+  private ShareAmounts(double cpu, double memory, double gpu, @Nullable Decimals decimals) {
     this.cpu = cpu;
     this.memory = memory;
     this.gpu = gpu;
+    this.decimals = decimals;
+  }
+
+  private static boolean fitsDouble(BigDecimal amount) {
+    return Math.abs(amount.doubleValue()) < WHOLE_BELOW
+        ? amount.scale() <= 0 || amount.stripTrailingZeros().scale() <= 0
+        : amount.equals(UNLIMITED);
+  }
+
+  private static ShareAmounts of(BigDecimal cpu, BigDecimal memory, BigDecimal gpu) {
+    boolean fits = fitsDouble(cpu) && fitsDouble(memory) && fitsDouble(gpu);
+    return new ShareAmounts(cpu.doubleValue(), memory.doubleValue(), gpu.doubleValue(), fits ? null : new Decimals(cpu, memory, gpu));
   }
 
   /** Returns the function's amount for each resource. */
   public static ShareAmounts of(Function<QueueResource, BigDecimal> amounts) {
-    return new ShareAmounts(amounts.apply(QueueResource.CPU), amounts.apply(QueueResource.MEMORY), amounts.apply(QueueResource.GPU));
+    return of(amounts.apply(QueueResource.CPU), amounts.apply(QueueResource.MEMORY), amounts.apply(QueueResource.GPU));
   }
 
   /** Returns the CPU, memory and GPUs among these amounts. */
   public static ShareAmounts of(QueueAmounts amounts) {
-    return new ShareAmounts(amounts.get(QueueResource.CPU), amounts.get(QueueResource.MEMORY), amounts.get(QueueResource.GPU));
+    return of(amounts.get(QueueResource.CPU), amounts.get(QueueResource.MEMORY), amounts.get(QueueResource.GPU));
   }
 
   /** Returns the amount of one resource. */
   public BigDecimal get(QueueResource resource) {
+    if (decimals == null) {
+      return Double.isInfinite(rounded(resource)) ? UNLIMITED : BigDecimal.valueOf((long) rounded(resource));
+    }
+    return switch (resource) {
+      case CPU -> decimals.cpu;
+      case MEMORY -> decimals.memory;
+      case GPU -> decimals.gpu;
+    };
+  }
+
+  /** Returns the nearest double. */
+  double rounded(QueueResource resource) {
     return switch (resource) {
       case CPU -> cpu;
       case MEMORY -> memory;
@@ -46,34 +83,39 @@ public final class ShareAmounts {
   }
 
   ShareAmounts plus(ShareAmounts other) {
-    return new ShareAmounts(cpu.add(other.cpu), memory.add(other.memory), gpu.add(other.gpu));
+    var sum = new ShareAmounts(cpu + other.cpu, memory + other.memory, gpu + other.gpu, null);
+    boolean exact = decimals == null && other.decimals == null
+        && Math.abs(sum.cpu) + Math.abs(sum.memory) + Math.abs(sum.gpu) < WHOLE_BELOW;
+    return exact ? sum : of(resource -> get(resource).add(other.get(resource)));
   }
 
   ShareAmounts minus(ShareAmounts other) {
-    return new ShareAmounts(cpu.subtract(other.cpu), memory.subtract(other.memory), gpu.subtract(other.gpu));
+    return of(resource -> get(resource).subtract(other.get(resource)));
   }
 
   boolean has(QueueResource resource) {
-    return get(resource).signum() > 0;
+    return exceeds(ZERO, resource);
   }
 
   boolean exceeds(ShareAmounts bound, QueueResource resource) {
-    return get(resource).compareTo(bound.get(resource)) > 0;
+    boolean undecided = (decimals != null || bound.decimals != null) && rounded(resource) == bound.rounded(resource);
+    return undecided ? get(resource).compareTo(bound.get(resource)) > 0 : rounded(resource) > bound.rounded(resource);
   }
 
   boolean isWithin(ShareAmounts bound) {
-    return excess(bound) == null;
+    return cpu <= bound.cpu && memory <= bound.memory && gpu <= bound.gpu
+        && ((decimals == null && bound.decimals == null) || excess(bound) == null);
   }
 
   /** Returns a resource that is above the bound, or {@code null}. GPUs are named first, since they are usually the scarce one. */
   @Nullable QueueResource excess(ShareAmounts bound) {
-    if (gpu.compareTo(bound.gpu) > 0) {
+    if (exceeds(bound, QueueResource.GPU)) {
       return QueueResource.GPU;
     }
-    if (cpu.compareTo(bound.cpu) > 0) {
+    if (exceeds(bound, QueueResource.CPU)) {
       return QueueResource.CPU;
     }
-    return memory.compareTo(bound.memory) > 0 ? QueueResource.MEMORY : null;
+    return exceeds(bound, QueueResource.MEMORY) ? QueueResource.MEMORY : null;
   }
 
   @Override
@@ -83,7 +125,7 @@ public final class ShareAmounts {
 
   @Override
   public int hashCode() {
-    return Objects.hash(cpu.stripTrailingZeros(), memory.stripTrailingZeros(), gpu.stripTrailingZeros());
+    return Objects.hash(cpu, memory, gpu);
   }
 
   @Override

@@ -34,8 +34,10 @@ import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,6 +46,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,8 +61,11 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
   public static final String NAME = "FairShare";
 
   private static final StateKey.Immutable<Map<String, List<PodInfo>>> RESERVED = StateKey.ofImmutable(NAME);
+  private static final StateKey.Immutable<ReservedDomains> DOMAINS = StateKey.ofImmutable(NAME + "Domains");
+  private static final Status DOMAIN_RESERVED = Status.unresolvable("node(s) had their topology domain reserved for a reclaim");
   private static final Status ROOM_RESERVED = Status.unschedulable("node(s) had their room reserved for a reclaim");
   private static final PreemptionEligibility RECLAIM_FIRST = PreemptionEligibility.notEligible("reclaim from other queues comes first.");
+  private static final PreemptionEligibility JUST_WON = PreemptionEligibility.notEligible("pods have just reclaimed their room");
   private static final PreemptionEligibility TOO_YOUNG = PreemptionEligibility.notEligible("jobs have not reached their preemptMinRuntime");
 
   private final Handle handle;
@@ -165,17 +171,28 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
     if (!queues.isSuspended()) {
       shared.backlog.tried(pod);
     }
+    if (shared.reservations.isEmpty()) {
+      return PreFilterDecision.SKIP;
+    }
+    // Reclaims do not hold each other back, so that the members of a spread workload can reclaim together.
+    boolean reclaims = queues.isSuspended() || shared.reservations.of(pod) != null;
+    var domains = new ReservedDomains(pod, reclaims ? List.of() : shared.reservations.pending(), snapshot);
     Map<String, List<PodInfo>> reserved = shared.reservations.beyondNominations(pod);
-    if (reserved.isEmpty()) {
+    if (reserved.isEmpty() && domains.isEmpty()) {
       return PreFilterDecision.SKIP;
     }
     state.write(RESERVED, reserved);
+    state.write(DOMAINS, domains);
     return PreFilterDecision.ALL_NODES;
   }
 
   /** A nomination holds room only against equal or lower priorities, but priorities do not count across queues. */
   @Override
   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+    ReservedDomains domains = state.find(DOMAINS);
+    if (domains != null && domains.contains(node)) {
+      return DOMAIN_RESERVED;
+    }
     Map<String, List<PodInfo>> reserved = state.find(RESERVED);
     List<PodInfo> arriving = reserved == null ? null : reserved.get(node.name());
     if (arriving == null) {
@@ -228,6 +245,10 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
       if (counted == null || victim.terminating()) {
         return PreemptionEligibility.ELIGIBLE;
       }
+      if (shared.replaced.isWinner(victim) && asksForMore(QueuePod.of(preemptor), counted)) {
+        shared.replaced.refusedToPreempt(preemptor);
+        return JUST_WON;
+      }
       RunningJobs.Job job = jobs.of(counted);
       String queue = accounting.membership(counted).queue();
       Instant end = jobs.protectedUntil(job, queue, QueueInfo::preemptMinRuntime, shared.args.defaultPreemptMinRuntime());
@@ -237,6 +258,11 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
       shared.backlog.retryAt(preemptor, end);
       return TOO_YOUNG;
     };
+  }
+
+  private boolean asksForMore(QueuePod preemptor, QueuePod victim) {
+    QueueAmounts growth = accounting.demand(preemptor, victim.node()).minus(accounting.demand(victim, victim.node()));
+    return Stream.of(QueueResource.values()).anyMatch(resource -> growth.get(resource).signum() > 0);
   }
 
   @Override

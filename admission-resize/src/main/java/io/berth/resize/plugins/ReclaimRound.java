@@ -162,7 +162,7 @@ final class ReclaimRound {
     reclaims++;
     for (Reclaim.Victim victim : reclaim.victims()) {
       evicted.add(victim.pod());
-      shared.replaced.reclaimed(victim.pod());
+      shared.replaced.reclaimed(victim.pod(), reclaim.pod());
     }
     shared.observers.forEach(observer -> observer.reclaimed(reclaim));
   }

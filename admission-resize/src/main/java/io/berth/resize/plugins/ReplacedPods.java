@@ -6,6 +6,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,12 +16,18 @@ import java.util.Set;
 /**
  * The pods that were placed after their workload had lost a pod to a reclaim. They are not reclaimed until queues, nodes or workloads
  * change. Each reclaim thus uses up a pod that is not protected, so reclaims come to rest whatever the sizes of the pods.
+ *
+ * <p>For as long, the pod that won a reclaim is not preempted for a larger pod of its own queue. That pod was refused the room. It would
+ * take the queue over its share, and the loser would reclaim the room again.
  */
 final class ReplacedPods {
   private static final int REMEMBERED_WORKLOADS = 10_000;
 
   private final Set<String> losers = new HashSet<>();
   private final Set<String> protectedUids = new HashSet<>();
+  private final Set<String> winners = new HashSet<>();
+  private final Map<String, PodInfo> refusedPreemptors = new LinkedHashMap<>();
+  private final List<PodInfo> released = new ArrayList<>();
   /** For each workload, the number of evicted pods whose replacement has not been created yet. */
   private final Map<String, Integer> missing = new LinkedHashMap<>();
 
@@ -32,11 +39,30 @@ final class ReplacedPods {
     if (!losers.isEmpty()) {
       losers.clear();
       protectedUids.clear();
+      winners.clear();
+      released.addAll(refusedPreemptors.values());
+      refusedPreemptors.clear();
     }
   }
 
-  void reclaimed(PodInfo victim) {
+  void reclaimed(PodInfo victim, PodInfo winner) {
+    winners.add(winner.uid());
     losers.add(workload(victim));
+  }
+
+  boolean isWinner(PodInfo pod) {
+    return winners.contains(pod.uid());
+  }
+
+  void refusedToPreempt(PodInfo preemptor) {
+    refusedPreemptors.put(preemptor.uid(), preemptor);
+  }
+
+  /** Returns, once, the refused preemptors whose victims have lost their protection. */
+  List<PodInfo> takeReleased() {
+    List<PodInfo> pods = List.copyOf(released);
+    released.clear();
+    return pods;
   }
 
   boolean isOfLoser(PodInfo pod) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The reclaims in progress. Each holds room on a node and in the queues until its pod is bound, against pods of any priority. */
 final class Reservations {
-  /** Published with the node's name when a reservation is given up. */
+  /** Published with the node's name when a reservation ends. */
   static final EventResource<String> EVENTS = EventResource.published("FairShareReservation", String.class);
 
   /** How long a pod may overrun its grace period, and how long released room waits for its pod. */
@@ -72,11 +72,17 @@ final class Reservations {
     return reservation == null ? null : reservation.reclaim;
   }
 
+  boolean isEmpty() {
+    return byUid.isEmpty();
+  }
+
+  /** Returns the reclaims whose pod has not been placed yet. */
+  List<Reclaim> pending() {
+    return byUid.values().stream().filter(this::isNeeded).map(reservation -> reservation.reclaim).toList();
+  }
+
   /** Returns the pending pods, by node, whose room must be kept from this pod although no nomination does that. */
   Map<String, List<PodInfo>> beyondNominations(PodInfo pod) {
-    if (byUid.isEmpty()) {
-      return Map.of();
-    }
     Map<String, List<PodInfo>> byNode = new HashMap<>();
     byUid.forEach((uid, reservation) -> {
       Reclaim reclaim = reservation.reclaim;
@@ -239,8 +245,8 @@ final class Reservations {
     observers.forEach(observer -> observer.finished(reclaim, !boundTo.isEmpty()));
     if (!boundTo.equals(reclaim.node())) {
       reservation.handle.planning().withdraw(reclaim.pod(), reclaim.node(), pods(reservation.notEvicted));
-      reservation.handle.publisher().publish(ClusterEvent.of(EVENTS, ActionType.DELETE), reclaim.node(), null);
       queues.held().queuesEdited();
     }
+    reservation.handle.publisher().publish(ClusterEvent.of(EVENTS, ActionType.DELETE), reclaim.node(), null);
   }
 }

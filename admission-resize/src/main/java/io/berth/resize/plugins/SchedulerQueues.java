@@ -88,6 +88,11 @@ final class SchedulerQueues implements QueueListener {
     return requireNonNull(books.charge(pod.uid())).pod();
   }
 
+  /** Returns whether the latest version of a pod names a queue or a PodGroup. */
+  boolean usesQueues(PodInfo pod) {
+    return books.charge(pod.uid()) != null;
+  }
+
   /** Returns the accounting's entry for this very pod, or {@code null}. */
   @Nullable QueuePod counted(PodInfo pod) {
     QueuePod counted = accounting.pod(pod.key());

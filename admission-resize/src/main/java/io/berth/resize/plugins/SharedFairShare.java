@@ -14,7 +14,6 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueListener;
-import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
 import java.util.HashMap;
@@ -46,8 +45,7 @@ final class SharedFairShare implements QueueListener {
 
   /** The key of a pod in the usage books, which report each change of it. */
   private record PodState(boolean queued, boolean terminating, boolean gated, String unqueuedOn) {
-    static PodState of(PodInfo pod) {
-      boolean queued = QueuePod.usesQueues(pod.pod());
+    static PodState of(PodInfo pod, boolean queued) {
       return new PodState(queued, pod.terminating(), pod.nodeName().isEmpty() && !pod.schedulingGates().isEmpty(),
           queued ? "" : pod.nodeName());
     }
@@ -71,7 +69,7 @@ final class SharedFairShare implements QueueListener {
     follow(KaiPodGroup.KIND, this::podGroupChanged);
     follow(KaiQueue.KIND, (before, after) ->
         pathsChanged |= before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue()));
-    handle.usage(PodState::of).addListener(this::charged);
+    handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod))).addListener(this::charged);
   }
 
   private interface Change<T> {
@@ -177,6 +175,7 @@ final class SharedFairShare implements QueueListener {
     Instant now = handle.timers().now();
     reservations.review(now);
     divide(now);
+    replaced.takeReleased().forEach(handle::activate);
     if (pathsChanged) {
       pathsChanged = false;
       handle.queueOrder().keysChanged(handle.podWaits().stream().map(wait -> wait.pod().uid()).toList());

@@ -22,16 +22,13 @@ final class PodGroups {
   private final Map<String, Priority> priorities = new HashMap<>();
   private int defaultPriority = FALLBACK_PRIORITY;
 
-  record Group(ObjectRef<KaiPodGroup> ref, KaiPodGroup.Spec spec, Set<String> corePods) {
+  record Group(ObjectRef<KaiPodGroup> ref, KaiPodGroup.Spec spec, String queue, Set<String> corePods) {
     static Group of(KaiPodGroup group) {
       KaiPodGroup.Status status = group.getStatus();
       KaiPodGroup.SchedulingState state = status == null ? null : status.schedulingState();
       List<String> core = state == null ? null : state.corePods();
-      return new Group(ObjectRef.of(KaiPodGroup.KIND, group), group.getSpec(), core == null ? Set.of() : new HashSet<>(core));
-    }
-
-    String queue() {
-      return requireNonNullElse(spec.queue(), "");
+      String queue = requireNonNullElse(group.getSpec().queue(), "").intern();
+      return new Group(ObjectRef.of(KaiPodGroup.KIND, group), group.getSpec(), queue, core == null ? Set.of() : new HashSet<>(core));
     }
   }
 
@@ -48,7 +45,7 @@ final class PodGroups {
   /** Records a group, or its deletion, and returns whether anything has changed. */
   boolean set(String key, @Nullable KaiPodGroup object) {
     Group group = object == null ? null : Group.of(object);
-    return !Objects.equals(group, group == null ? groups.remove(key) : groups.put(key, group));
+    return !Objects.equals(group, group == null ? groups.remove(key) : groups.put(key.intern(), group));
   }
 
   /** Records a priority class, or its deletion, and returns whether anything has changed. */
@@ -73,7 +70,7 @@ final class PodGroups {
     }
     String mode = orElse(group.spec().preemptibility(), job.preemptibility());
     String priorityClass = orElse(group.spec().priorityClassName(), job.priorityClass());
-    boolean core = group.corePods().contains(pod.name());
+    boolean core = !group.corePods().isEmpty() && group.corePods().contains(pod.name());
     return resolve(new QueuePod.Job(job.namespace(), job.podGroup(), job.groupKey(), group.queue(), mode, priorityClass), core);
   }
 

@@ -1,5 +1,6 @@
 package io.berth.resize.queues;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ResourceKind;
@@ -17,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,9 +41,9 @@ public final class QueueAccounting {
   private final PodGroups groups = new PodGroups();
   private final GpuCatalog gpus = new GpuCatalog();
   private final Map<String, Charge> charges = new LinkedHashMap<>();
-  private final PodIndex byGroup = new PodIndex(pod -> pod.job().podGroup().isEmpty() ? List.of() : List.of(pod.job().groupKey()));
-  private final PodIndex byClaim = new PodIndex(pod -> pod.gpus().claims());
-  private final PodIndex byGpuNode = new PodIndex(pod -> pod.demandDependsOnNode() ? List.of(pod.node()) : List.of());
+  private final PodIndex byGroup = newIndex(pod -> pod.job().podGroup().isEmpty() ? List.of() : List.of(pod.job().groupKey()));
+  private final PodIndex byClaim = newIndex(pod -> pod.gpus().claims());
+  private final PodIndex byGpuNode = newIndex(pod -> pod.demandDependsOnNode() ? List.of(pod.node()) : List.of());
 
   private record Charge(QueuePod pod, String queue, QueueUsage usage) {}
 
@@ -210,19 +211,20 @@ public final class QueueAccounting {
   private void setPod(String key, @Nullable QueuePod pod) {
     Charge after = pod != null && pod.counts() ? charge(pod) : null;
     Charge before = after == null ? charges.remove(key) : charges.put(key, after);
+    reindex(before == null ? null : before.pod(), after == null ? null : after.pod());
     // Within one queue only the difference is applied, so that growth is never reported as a release.
     boolean sameQueue = before != null && after != null && before.queue().equals(after.queue());
-    if (before != null) {
-      if (!sameQueue) {
-        tree.add(before.queue(), QueueUsage.ZERO.minus(before.usage()));
-      }
-      if (after == null || !after.pod().isIndexedLike(before.pod())) {
-        index(before.pod(), PodIndex::remove);
-      }
+    if (before != null && !sameQueue) {
+      tree.add(before.queue(), QueueUsage.ZERO.minus(before.usage()));
     }
     if (after != null) {
       tree.add(after.queue(), before != null && sameQueue ? after.usage().minus(before.usage()) : after.usage());
-      index(after.pod(), PodIndex::add);
+    }
+    if (before != null && (after == null || !after.pod().isIndexedLike(before.pod()))) {
+      groupChanged(before.pod());
+    }
+    if (after != null) {
+      groupChanged(after.pod());
     }
     listener.podChanged(key);
   }
@@ -233,10 +235,25 @@ public final class QueueAccounting {
     return new Charge(pod, member.queue(), pod.placed() ? QueueUsage.placed(demand, member.preemptible()) : QueueUsage.pending(demand));
   }
 
-  private void index(QueuePod pod, BiConsumer<PodIndex, QueuePod> change) {
-    change.accept(byGroup, pod);
-    change.accept(byClaim, pod);
-    change.accept(byGpuNode, pod);
+  private PodIndex newIndex(Function<QueuePod, List<String>> keysOf) {
+    return new PodIndex(keysOf, key -> requireNonNull(pod(key)));
+  }
+
+  private void reindex(@Nullable QueuePod before, @Nullable QueuePod after) {
+    if (before != null && after != null && after.isIndexedLike(before)) {
+      return;
+    }
+    for (PodIndex index : List.of(byGroup, byClaim, byGpuNode)) {
+      if (before != null) {
+        index.remove(before);
+      }
+      if (after != null) {
+        index.add(after);
+      }
+    }
+  }
+
+  private void groupChanged(QueuePod pod) {
     if (!pod.job().podGroup().isEmpty()) {
       listener.groupChanged(pod.job().groupKey());
     }

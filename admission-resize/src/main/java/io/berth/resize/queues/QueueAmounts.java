@@ -83,6 +83,9 @@ public final class QueueAmounts {
 
   /** Returns the difference, which may be negative. */
   public QueueAmounts minus(QueueAmounts other) {
+    if (equals(other)) {
+      return ZERO;
+    }
     return other.isZero() ? this : new QueueAmounts(resources.minus(other.resources), gpus.subtract(other.gpus));
   }
 

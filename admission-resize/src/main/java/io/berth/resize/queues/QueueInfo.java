@@ -21,6 +21,9 @@ public final class QueueInfo {
   private static final BigDecimal UNLIMITED = BigDecimal.valueOf(KaiQueue.UNLIMITED);
 
   private final ObjectRef<KaiQueue> ref;
+  /** Interned, like the names in the tree and in pods, so that the many look-ups of a cycle compare no characters. */
+  private final String name;
+  private final boolean hasLimits;
   private final KaiQueue.Spec spec;
   private final Map<QueueResource, BigDecimal> limits = new EnumMap<>(QueueResource.class);
   private final Map<QueueResource, BigDecimal> quotas = new EnumMap<>(QueueResource.class);
@@ -29,12 +32,14 @@ public final class QueueInfo {
 
   private QueueInfo(KaiQueue queue) {
     ref = ObjectRef.of(KaiQueue.KIND, queue);
+    name = ref.name().intern();
     spec = queue.getSpec();
     for (QueueResource resource : QueueResource.values()) {
       KaiQueue.Share share = spec.share(resource.key());
       putIfBounded(limits, resource, decimal(share.limit()));
       putIfBounded(quotas, resource, decimal(share.quota()));
     }
+    hasLimits = !limits.isEmpty();
     reportedUsage = read(queue.getStatus());
     created = instant(queue.getMetadata().getCreationTimestamp());
   }
@@ -83,7 +88,7 @@ public final class QueueInfo {
 
   /** Returns {@code metadata.name}. */
   public String name() {
-    return ref.name();
+    return name;
   }
 
   /** Returns {@code spec.displayName}, or the name if that is unset. */
@@ -145,7 +150,7 @@ public final class QueueInfo {
 
   /** Returns whether any bound applies to a pod. */
   boolean bounds(boolean preemptible) {
-    return !limits.isEmpty() || (!preemptible && !quotas.isEmpty());
+    return hasLimits || (!preemptible && !quotas.isEmpty());
   }
 
   ObjectRef<KaiQueue> ref() {

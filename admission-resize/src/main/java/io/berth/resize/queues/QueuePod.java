@@ -31,7 +31,7 @@ public final class QueuePod {
   /** The pod's own statements about its job. Each is empty if unset. */
   record Job(String namespace, String podGroup, String groupKey, String queue, String preemptibility, String priorityClass) {}
 
-  private QueuePod(Pod pod, String node, PodResources resources) {
+  private QueuePod(Pod pod, String key, String node, PodResources resources) {
     ObjectMeta meta = pod.getMetadata();
     String namespace = requireNonNullElse(meta.getNamespace(), "");
     String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
@@ -39,14 +39,15 @@ public final class QueuePod {
     if (priorityClass.isEmpty() && pod.getSpec() != null) {
       priorityClass = requireNonNullElse(pod.getSpec().getPriorityClassName(), "");
     }
-    this.key = keyOf(pod);
+    this.key = key;
     this.uid = meta.getUid() == null || meta.getUid().isEmpty() ? key : meta.getUid();
     this.node = node;
     this.ended = "Succeeded".equals(phase) || "Failed".equals(phase);
     this.requests = QueueAmounts.of(resources.onNode());
     this.infeasibleTarget = PodRequests.isPodResizeInfeasible(pod) ? resources.incoming() : null;
     String podGroup = value(meta.getAnnotations(), KaiPodGroup.ANNOTATION);
-    this.job = new Job(namespace, podGroup, namespace + "/" + podGroup, value(meta.getLabels(), QUEUE_LABEL),
+    // The pods of a job share these names, which each cycle looks up.
+    this.job = new Job(namespace, podGroup.intern(), (namespace + "/" + podGroup).intern(), value(meta.getLabels(), QUEUE_LABEL).intern(),
         value(meta.getLabels(), "kai.scheduler/preemptibility"), priorityClass);
     this.gpus = GpuRequest.of(pod, namespace);
   }
@@ -69,7 +70,7 @@ public final class QueuePod {
 
   /** Reads a scheduler's pod, with the effective requests that the scheduler has computed. */
   public static QueuePod of(PodInfo pod) {
-    return new QueuePod(pod.pod(), pod.nodeName(), pod.resources());
+    return new QueuePod(pod.pod(), pod.key(), pod.nodeName(), pod.resources());
   }
 
   /**
@@ -78,7 +79,7 @@ public final class QueuePod {
    * @throws IllegalArgumentException if an amount in the pod is not a quantity
    */
   public static QueuePod of(Pod pod, EffectiveRequests rule) {
-    return new QueuePod(pod, pod.getSpec() == null ? "" : requireNonNullElse(pod.getSpec().getNodeName(), ""), rule.of(pod));
+    return new QueuePod(pod, keyOf(pod), pod.getSpec() == null ? "" : requireNonNullElse(pod.getSpec().getNodeName(), ""), rule.of(pod));
   }
 
   /** Returns whether the pod names a PodGroup or a queue. Other pods are neither counted nor checked. */

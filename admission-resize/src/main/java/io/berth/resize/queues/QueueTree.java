@@ -195,7 +195,8 @@ public final class QueueTree {
   }
 
   private Vertex vertex(String name) {
-    return vertices.computeIfAbsent(name, Vertex::new);
+    Vertex known = vertices.get(name);
+    return known != null ? known : vertices.computeIfAbsent(name.intern(), Vertex::new);
   }
 
   private void dropIfUnused(Vertex vertex) {

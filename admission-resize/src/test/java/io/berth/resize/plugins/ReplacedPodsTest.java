@@ -15,7 +15,7 @@ final class ReplacedPodsTest {
   @Test
   void protectionOutlastsAnEvictionAndItsReplacementButNotAScaleUp() {
     var pods = new ReplacedPods();
-    pods.reclaimed(replica("victim"));
+    pods.reclaimed(replica("victim"), replica("winner"));
     assertThat(pods.isOfLoser(replica("placed"))).isTrue();
     pods.protect(replica("placed"));
     pods.left(replica("victim"), true);

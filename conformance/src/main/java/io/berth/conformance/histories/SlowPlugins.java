@@ -34,13 +34,14 @@ import org.jspecify.annotations.Nullable;
  *       the end of its time; {@code no} at once;
  *   <li>{@code prebind:N} its PreBind takes N seconds; {@code prebindfails:N} the first one fails after that time;
  *   <li>{@code think:N} its PostFilter takes N seconds and does not help; {@code nominate:NODE} it nominates the pod the first time
- *       and clears the nomination after that.
+ *       and clears the nomination the next ten times. Like every fault this ends, or a preemptor could lose its room for ever.
  * </ul>
  *
  * <p>Counts attempts from its scheduler's start.
  */
 final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugin, PostFilterPlugin {
   static final String NAME = "SlowPlugins";
+  private static final int CLEARED_NOMINATIONS = 10;
 
   private final Handle handle;
   private final Consumer<PodInfo> whenUnfit;
@@ -125,13 +126,7 @@ final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugi
   public CompletionStage<PostFilterResult> postFilter(
       CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
     whenUnfit.accept(pod);
-    String node = word(pod, "nominate");
-    PostFilterResult result =
-        node == null
-            ? PostFilterResult.unschedulable()
-            : isFirst(pod, "nominate")
-                ? PostFilterResult.nominate(node)
-                : new PostFilterResult(Status.unschedulable(), NominatingInfo.CLEAR);
+    PostFilterResult result = nomination(pod);
     String think = word(pod, "think");
     if (think == null) {
       return CompletableFuture.completedStage(result);
@@ -140,6 +135,15 @@ final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugi
     cancellation.onCancel(() -> done.complete(PostFilterResult.unschedulable()));
     after(seconds(think), () -> done.complete(result));
     return done;
+  }
+
+  private PostFilterResult nomination(PodInfo pod) {
+    String node = word(pod, "nominate");
+    int earlier = calls.merge(pod.uid() + "nominate", 1, Integer::sum) - 1;
+    if (node == null || earlier > CLEARED_NOMINATIONS) {
+      return PostFilterResult.unschedulable();
+    }
+    return earlier == 0 ? PostFilterResult.nominate(node) : new PostFilterResult(Status.unschedulable(), NominatingInfo.CLEAR);
   }
 
   private void after(Duration delay, Runnable action) {

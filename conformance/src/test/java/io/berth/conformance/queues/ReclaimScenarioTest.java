@@ -8,6 +8,7 @@ import static io.berth.conformance.queues.SharedCluster.many;
 import static io.berth.conformance.queues.SharedCluster.placed;
 import static io.berth.conformance.queues.SharedCluster.queue;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.Fixtures.matching;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +20,7 @@ import io.berth.resize.plugins.FairShare;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReclaimScenarioTest {
+  private static final String HOST = "kubernetes.io/hostname";
   private static final KaiQueue A = queue("a", "", 2);
   private static final KaiQueue B = queue("b", "", 2);
 
@@ -37,6 +40,10 @@ final class ReclaimScenarioTest {
 
   private static KaiPodGroup job(int minMember) {
     return KaiPodGroup.of("default", "job", "b").withMinMember(minMember);
+  }
+
+  private static Node host(String name, int gpus) {
+    return node(name).label(HOST, name).cpu("8").resource(SharedCluster.GPU, "" + gpus).obj();
   }
 
   @Test
@@ -90,6 +97,24 @@ final class ReclaimScenarioTest {
         .arrives(in("a", "a0", 2)).after(SETTLE).arrives(in("b", "urgent", 1).priority(9))
         .then(stage -> assertThat(stage.pod("urgent")).isPendingBecause("reserved for a reclaim"))
         .after(SETTLE).then(placed("a", 1)).then(evicted("quick", "slow")).run();
+  }
+
+  @Test
+  void noPodRaisesTheSkewOfAReservedNode() {
+    PodFixture spread = in("a", "a0", 2).label("app", "x").spreadConstraint(1, HOST, "DoNotSchedule", matching("app", "x"));
+    cluster().with(A, queue("b", "", 0), host("n0", 2), host("n1", 0))
+        .kubelets(options -> options.withTerminationDelay(Duration.ofSeconds(25)))
+        .running(in("b", "b0", 2).on("n0")).arrives(spread).after(SETTLE)
+        .arrives(pod("counted").label("app", "x").nodeSelector(HOST, "n0"))
+        .then(stage -> assertThat(stage.pod("counted")).isPendingBecause("topology domain reserved for a reclaim"))
+        .after(SETTLE).then(placed("a", 1)).then(placed("counted", 1)).run();
+  }
+
+  @Test
+  void aPodThatWasRefusedTheRoomDoesNotPreemptTheWinnerUntilDemandChanges() {
+    cluster(4).with(A, B).running(in("b", "b0", 3).on("n0")).arrives(in("b", "b1", 3))
+        .arrives(in("a", "large", 3).priority(9), in("a", "small", 2)).after(SETTLE).then(evicted("b0")).then(placed("small", 1))
+        .arrives(pod("a-change")).after(SETTLE).then(evicted("b0", "small")).then(placed("large", 1)).run();
   }
 
   @Test

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 public final class UsageBooks<K> implements Usage<K> {
   private final Function<PodInfo, @Nullable K> keyOf;
   private final Function<PodInfo, Resources> amountOf;
-  private final Map<String, PodInfo> pods = new LinkedHashMap<>();
-  private final Map<String, Charge<K>> charges = new HashMap<>();
-  private final Map<K, Account<K>> accounts = new LinkedHashMap<>();
+  private final Map<String, Entry<K>> entries = new LinkedHashMap<>();
   private final Account<K> empty = new Account<>();
   private final List<Listener<K>> listeners = new ArrayList<>();
+  /** Built at the first question about a key, so that books which only feed a listener keep no sums. */
+  private @Nullable Map<K, Account<K>> accounts;
 
   /** Creates empty books that count effective requests. Pods with a {@code null} key are not counted. */
   public UsageBooks(Function<PodInfo, @Nullable K> key) {
@@ -45,18 +45,29 @@ public final class UsageBooks<K> implements Usage<K> {
   public void put(PodInfo pod) {
     if (pod.terminal()) {
       remove(pod.uid());
-    } else if (!pod.equals(pods.put(pod.uid(), pod))) {
-      count(pod);
+      return;
+    }
+    Entry<K> entry = entries.get(pod.uid());
+    if (entry == null) {
+      entry = new Entry<>(pod);
+      entries.put(pod.uid(), entry);
+      count(entry);
+    } else if (!pod.equals(entry.pod)) {
+      entry.pod = pod;
+      count(entry);
     }
   }
 
   /** Removes a pod; an unknown pod is ignored. */
   public void remove(String podUid) {
-    pods.remove(podUid);
-    replace(podUid, null);
+    Entry<K> entry = entries.remove(podUid);
+    if (entry != null) {
+      replace(entry, null);
+    }
   }
 
-  private void count(PodInfo pod) {
+  private void count(Entry<K> entry) {
+    PodInfo pod = entry.pod;
     Charge<K> charge = null;
     try {
       K key = keyOf.apply(pod);
@@ -64,30 +75,45 @@ public final class UsageBooks<K> implements Usage<K> {
         charge = new Charge<>(key, pod, Objects.requireNonNull(amountOf.apply(pod), "the amount function returned null"));
       }
     } finally {
-      replace(pod.uid(), charge);
+      replace(entry, charge);
     }
   }
 
-  private void replace(String uid, @Nullable Charge<K> after) {
-    Charge<K> before = after == null ? charges.remove(uid) : charges.put(uid, after);
+  private void replace(Entry<K> entry, @Nullable Charge<K> after) {
+    Charge<K> before = entry.charge;
+    entry.charge = after;
     if (countsTheSame(before, after)) {
-      if (after != null) {
-        account(after.key()).charges.put(uid, after);
+      if (after != null && accounts != null) {
+        account(after.key()).charges.put(entry.pod.uid(), after);
       }
       return;
     }
-    if (before != null) {
-      account(before.key()).subtract(before);
-    }
-    if (after != null) {
-      accounts.computeIfAbsent(after.key(), key -> new Account<>()).add(after);
-    }
-    if (before != null && account(before.key()).charges.isEmpty()) {
-      accounts.remove(before.key());
+    if (accounts != null) {
+      transfer(before, after);
     }
     for (Listener<K> listener : listeners) {
       listener.changed(before, after);
     }
+  }
+
+  private void transfer(@Nullable Charge<K> before, @Nullable Charge<K> after) {
+    if (before != null) {
+      account(before.key()).subtract(before);
+    }
+    if (after != null) {
+      accounts().computeIfAbsent(after.key(), key -> new Account<>()).add(after);
+    }
+    if (before != null && account(before.key()).charges.isEmpty()) {
+      accounts().remove(before.key());
+    }
+  }
+
+  private Map<K, Account<K>> accounts() {
+    if (accounts == null) {
+      accounts = new LinkedHashMap<>();
+      entries.values().forEach(entry -> transfer(null, entry.charge));
+    }
+    return accounts;
   }
 
   private boolean countsTheSame(@Nullable Charge<K> a, @Nullable Charge<K> b) {
@@ -98,7 +124,7 @@ public final class UsageBooks<K> implements Usage<K> {
   }
 
   private Account<K> account(K key) {
-    return accounts.getOrDefault(key, empty);
+    return accounts().getOrDefault(key, empty);
   }
 
   @Override
@@ -123,7 +149,7 @@ public final class UsageBooks<K> implements Usage<K> {
 
   @Override
   public Set<K> keys() {
-    return Collections.unmodifiableSet(accounts.keySet());
+    return Collections.unmodifiableSet(accounts().keySet());
   }
 
   @Override
@@ -133,31 +159,42 @@ public final class UsageBooks<K> implements Usage<K> {
 
   @Override
   public @Nullable Charge<K> charge(String podUid) {
-    return charges.get(podUid);
+    Entry<K> entry = entries.get(podUid);
+    return entry == null ? null : entry.charge;
   }
 
   @Override
   public void recompute(K key) {
-    List.copyOf(charges(key)).forEach(charge -> count(charge.pod()));
+    List.copyOf(charges(key)).forEach(charge -> recomputePod(charge.pod().uid()));
   }
 
   @Override
   public void recomputePod(String podUid) {
-    PodInfo pod = pods.get(podUid);
-    if (pod != null) {
-      count(pod);
+    Entry<K> entry = entries.get(podUid);
+    if (entry != null) {
+      count(entry);
     }
   }
 
   @Override
   public void recomputeAll() {
-    pods.values().forEach(this::count);
+    entries.values().forEach(this::count);
   }
 
   @Override
   public void addListener(Listener<K> listener) {
     listeners.add(listener);
-    accounts.values().forEach(account -> account.charges.values().forEach(charge -> listener.changed(null, charge)));
+    entries.values().stream().filter(entry -> entry.charge != null).forEach(entry -> listener.changed(null, entry.charge));
+  }
+
+  /** The latest version of a pod, and its charge if it is counted. */
+  private static final class Entry<K> {
+    PodInfo pod;
+    @Nullable Charge<K> charge;
+
+    Entry(PodInfo pod) {
+      this.pod = pod;
+    }
   }
 
   /** The pods and sums of one key. */

@@ -34,22 +34,31 @@ public final class Beans {
   private Beans() {}
 
   /** How objects of a class are copied. */
-  private record Shape(@Nullable Constructor<?> constructor, Field[] fields) {
+  private record Shape(@Nullable Constructor<?> constructor, Field[] fields, boolean[] startsNull) {
+    static final Shape VALUE = new Shape(null, new Field[0], new boolean[0]);
+
     static Shape of(Class<?> type) {
       if (type.isEnum() || type.isRecord() || type.isArray() || type.getName().startsWith("java.")) {
-        return new Shape(null, new Field[0]);
+        return VALUE;
       }
       try {
         Constructor<?> constructor = type.getDeclaredConstructor();
         Field[] fields = fieldsOf(type);
         if (!HasMetadata.class.isAssignableFrom(type) && Arrays.stream(fields).anyMatch(field -> Modifier.isFinal(field.getModifiers()))) {
-          return new Shape(null, new Field[0]);
+          return VALUE;
         }
         constructor.setAccessible(true);
         Arrays.stream(fields).forEach(field -> field.setAccessible(true));
-        return new Shape(constructor, fields);
-      } catch (NoSuchMethodException noDefaultConstructor) {
-        return new Shape(null, new Field[0]);
+        Object blank = constructor.newInstance();
+        boolean[] startsNull = new boolean[fields.length];
+        for (int i = 0; i < fields.length; i++) {
+          startsNull[i] = fields[i].get(blank) == null;
+        }
+        return new Shape(constructor, fields, startsNull);
+      } catch (NoSuchMethodException | InstantiationException noDefaultConstructor) {
+        return VALUE;
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalArgumentException("cannot copy " + type.getName(), e);
       }
     }
 
@@ -175,12 +184,12 @@ public final class Beans {
   private static Object copy(Object original, Shape shape, boolean freeze) {
     try {
       Object copy = shape.constructor.newInstance();
-      for (Field field : shape.fields) {
-        if (field.getType().isPrimitive()) {
-          field.set(copy, field.get(original));
-          continue;
-        }
+      for (int i = 0; i < shape.fields.length; i++) {
+        Field field = shape.fields[i];
         Object value = field.get(original);
+        if (value == null && shape.startsNull[i]) {
+          continue; // most fields of an API object
+        }
         Object frozen = value == null || !freeze ? value : frozenValue(value);
         // A field declared as, say, a TreeMap cannot hold an unmodifiable map.
         field.set(copy, frozen == value || field.getType().isInstance(frozen) ? frozen : value);

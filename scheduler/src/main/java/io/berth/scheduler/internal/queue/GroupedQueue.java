@@ -34,7 +34,8 @@ final class GroupedQueue<K> implements ActiveQueue {
   private final Map<QueuedPod, Group> groupOf = new LinkedHashMap<>();
   private final Map<String, List<Group>> byName = new HashMap<>();
   private final Set<String> changed = new LinkedHashSet<>();
-  private final PriorityQueue<Group> stale = new PriorityQueue<>((a, b) -> Integer.compare(b.depth, a.depth));
+  /** The stale groups of each depth, the top level first. */
+  private final List<Deque<Group>> stale = new ArrayList<>();
   private long turns;
 
   private final class Group {
@@ -64,6 +65,9 @@ final class GroupedQueue<K> implements ActiveQueue {
       if (child == null) {
         child = new Group(childName, this);
         children.put(childName, child);
+        if (stale.size() < child.depth) {
+          stale.add(new ArrayDeque<>());
+        }
         byName.computeIfAbsent(childName, unused -> new ArrayList<>(1)).add(child);
       }
       return child;
@@ -165,7 +169,7 @@ final class GroupedQueue<K> implements ActiveQueue {
     for (Group group = from; group.parent != null && !group.isStale; group = group.parent) {
       group.parent.ranked.remove(group);
       group.isStale = true;
-      stale.add(group);
+      stale.get(group.depth - 1).add(group);
     }
   }
 
@@ -174,18 +178,23 @@ final class GroupedQueue<K> implements ActiveQueue {
       changed.forEach(name -> byName.getOrDefault(name, List.of()).forEach(this::invalidate));
       changed.clear();
     }
-    while (!stale.isEmpty()) {
-      Group group = stale.remove();
-      Group parent = requireNonNull(group.parent);
-      group.isStale = false;
-      group.next = group.first();
-      if (group.next == null) {
-        parent.children.remove(group.name);
-        byName.computeIfPresent(group.name, (name, groups) -> groups.remove(group) && groups.isEmpty() ? null : groups);
-      } else {
-        group.key = keyOf(group.name, group.next);
-        parent.ranked.add(group);
+    for (int level = stale.size() - 1; level >= 0; level--) {
+      for (Deque<Group> groups = stale.get(level); !groups.isEmpty(); ) {
+        rankOrDrop(groups.remove());
       }
+    }
+  }
+
+  private void rankOrDrop(Group group) {
+    Group parent = requireNonNull(group.parent);
+    group.isStale = false;
+    group.next = group.first();
+    if (group.next == null) {
+      parent.children.remove(group.name);
+      byName.computeIfPresent(group.name, (name, groups) -> groups.remove(group) && groups.isEmpty() ? null : groups);
+    } else {
+      group.key = keyOf(group.name, group.next);
+      parent.ranked.add(group);
     }
   }
 
