@@ -31,7 +31,6 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueRank;
-import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
@@ -150,8 +149,7 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
   @Override
   public QueueRank groupKey(String group, PodInfo next) {
     shared.ensureDivided();
-    QueuePod counted = pending(next);
-    return shared.shares.rank(group, counted == null ? ShareAmounts.ZERO : ShareAmounts.of(accounting.demand(counted, "")));
+    return shared.shares.rank(group, shared.demandOf(next));
   }
 
   @Override

@@ -175,7 +175,6 @@ final class SchedulerQueues implements QueueListener {
     held.queuesEdited();
     unpublished.add(queue);
     unpublished.addAll();
-    queueFindings.changed(queue);
     queueFindings.allChanged();
     groupFindings.allChanged();
   }
@@ -187,11 +186,11 @@ final class SchedulerQueues implements QueueListener {
       held.roomReleased(queue);
     }
     unpublished.add(queue);
-    queueFindings.changed(queue);
   }
 
   @Override
   public void podChanged(String pod) {
+    listener.podChanged(pod);
     planned.podChanged(pod);
     held.podChanged(pod);
   }
@@ -207,6 +206,7 @@ final class SchedulerQueues implements QueueListener {
 
   private void publish(String queue) {
     metrics.update(queue, accounting.tree());
+    queueFindings.changed(queue);
     if (statusWriter != null) {
       statusWriter.update(queue);
     }

@@ -14,6 +14,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueListener;
+import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
 import java.util.HashMap;
@@ -40,6 +41,8 @@ final class SharedFairShare implements QueueListener {
   private final Handle handle;
   private final FairShareMetrics metrics;
   private final ClusterTotal total = new ClusterTotal();
+  /** The demands of the pending pods that have led a queue, by key. Each is read again for every level of the tree. */
+  private final Map<String, ShareAmounts> demands = new HashMap<>();
   private boolean divided;
   private boolean pathsChanged;
 
@@ -155,6 +158,25 @@ final class SharedFairShare implements QueueListener {
   public void usageChanged(String queue, boolean released) {
     rankAgain(queue);
     ticker.request();
+  }
+
+  @Override
+  public void podChanged(String pod) {
+    demands.remove(pod);
+  }
+
+  /** Returns what the pod would add to its queues. */
+  ShareAmounts demandOf(PodInfo pod) {
+    ShareAmounts demand = demands.get(pod.key());
+    if (demand == null) {
+      QueuePod counted = queues.counted(pod);
+      if (counted == null || counted.placed()) {
+        return ShareAmounts.ZERO;
+      }
+      demand = ShareAmounts.of(queues.accounting().demand(counted, ""));
+      demands.put(pod.key(), demand);
+    }
+    return demand;
   }
 
   private void rankAgain(String queue) {

@@ -103,7 +103,10 @@ public final class QueueTree {
 
   /** Returns why the queue has no path to a root, with a way out, or {@code null} if it has one. */
   public @Nullable String defect(String name) {
-    Vertex vertex = vertices.get(name);
+    return defect(name, vertices.get(name));
+  }
+
+  private @Nullable String defect(String name, @Nullable Vertex vertex) {
     if (vertex == null || vertex.queue == null) {
       return "queue " + Finding.quote(name) + " does not exist; create it or choose another queue";
     }
@@ -120,8 +123,8 @@ public final class QueueTree {
 
   /** Returns why no pod can be placed in the queue, whatever its size: a {@link #defect}, or children. Otherwise {@code null}. */
   @Nullable String whyUnusable(String name) {
-    String defect = defect(name);
     Vertex vertex = vertices.get(name);
+    String defect = defect(name, vertex);
     if (defect != null || vertex == null || vertex.children.isEmpty()) {
       return defect;
     }
