@@ -43,14 +43,14 @@ final class JsonPruner {
   /** One walk through a document. Each method that reads returns false to give up. */
   private final class Pass {
     private final byte[] in;
-    private final byte[] out;
+    private byte[] out;
     private int position;
     private int handled; // the input before this index has been copied or dropped
     private int length;
 
     Pass(byte[] in) {
       this.in = in;
-      this.out = new byte[in.length];
+      this.out = new byte[in.length / 3];
     }
 
     boolean value(boolean prune, int depth) {
@@ -138,7 +138,7 @@ final class JsonPruner {
       if (at + 4 < in.length && in[at] == 'u') {
         return isHex(at + 1) && isHex(at + 2) && isHex(at + 3) && isHex(at + 4);
       }
-      return at < in.length && "\"\\/bfnrt".indexOf(in[at]) >= 0;
+      return at < in.length && (in[at] == '"' || "\\/bfnrt".indexOf(in[at]) >= 0);
     }
 
     private boolean isHex(int at) {
@@ -187,6 +187,9 @@ final class JsonPruner {
     }
 
     private void drop(int from, int to) {
+      if (length + from - handled > out.length) {
+        out = Arrays.copyOf(out, length + in.length - handled);
+      }
       System.arraycopy(in, handled, out, length, from - handled);
       length += from - handled;
       handled = to;

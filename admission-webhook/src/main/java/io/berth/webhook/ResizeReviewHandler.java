@@ -6,7 +6,7 @@ import io.berth.resize.admission.ResizeDecision;
 import io.berth.webhook.http.Reply;
 import io.fabric8.kubernetes.api.model.GroupVersionResource;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.StatusBuilder;
+import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.admission.v1.AdmissionRequest;
 import io.fabric8.kubernetes.api.model.admission.v1.AdmissionResponse;
 import io.fabric8.kubernetes.api.model.admission.v1.AdmissionReview;
@@ -60,8 +60,8 @@ public final class ResizeReviewHandler {
     }
   }
 
-  private Reply answer(@Nullable AdmissionReview review, @Nullable String podError) {
-    if (review == null || !"admission.k8s.io/v1".equals(review.getApiVersion()) || !"AdmissionReview".equals(review.getKind())) {
+  private Reply answer(AdmissionReview review, @Nullable String podError) {
+    if (!"admission.k8s.io/v1".equals(review.getApiVersion()) || !"AdmissionReview".equals(review.getKind())) {
       return malformed("it has another apiVersion or kind");
     }
     AdmissionRequest request = review.getRequest();
@@ -133,7 +133,12 @@ public final class ResizeReviewHandler {
     reviews.increment("denied", reason);
     var response = new AdmissionResponse();
     response.setAllowed(false);
-    response.setStatus(new StatusBuilder().withStatus("Failure").withCode(code).withReason(statusReason).withMessage(message).build());
+    var status = new Status();
+    status.setStatus("Failure");
+    status.setCode(code);
+    status.setReason(statusReason);
+    status.setMessage(message);
+    response.setStatus(status);
     return response;
   }
 

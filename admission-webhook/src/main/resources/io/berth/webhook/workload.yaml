@@ -40,7 +40,8 @@ spec:
         image: ${image}
         args: ${arguments}
         env:
-        - {name: JAVA_TOOL_OPTIONS, value: "-Xmx512m -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError"}
+        - name: JAVA_TOOL_OPTIONS # less inlining ends the warm-up sooner
+          value: -Xmx512m -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError -Xms512m -XX:+UseTransparentHugePages -XX:FreqInlineSize=100
         ports:
         - {name: https, containerPort: 9443}
         - {name: probes, containerPort: 8081}

@@ -79,7 +79,11 @@ public final class ResizeAdmission {
       breaches.addAll(strict
           ? bounds.stream().filter(bound -> bound.added().signum() > 0).toList()
           : Breach.ofResize(queue, used, delta, member.preemptible()));
-      bounds.stream().filter(bound -> bound.used().compareTo(bound.max()) > 0).map(Messages::violation).forEach(warnings::add);
+      for (Breach bound : bounds) {
+        if (bound.used().compareTo(bound.max()) > 0) {
+          warnings.add(Messages.violation(bound));
+        }
+      }
     }
     String defect = accounting.tree().defect(member.queue());
     if (defect != null) {

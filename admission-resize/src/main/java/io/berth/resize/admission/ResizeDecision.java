@@ -20,12 +20,17 @@ public final class ResizeDecision {
     this.message = oneLine(message);
     this.delta = delta;
     this.breaches = List.copyOf(breaches);
-    this.warnings = warnings.stream().map(ResizeDecision::oneLine).toList();
+    this.warnings = warnings.isEmpty() ? List.of() : warnings.stream().map(ResizeDecision::oneLine).toList();
   }
 
   /** Names come from annotations, which may hold any text; the API server drops warnings with control characters. */
   private static String oneLine(String text) {
-    return text.chars().allMatch(c -> c >= ' ' && c <= '~') ? text : UNPRINTABLE.matcher(text).replaceAll("?");
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+        return UNPRINTABLE.matcher(text).replaceAll("?");
+      }
+    }
+    return text;
   }
 
   /** Returns whether the resize may proceed. */

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a pod that queue accounting needs. Immutable, and without a reference to the pod object. */
@@ -31,7 +32,7 @@ public final class QueuePod {
   /** The pod's own statements about its job. Each is empty if unset. */
   record Job(String namespace, String podGroup, String groupKey, String queue, String preemptibility, String priorityClass) {}
 
-  private QueuePod(Pod pod, String key, String node, PodResources resources) {
+  private QueuePod(Pod pod, String key, String node, PodResources resources, UnaryOperator<String> share) {
     ObjectMeta meta = pod.getMetadata();
     String namespace = requireNonNullElse(meta.getNamespace(), "");
     String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
@@ -46,8 +47,7 @@ public final class QueuePod {
     this.requests = QueueAmounts.of(resources.onNode());
     this.infeasibleTarget = PodRequests.isPodResizeInfeasible(pod) ? resources.incoming() : null;
     String podGroup = value(meta.getAnnotations(), KaiPodGroup.ANNOTATION);
-    // The pods of a job share these names, which each cycle looks up.
-    this.job = new Job(namespace, podGroup.intern(), (namespace + "/" + podGroup).intern(), value(meta.getLabels(), QUEUE_LABEL).intern(),
+    this.job = new Job(namespace, share.apply(podGroup), share.apply(namespace + "/" + podGroup), value(meta.getLabels(), QUEUE_LABEL),
         value(meta.getLabels(), "kai.scheduler/preemptibility"), priorityClass);
     this.gpus = GpuRequest.of(pod, namespace);
   }
@@ -70,7 +70,7 @@ public final class QueuePod {
 
   /** Reads a scheduler's pod, with the effective requests that the scheduler has computed. */
   public static QueuePod of(PodInfo pod) {
-    return new QueuePod(pod.pod(), pod.key(), pod.nodeName(), pod.resources());
+    return new QueuePod(pod.pod(), pod.key(), pod.nodeName(), pod.resources(), String::intern); // each cycle looks up the job
   }
 
   /**
@@ -79,7 +79,8 @@ public final class QueuePod {
    * @throws IllegalArgumentException if an amount in the pod is not a quantity
    */
   public static QueuePod of(Pod pod, EffectiveRequests rule) {
-    return new QueuePod(pod, keyOf(pod), pod.getSpec() == null ? "" : requireNonNullElse(pod.getSpec().getNodeName(), ""), rule.of(pod));
+    String node = pod.getSpec() == null ? "" : requireNonNullElse(pod.getSpec().getNodeName(), "");
+    return new QueuePod(pod, keyOf(pod), node, rule.of(pod), UnaryOperator.identity());
   }
 
   /** Returns whether the pod names a PodGroup or a queue. Other pods are neither counted nor checked. */

@@ -29,7 +29,7 @@ public enum QueueResource {
 
   /** Formats an amount as KAI's messages do: {@code 4000m}, plain bytes, or {@code 0.3}. */
   public String format(BigDecimal amount) {
-    return amount.stripTrailingZeros().toPlainString() + suffix;
+    return (amount.scale() != 0 ? amount.stripTrailingZeros() : amount).toPlainString() + suffix;
   }
 
   BigDecimal fromSpecUnit(BigDecimal amount) {

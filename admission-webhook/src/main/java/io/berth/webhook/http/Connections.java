@@ -17,7 +17,7 @@ final class Connections {
 
   private final Vertx vertx;
   private final Limits limits;
-  private final Map<HttpConnection, Long> timers = new ConcurrentHashMap<>();
+  private final Map<HttpConnection, Deadline> deadlines = new ConcurrentHashMap<>();
 
   Connections(Vertx vertx, Limits limits) {
     this.vertx = vertx;
@@ -26,29 +26,37 @@ final class Connections {
 
   synchronized void opened(HttpConnection connection) {
     connection.exceptionHandler(failure -> LOG.debug("connection failed", failure));
-    if (timers.size() >= limits.connections()) {
+    if (deadlines.size() >= limits.connections()) {
       connection.close();
       return;
     }
-    closeAfter(connection, limits.requestTimeout());
-    connection.closeHandler(closed -> cancelDeadline(connection));
+    var deadline = new Deadline(connection);
+    deadlines.put(connection, deadline);
+    connection.closeHandler(closed -> {
+      deadlines.remove(connection);
+      vertx.cancelTimer(deadline.timer);
+    });
   }
 
   void requestBegan(HttpConnection connection) {
-    Long timer = timers.get(connection); // stays in the map, which counts the connections
-    if (timer != null && vertx.cancelTimer(timer)) {
-      closeAfter(connection, Limits.IDLE_TIMEOUT.plus(limits.requestTimeout()));
+    Deadline deadline = deadlines.get(connection);
+    if (deadline != null) {
+      deadline.remaining = Limits.IDLE_TIMEOUT.plus(limits.requestTimeout().multipliedBy(2)); // one period has begun already
     }
   }
 
-  private void closeAfter(HttpConnection connection, Duration timeout) {
-    timers.put(connection, vertx.setTimer(timeout.toMillis(), timer -> connection.close()));
-  }
+  /** Counts down in periods of the request timeout, so that a request sets no timer. Used on the connection's event loop. */
+  private final class Deadline {
+    final long timer;
+    Duration remaining = limits.requestTimeout();
 
-  private void cancelDeadline(HttpConnection connection) {
-    Long timer = timers.remove(connection);
-    if (timer != null) {
-      vertx.cancelTimer(timer);
+    Deadline(HttpConnection connection) {
+      timer = vertx.setPeriodic(limits.requestTimeout().toMillis(), id -> {
+        remaining = remaining.minus(limits.requestTimeout());
+        if (remaining.compareTo(Duration.ZERO) <= 0) {
+          connection.close();
+        }
+      });
     }
   }
 }
