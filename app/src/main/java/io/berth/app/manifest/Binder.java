@@ -78,7 +78,8 @@ final class Binder {
   }
 
   Schema schema(Class<?> type) {
-    return schemas.computeIfAbsent(type, Schema::new);
+    Schema known = schemas.get(type);
+    return known != null ? known : schemas.computeIfAbsent(type, Schema::new);
   }
 
   /**

@@ -142,7 +142,7 @@ final class BlockItem {
     boolean quoted = first == '"';
     boolean plain = Character.isLetterOrDigit(first) || first == '/' || first == '.' || first == '_' || text.startsWith("--", start);
     int end = quoted ? start + 1 : start;
-    while (isOrdinary(chars[end]) && (quoted ? chars[end] != '"' : chars[end] != '#' && !isSeparator(end))) {
+    while (isOrdinary(chars[end]) && (quoted ? chars[end] != '"' : chars[end] != '#' && (chars[end] != ':' || !isSeparator(end)))) {
       end++;
     }
     if (quoted) {

@@ -1,14 +1,13 @@
 package io.berth.app.manifest;
 
 import java.util.ArrayList;
-import java.util.List;
 
 /** Tokens that were read before it was known what they mean, to be read again. */
 final class RecordedTokens implements Tokens {
 
   private record Entry(Token token, String text, String written, int line) {}
 
-  private final List<Entry> entries;
+  private final ArrayList<Entry> entries;
   private int next;
   private Entry current = new Entry(Token.END, "", "", 0);
 
@@ -16,7 +15,7 @@ final class RecordedTokens implements Tokens {
     this(new ArrayList<>());
   }
 
-  private RecordedTokens(List<Entry> entries) {
+  private RecordedTokens(ArrayList<Entry> entries) {
     this.entries = entries;
   }
 

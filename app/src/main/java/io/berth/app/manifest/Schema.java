@@ -94,6 +94,7 @@ final class Schema {
     required = RequiredFields.of(type);
     try {
       constructor = type.getConstructor();
+      constructor.trySetAccessible(); // saves a check of the caller at each call
       Set<String> skipped = NEVER_READ.getOrDefault(type.getSimpleName(), Set.of());
       for (Field field : type.getDeclaredFields()) {
         if (!Modifier.isStatic(field.getModifiers()) && !field.getName().equals("additionalProperties")) {
@@ -112,6 +113,9 @@ final class Schema {
       holds = FieldType.Scalar.TIME;
     }
     Method setter = holds == FieldType.Skipped.SKIPPED ? null : type.getMethod(setterName(field.getName()), field.getType());
+    if (setter != null) {
+      setter.trySetAccessible();
+    }
     boolean runtimeOnly = RUNTIME_ONLY.getOrDefault(type.getSimpleName(), Set.of()).contains(name);
     properties.put(name, new Property(name, properties.size(), holds, setter, required.contains(name), runtimeOnly));
   }

@@ -59,7 +59,7 @@ final class YamlScalars {
     if (word != null) {
       return word;
     }
-    if (!number) {
+    if (!number || Character.isLetter(plain.charAt(plain.length() - 1)) && plain.indexOf('x') < 0 && plain.indexOf('X') < 0) {
       return Token.TEXT;
     }
     String digits = plain.indexOf('_') < 0 ? plain : plain.replace("_", "");

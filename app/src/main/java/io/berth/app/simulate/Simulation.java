@@ -15,6 +15,7 @@ import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.resource.Resources;
 import io.berth.plugins.volumes.UnsupportedVolumes;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +43,7 @@ final class Simulation {
   private final ControlPlane plane;
   private final Problems problems;
   private final ProgressLine progress;
+  private final Function<Pod, Resources> requests;
   private final Utilisation before;
   private final Devices devicesBefore;
   private final Map<String, Applier.Result> applied = new LinkedHashMap<>();
@@ -56,7 +59,8 @@ final class Simulation {
     this.world = world;
     this.plane = plane;
     progress = new ProgressLine(console);
-    before = Utilisation.of(world.cluster(), nodeNames(), world.requests());
+    requests = Utilisation.requestsBy(world.requests());
+    before = Utilisation.of(world.cluster(), nodeNames(), requests);
     devicesBefore = devices();
     if (!devicesBefore.claims().isEmpty()) {
       Caveats.tellAbsentConsumers(devicesBefore, input.podKeys(), problems);
@@ -184,7 +188,7 @@ final class Simulation {
         leftOut(),
         world.preempted(),
         before.with(nodes.subList(before.nodes().size(), nodes.size())),
-        Utilisation.of(world.cluster(), nodes, world.requests()),
+        Utilisation.of(world.cluster(), nodes, requests),
         devicesBefore,
         devices(),
         explanations,

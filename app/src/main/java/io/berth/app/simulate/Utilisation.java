@@ -12,10 +12,12 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * What nodes have and what their pods take of it, by requests.
@@ -37,8 +39,8 @@ record Utilisation(List<NodeUse> nodes) {
   record NodeUse(String node, Resources allocatable, Resources requested, long pods, long allowedPods) {
 
     /** Adds what the pod requests of the node; what claims give it is reported with the devices. */
-    private NodeUse plus(Pod pod, EffectiveRequests rule) {
-      return new NodeUse(node, allocatable, requested.plus(ClaimedResources.without(pod, rule.of(pod).onNode())), pods + 1, allowedPods);
+    private NodeUse plus(Resources requests) {
+      return new NodeUse(node, allocatable, requested.plus(requests), pods + 1, allowedPods);
     }
 
     /** Exact at any size, as are sums over nodes. */
@@ -97,7 +99,7 @@ record Utilisation(List<NodeUse> nodes) {
   }
 
   /** What every node has and what its pods take, in the order of the given nodes; one that is not there has nothing. */
-  static Utilisation of(InMemoryCluster cluster, List<String> nodes, EffectiveRequests requests) {
+  static Utilisation of(InMemoryCluster cluster, List<String> nodes, Function<Pod, Resources> requests) {
     Map<String, NodeUse> uses = new LinkedHashMap<>();
     for (String name : nodes) {
       Node node = cluster.node(name);
@@ -106,9 +108,15 @@ record Utilisation(List<NodeUse> nodes) {
     }
     for (Pod pod : cluster.list(ResourceKind.PODS)) {
       if (!PodStates.isFinished(pod)) {
-        uses.computeIfPresent(PodStates.node(pod), (name, use) -> use.plus(pod, requests));
+        uses.computeIfPresent(PodStates.node(pod), (name, use) -> use.plus(requests.apply(pod)));
       }
     }
     return new Utilisation(List.copyOf(uses.values()));
+  }
+
+  /** Returns what pods take of their nodes by the rule. A pod that does not change during a run is read only once. */
+  static Function<Pod, Resources> requestsBy(EffectiveRequests rule) {
+    var known = new IdentityHashMap<Pod, Resources>();
+    return pod -> known.computeIfAbsent(pod, same -> ClaimedResources.without(pod, rule.of(pod).onNode()));
   }
 }

@@ -105,12 +105,35 @@ final class PodFigures {
     PodStatus status = pod.getStatus();
     return !infeasible
         && (status == null || status.getResources() == null && Amounts.of(status.getAllocatedResources()).isEmpty())
-        && containers.stream().allMatch(PodFigures::specAlone)
-        && initContainers.stream().allMatch(PodFigures::specAlone);
+        && specAlone(containers) && specAlone(initContainers);
   }
 
-  private static boolean specAlone(Figures figures) {
-    return figures.allocated.isEmpty() && figures.actuatedRequests.isEmpty() && figures.actuatedLimits.isEmpty();
+  private static boolean specAlone(List<Figures> all) {
+    for (Figures figures : all) {
+      if (!figures.allocated.isEmpty() || !figures.actuatedRequests.isEmpty() || !figures.actuatedLimits.isEmpty()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns whether every list of requests that can count has CPU and memory, so that defaults for missing requests change nothing. */
+  boolean lacksNoRequest() {
+    return !infeasible && lacksNoRequest(containers) && lacksNoRequest(initContainers);
+  }
+
+  private static boolean lacksNoRequest(List<Figures> all) {
+    for (Figures figures : all) {
+      if (figures.requests.isEmpty() || isPartial(figures.requests)
+          || isPartial(figures.allocated) || isPartial(figures.actuatedRequests)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean isPartial(Map<String, ExactQuantity> list) {
+    return !list.isEmpty() && !(list.containsKey("cpu") && list.containsKey("memory"));
   }
 
   TreeMap<String, ExactQuantity> requests(PodResourcesOptions options) {

@@ -45,6 +45,9 @@ final class UpstreamRequests implements EffectiveRequests {
     Map<String, ExactQuantity> nodeList = specAlone ? incomingList : onNode(figures, nodeOptions);
     Resources incoming = vector(incomingList);
     Resources onNode = nodeList == incomingList ? incoming : shared(vector(nodeList), incoming);
+    if (figures.lacksNoRequest()) {
+      return new PodResources(incoming, onNode, onNode, cpu(nodeList), memory(nodeList));
+    }
 
     Map<String, ExactQuantity> scoreList = specAlone ? figures.requests(specScoreOptions) : onNode(figures, scoreOptions);
     return new PodResources(incoming, onNode, shared(vector(scoreList), incoming), cpu(scoreList), memory(scoreList));

@@ -24,6 +24,9 @@ public final class ClaimUsers implements ResourceEventHandler<Pod> {
 
   @Override
   public void onAdd(Pod pod) {
+    if (claimsByPod.isEmpty() && ClaimReference.of(pod).isEmpty()) {
+      return;
+    }
     String namespace = pod.getMetadata().getNamespace();
     List<String> claims =
         ClaimReference.of(pod).stream()

@@ -2,6 +2,8 @@ package io.berth.simulator.internal;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -34,8 +36,8 @@ public final class Beans {
   private Beans() {}
 
   /** How objects of a class are copied. */
-  private record Shape(@Nullable Constructor<?> constructor, Field[] fields, boolean[] startsNull) {
-    static final Shape VALUE = new Shape(null, new Field[0], new boolean[0]);
+  private record Shape(@Nullable Constructor<?> constructor, Field[] fields, Slot[] slots) {
+    static final Shape VALUE = new Shape(null, new Field[0], new Slot[0]);
 
     static Shape of(Class<?> type) {
       if (type.isEnum() || type.isRecord() || type.isArray() || type.getName().startsWith("java.")) {
@@ -50,11 +52,11 @@ public final class Beans {
         constructor.setAccessible(true);
         Arrays.stream(fields).forEach(field -> field.setAccessible(true));
         Object blank = constructor.newInstance();
-        boolean[] startsNull = new boolean[fields.length];
+        Slot[] slots = new Slot[fields.length];
         for (int i = 0; i < fields.length; i++) {
-          startsNull[i] = fields[i].get(blank) == null;
+          slots[i] = Slot.of(fields[i], blank);
         }
-        return new Shape(constructor, fields, startsNull);
+        return new Shape(constructor, fields, slots);
       } catch (NoSuchMethodException | InstantiationException noDefaultConstructor) {
         return VALUE;
       } catch (ReflectiveOperationException e) {
@@ -72,6 +74,30 @@ public final class Beans {
         }
       }
       return fields.toArray(Field[]::new);
+    }
+  }
+
+  /** One field of a shape. Without the optimising compiler, a handle is several times as fast as reflection. */
+  private record Slot(Field field, VarHandle handle, boolean startsNull) {
+    static Slot of(Field field, Object blank) throws IllegalAccessException {
+      VarHandle handle = MethodHandles.privateLookupIn(field.getDeclaringClass(), MethodHandles.lookup()).unreflectVarHandle(field);
+      return new Slot(field, handle, field.get(blank) == null);
+    }
+
+    void copy(Object from, Object to, boolean freeze) throws IllegalAccessException {
+      Object value = handle.get(from);
+      if (value == null && startsNull) {
+        return;
+      }
+      Object frozen = value == null || !freeze ? value : frozenValue(value);
+      // A field declared as, say, a TreeMap cannot hold an unmodifiable map.
+      Class<?> type = field.getType();
+      Object copy = frozen == value || type == List.class || type == Map.class || type.isInstance(frozen) ? frozen : value;
+      if (Modifier.isFinal(field.getModifiers())) {
+        field.set(to, copy);
+      } else {
+        handle.set(to, copy);
+      }
     }
   }
 
@@ -145,6 +171,9 @@ public final class Beans {
     if (value instanceof String || value instanceof Number || value instanceof Boolean) {
       return value;
     }
+    if (value instanceof ArrayList<?> list) { // most are, and a class is tested faster than an interface
+      return frozenList(list);
+    }
     if (value instanceof Map<?, ?> map) {
       return frozenMap(map);
     }
@@ -184,15 +213,8 @@ public final class Beans {
   private static Object copy(Object original, Shape shape, boolean freeze) {
     try {
       Object copy = shape.constructor.newInstance();
-      for (int i = 0; i < shape.fields.length; i++) {
-        Field field = shape.fields[i];
-        Object value = field.get(original);
-        if (value == null && shape.startsNull[i]) {
-          continue; // most fields of an API object
-        }
-        Object frozen = value == null || !freeze ? value : frozenValue(value);
-        // A field declared as, say, a TreeMap cannot hold an unmodifiable map.
-        field.set(copy, frozen == value || field.getType().isInstance(frozen) ? frozen : value);
+      for (Slot slot : shape.slots) {
+        slot.copy(original, copy, freeze);
       }
       return copy;
     } catch (ReflectiveOperationException e) {

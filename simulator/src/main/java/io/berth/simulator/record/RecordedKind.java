@@ -39,7 +39,12 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
   /** What each kind needs from others is before it: the order in which they are created. */
   static final List<RecordedKind<?>> ALL = Stream.concat(DEVICES.stream(), OTHERS.stream()).toList();
 
-  static final JsonMapper JSON = JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
+  /** Loaded on first use: every simulation asks for the kinds, and few need the mapper. */
+  static final class Json {
+    static final JsonMapper MAPPER = JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
+
+    private Json() {}
+  }
 
   /** Those that are recorded. */
   static List<RecordedKind<?>> of(boolean devices) {
@@ -88,7 +93,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
   /** What is recorded of an object. */
   @SuppressWarnings("unchecked") // every kind is an object with fields
   Map<String, Object> reduced(T object, Names names) {
-    Map<?, ?> whole = JSON.convertValue(object, Map.class);
+    Map<?, ?> whole = Json.MAPPER.convertValue(object, Map.class);
     return (Map<String, Object>) Objects.requireNonNull(fields.copy(whole, names));
   }
 }

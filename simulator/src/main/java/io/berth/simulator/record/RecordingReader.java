@@ -170,7 +170,7 @@ public final class RecordingReader {
     }
     Class<? extends HasMetadata> type = recorded == null ? GenericKubernetesResource.class : recorded.kind().type();
     try {
-      HasMetadata object = line.get("object") instanceof Map<?, ?> tree ? RecordedKind.JSON.convertValue(tree, type) : null;
+      HasMetadata object = line.get("object") instanceof Map<?, ?> tree ? RecordedKind.Json.MAPPER.convertValue(tree, type) : null;
       if (object == null || object.getMetadata() == null || object.getMetadata().getName() == null) {
         throw damaged("has no object with a name");
       }
@@ -186,7 +186,7 @@ public final class RecordingReader {
 
   private static @Nullable Map<?, ?> tree(String line) {
     try {
-      return RecordedKind.JSON.readValue(line, Map.class);
+      return RecordedKind.Json.MAPPER.readValue(line, Map.class);
     } catch (JacksonException e) {
       return null;
     }

@@ -65,7 +65,7 @@ final class RecordingWriter {
   }
 
   private void write(Map<String, Object> line) throws IOException {
-    out.write(RecordedKind.JSON.writeValueAsString(line));
+    out.write(RecordedKind.Json.MAPPER.writeValueAsString(line));
     out.write('\n');
     lines++;
   }

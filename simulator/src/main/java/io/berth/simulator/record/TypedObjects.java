@@ -31,7 +31,7 @@ final class TypedObjects {
 
   private static HasMetadata convert(HasMetadata object, ResourceKind<?> kind) {
     try {
-      return RecordedKind.JSON.convertValue(object, kind.type());
+      return RecordedKind.Json.MAPPER.convertValue(object, kind.type());
     } catch (JacksonException e) {
       String subject = kind.kind() + " " + object.getMetadata().getName();
       throw new IllegalArgumentException(

@@ -14,8 +14,10 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +35,12 @@ public final class Workloads {
 
   private static final Pattern ORDINAL = Pattern.compile("(.+)-([0-9]{1,10})");
 
+  private static final Set<Class<?>> TYPES = KINDS.stream().map(ResourceKind::type).collect(Collectors.toUnmodifiableSet());
+
   private Workloads() {}
 
   public static boolean isWorkload(HasMetadata object) {
-    return KINDS.stream().anyMatch(kind -> kind.type() == object.getClass());
+    return TYPES.contains(object.getClass());
   }
 
   /** Returns the simulated kind of this name, in any letter case. */
