@@ -190,6 +190,10 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
+            <additionalJOptions>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+              <option>-J-XX:+UseSerialGC</option>
+            </additionalJOptions>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <failOnWarnings>false</failOnWarnings>

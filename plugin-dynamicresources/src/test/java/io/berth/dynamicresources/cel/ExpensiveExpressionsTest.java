@@ -2,6 +2,7 @@ package io.berth.dynamicresources.cel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +35,8 @@ class ExpensiveExpressionsTest {
   void endBecauseOfTheirCost(String expression) {
     CompiledSelector selector = compiler.selector(expression);
     assertThat(selector.error()).isNull();
-    assertThat(failure(selector)).isEqualTo("operation cancelled: actual cost limit exceeded");
+    // Each failed step makes an exception, whose cost grows with the depth of the stack; JUnit's is deep.
+    assertThat(CompletableFuture.supplyAsync(() -> failure(selector)).join()).isEqualTo("operation cancelled: actual cost limit exceeded");
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.dynamicresources.cel.CelCompiler;
 import io.berth.dynamicresources.cel.CelFeatures;
+import io.berth.dynamicresources.cel.Compilers;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceAttributeBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
@@ -48,9 +49,10 @@ class RememberedTest {
   /** More expressions than a compiler keeps, and more than a device remembers, round after round under new numbers. */
   @Test
   void whatHasBeenForgottenIsFoundOutAgain() throws Exception {
-    CelCompiler compiler = new CelCompiler(CelFeatures.STORED);
+    int kept = 2 * SelectorMemo.LARGEST;
+    CelCompiler compiler = Compilers.keeping(kept);
     for (int round = 0; round < 2; round++) {
-      for (int i = 0; i < CelCompiler.MAX_ENTRIES + 100; i++) {
+      for (int i = 0; i < kept + 100; i++) {
         assertThat(facts.matches(compiler.selector("device.attributes['d'].index % 11 == " + i % 11 + " && " + i + " >= 0")))
             .as("expression %s in round %s", i, round)
             .isEqualTo(i % 11 == 7);
