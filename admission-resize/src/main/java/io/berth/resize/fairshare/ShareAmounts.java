@@ -43,7 +43,7 @@ public final class ShareAmounts {
   private static boolean fitsDouble(BigDecimal amount) {
     return Math.abs(amount.doubleValue()) < WHOLE_BELOW
         ? amount.scale() <= 0 || amount.stripTrailingZeros().scale() <= 0
-        : amount.equals(UNLIMITED);
+        : amount.compareTo(UNLIMITED) == 0;
   }
 
   private static ShareAmounts of(BigDecimal cpu, BigDecimal memory, BigDecimal gpu) {

@@ -172,9 +172,7 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
     if (shared.reservations.isEmpty()) {
       return PreFilterDecision.SKIP;
     }
-    // Reclaims do not hold each other back, so that the members of a spread workload can reclaim together.
-    boolean reclaims = queues.isSuspended() || shared.reservations.of(pod) != null;
-    var domains = new ReservedDomains(pod, reclaims ? List.of() : shared.reservations.pending(), snapshot);
+    var domains = new ReservedDomains(pod, queues.isSuspended() ? List.of() : shared.reservations.aheadOf(pod), snapshot);
     Map<String, List<PodInfo>> reserved = shared.reservations.beyondNominations(pod);
     if (reserved.isEmpty() && domains.isEmpty()) {
       return PreFilterDecision.SKIP;

@@ -76,9 +76,14 @@ final class Reservations {
     return byUid.isEmpty();
   }
 
-  /** Returns the reclaims whose pod has not been placed yet. */
-  List<Reclaim> pending() {
-    return byUid.values().stream().filter(this::isNeeded).map(reservation -> reservation.reclaim).toList();
+  /**
+   * Returns the unplaced reclaims that the pod must not spoil. If it reclaims too, these are only the earlier ones on its node, so that the
+   * members of a spread workload can reclaim together.
+   */
+  List<Reclaim> aheadOf(PodInfo pod) {
+    Reservation own = byUid.get(pod.uid());
+    return byUid.values().stream().takeWhile(other -> other != own).filter(this::isNeeded).map(other -> other.reclaim)
+        .filter(other -> own == null || other.node().equals(own.reclaim.node())).toList();
   }
 
   /** Returns the pending pods, by node, whose room must be kept from this pod although no nomination does that. */
