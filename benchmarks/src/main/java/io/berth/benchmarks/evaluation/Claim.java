@@ -47,7 +47,7 @@ record Claim(String text, Metric metric, ToDoubleFunction<Results> value, double
 
   /** Returns whether the claim is an effect of the seconds for which the paper's plans hold other pods. */
   boolean needsLateRelease() {
-    return equals(FAILURE_LATENCY);
+    return equals(FAILURE_LATENCY) || equals(DELETION_GAP);
   }
 
   boolean accepts(double result) {

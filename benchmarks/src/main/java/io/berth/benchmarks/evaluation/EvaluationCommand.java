@@ -149,7 +149,7 @@ public final class EvaluationCommand implements Callable<Integer> {
     for (int number : tables) {
       publish(number == 1 ? TraceTable.report() : number < CellTables.FIRST ? Ablation.ofTable(number).report(berth) : cells.table(number));
     }
-    if (all) {
+    if (IntStream.rangeClosed(CellTables.FIRST, CellTables.LAST).allMatch(tables::contains)) {
       publish(cells.overview());
     }
     if (sensitivity) {

@@ -75,7 +75,7 @@ class EvaluationCommandTest {
     String published = Files.readString(docs.resolve("opsche-evaluation.md"));
     Path page = Files.writeString(directory.resolve("page.md"), published.replaceAll("(?s)(<!-- headline -->).*?(<!-- end)", "$1$2"));
     Files.copy(docs.resolve("opsche-evaluation/runs.csv"), directory.resolve("runs.csv"));
-    run("--headline", "--table", "1", "--resume", "--page", page.toString());
+    run("--headline", "--table", "1,2,3,4", "--resume", "--page", page.toString());
     assertThat(made).isEmpty();
     assertThat(Files.readString(page)).isEqualTo(published).contains(printed().lines().reduce((first, last) -> last).orElseThrow());
     assertThat(directory.resolve("cells.svg")).hasSameBinaryContentAs(docs.resolve("opsche-evaluation/cells.svg"));

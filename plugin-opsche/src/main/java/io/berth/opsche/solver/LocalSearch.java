@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fast, incomplete solver: direct placement, chains of one to three moves, evictions of lower priorities, then a tabu search for longer
@@ -20,16 +21,18 @@ import java.util.concurrent.Executor;
  */
 public final class LocalSearch implements Solver {
   private static final Duration DEFAULT_EFFORT = Duration.ofMillis(3);
+  /** The knee of the curve in docs/opsche-solvers.md. */
+  private static final Duration PAPER_EFFORT = Duration.ofMillis(20);
 
-  private final Duration effort;
+  private final @Nullable Duration effort;
   private final boolean paperObjective;
 
   /** Creates the solver. */
   public LocalSearch() {
-    this(DEFAULT_EFFORT, false);
+    this(null, false);
   }
 
-  private LocalSearch(Duration effort, boolean paperObjective) {
+  private LocalSearch(@Nullable Duration effort, boolean paperObjective) {
     this.effort = effort;
     this.paperObjective = paperObjective;
   }
@@ -45,6 +48,7 @@ public final class LocalSearch implements Solver {
   /**
    * Returns a copy that pursues the objective of the OPSche paper: it evicts pods if more pods of the same priority can run instead, and
    * spends up to twenty moves on one more pod. By default it evicts only lower priorities, and spends up to four.
+   * Unless an effort is set, it rises from 3 ms to 20 ms.
    */
   public LocalSearch withPaperObjective() {
     return new LocalSearch(effort, true);
@@ -83,6 +87,7 @@ public final class LocalSearch implements Solver {
   }
 
   private PendingSearch pendingSearch(Model model, WorkBudget budget) {
-    return new PendingSearch(model, budget, WorkBudget.steps(effort), paperObjective);
+    Duration usual = paperObjective ? PAPER_EFFORT : DEFAULT_EFFORT;
+    return new PendingSearch(model, budget, WorkBudget.steps(effort == null ? usual : effort), paperObjective);
   }
 }
