@@ -139,7 +139,7 @@ public final class QueueAccounting {
   }
 
   private void set(HasMetadata object, boolean exists) {
-    String name = object.getMetadata().getName();
+    String name = requireNonNullElse(object.getMetadata().getName(), "");
     String key = QueuePod.keyOf(object);
     if (object instanceof KaiQueue queue) {
       tree.set(name, exists ? QueueInfo.of(queue) : null);

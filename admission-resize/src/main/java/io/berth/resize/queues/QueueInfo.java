@@ -32,7 +32,7 @@ public final class QueueInfo {
 
   private QueueInfo(KaiQueue queue) {
     ref = ObjectRef.of(KaiQueue.KIND, queue);
-    name = ref.name().intern();
+    name = requireNonNullElse(ref.name(), "").intern();
     spec = queue.getSpec();
     for (QueueResource resource : QueueResource.values()) {
       KaiQueue.Share share = spec.share(resource.key());
