@@ -14,7 +14,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.StreamReadException;
 
 /**
- * Reads chosen members of a JSON object into a bean, and skips the others. It takes less than half the time of data binding, and coerces
+ * Reads chosen members of a JSON object into a bean, and skips the others. It is cheaper than data binding, and coerces
  * nothing: the number 5 is not the scheduler name "5". Thread-safe once all members are declared.
  */
 final class BeanReader<T> {

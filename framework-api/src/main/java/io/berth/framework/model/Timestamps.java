@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
-/** {@link Instant#parse} with a shortcut for the form that an API server writes. The general parser took a third of reading a pod. */
+/** {@link Instant#parse} with a shortcut for the form that an API server writes. The general parser is slow. */
 final class Timestamps {
   private static final String FORM = "0000-00-00T00:00:00Z";
 

@@ -77,7 +77,7 @@ public final class Beans {
     }
   }
 
-  /** One field of a shape. Without the optimising compiler, a handle is several times as fast as reflection. */
+  /** One field of a shape. Without the optimising compiler, a handle is faster than reflection. */
   private record Slot(Field field, VarHandle handle, boolean startsNull) {
     static Slot of(Field field, Object blank) throws IllegalAccessException {
       VarHandle handle = MethodHandles.privateLookupIn(field.getDeclaringClass(), MethodHandles.lookup()).unreflectVarHandle(field);
