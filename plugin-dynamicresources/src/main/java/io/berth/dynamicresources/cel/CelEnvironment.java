@@ -58,6 +58,7 @@ final class CelEnvironment {
     Ordering.addTo(functions);
     Conversions.addTo(functions);
     OptionalSelects.addTo(functions);
+    EmptyRanges.addTo(functions);
     QuantityFunctions.addTo(functions);
     SemverFunctions.addTo(functions);
     StringFunctions.addTo(functions);
@@ -100,6 +101,6 @@ final class CelEnvironment {
   }
 
   CelRuntime.Program program(CelAbstractSyntaxTree tree) throws dev.cel.runtime.CelEvaluationException {
-    return runtime.createProgram(OptionalSelects.asCalls(tree));
+    return runtime.createProgram(EmptyRanges.wrap(OptionalSelects.asCalls(tree)));
   }
 }

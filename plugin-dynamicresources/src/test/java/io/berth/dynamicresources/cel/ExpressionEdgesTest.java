@@ -40,6 +40,15 @@ class ExpressionEdgesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {
+      "!dyn('%s').exists(x, true)", "dyn(b'%s').all(i, x, false)", "dyn('%s').map(x, 1) == []", "dyn(['%s']).all(s, s.all(x, false))"
+  })
+  void macrosRangeOverATextOnlyIfItIsEmpty(String expression) throws Exception {
+    assertThat(isTrue(expression.formatted(""))).isTrue();
+    assertThat(failure(expression.formatted("a"))).doesNotStartWith("no failure");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {
       "double('1_0') == 10.0 && double('0x1p3') == 8.0 && double('-inf') < -1e308", "bool('T') && !bool('F')", "int('+1') == 1",
       "duration('.5s') == duration('500ms') && duration('5.s') == duration('5s')", "string(duration('1h1m1.5s')) == '3661.5s'",
       "timestamp('2024-01-01T1:00:00,5Z') == timestamp('2024-01-01T01:00:00.5+00:00')",
