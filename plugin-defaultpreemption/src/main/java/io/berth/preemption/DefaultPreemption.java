@@ -148,7 +148,7 @@ public final class DefaultPreemption implements PostFilterPlugin, PreEnqueuePlug
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);
     }
     DryRun.Found found = dryRun.candidates(state, latest, statuses, attempt.rules());
-    Candidate best = found.candidates().isEmpty() ? null : NodeChoice.best(found.candidates());
+    Candidate best = found.best();
     if (observer != PreemptionObserver.NONE) {
       observer.considered(latest, found.candidates(), found.rejected(), best);
     }

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks for candidates on the nodes where preemption may help, from a random one on, until enough are found. Each node is tried on a copy of
@@ -38,11 +39,12 @@ final class DryRun {
    * What was found.
    *
    * @param candidates those that violate no budget first
+   * @param best the first of those that cost least
    * @param others the other nodes that were tried
    * @param reasons why they are none
    * @param error the first that happened, or success
    */
-  record Found(List<Candidate> candidates, List<NodeInfo> others, List<Status> reasons, Status error) {
+  record Found(List<Candidate> candidates, @Nullable Candidate best, List<NodeInfo> others, List<Status> reasons, Status error) {
     /** Why the other nodes are none, by name. */
     Map<String, Status> rejected() {
       Map<String, Status> rejected = new LinkedHashMap<>();
@@ -57,12 +59,13 @@ final class DryRun {
     List<NodeInfo> potential = statuses.nodesForStatusCode(Code.UNSCHEDULABLE);
     KnownTrials.OfPod earlier = known.of(state, preemptor, rules);
     List<Candidate> violating = new ArrayList<>();
-    List<Candidate> found = new ArrayList<>();
     List<NodeInfo> others = new ArrayList<>();
     List<Status> reasons = new ArrayList<>();
     Status error = Status.SUCCESS;
     int count = potential.size();
     int enough = args.enoughOf(count);
+    List<Candidate> found = new ArrayList<>(enough);
+    NodeTrial.Result.Fits best = null;
     int at = count == 0 ? 0 : handle.random().nextInt(count);
     for (int i = 0; i < count && (found.isEmpty() || found.size() + violating.size() < enough); i++) {
       NodeInfo node = potential.get(at);
@@ -76,9 +79,10 @@ final class DryRun {
         }
       }
       if (result instanceof NodeTrial.Result.Fits fits) {
-        List<Candidate> list = fits.candidate().pdbViolations() == 0 ? found : violating;
+        List<Candidate> list = fits.cost().pdbViolations() == 0 ? found : violating;
         if (list.size() < enough) {
           list.add(fits.candidate());
+          best = best == null || fits.cost().isBelow(best.cost()) ? fits : best;
         }
       } else if (result instanceof NodeTrial.Result.Not not) {
         others.add(node);
@@ -87,6 +91,6 @@ final class DryRun {
       }
     }
     found.addAll(violating);
-    return new Found(Collections.unmodifiableList(found), others, reasons, error);
+    return new Found(Collections.unmodifiableList(found), best == null ? null : best.candidate(), others, reasons, error);
   }
 }

@@ -51,7 +51,7 @@ final class NodeTrial {
 
   /** What came of a dry run. */
   sealed interface Result {
-    record Fits(Candidate candidate) implements Result {}
+    record Fits(Candidate candidate, PreemptionCost cost) implements Result {}
 
     /** Preemption does not help on this node, or something failed. */
     record Not(Status status) implements Result {}
@@ -131,7 +131,8 @@ final class NodeTrial {
     if (!violating.isEmpty() && !others.isEmpty()) {
       victims.sort(this::compareImportance);
     }
-    return new Result.Fits(new Candidate(node.name(), victims, violations));
+    var candidate = new Candidate(node.name(), victims, violations);
+    return new Result.Fits(candidate, PreemptionCost.of(candidate));
   }
 
   /** Puts each pod back that leaves the preemptor enough; the others become victims. False when something failed. */

@@ -10,6 +10,7 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -131,8 +132,14 @@ public final class PreemptionExecutor {
   }
 
   private void begin(PodInfo preemptor, String node, List<PodInfo> chosen) {
-    chosen.stream().filter(PodInfo::terminating).forEach(handle.runner()::runVictimExtensionsAssumeVictim);
-    List<PodInfo> victims = chosen.stream().filter(victim -> !victim.terminating()).toList();
+    List<PodInfo> victims = new ArrayList<>(chosen.size());
+    for (PodInfo victim : chosen) {
+      if (victim.terminating()) {
+        handle.runner().runVictimExtensionsAssumeVictim(victim);
+      } else {
+        victims.add(victim);
+      }
+    }
     if (victims.isEmpty()) {
       return;
     }
