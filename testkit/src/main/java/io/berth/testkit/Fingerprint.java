@@ -1,5 +1,8 @@
 package io.berth.testkit;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -20,10 +23,10 @@ final class Fingerprint {
 
   private static final int LOCATED_LEVELS = 2;
   private static final Fingerprint ABSENT = new Fingerprint(0, List.of());
-  private static final ClassValue<List<Field>> FIELDS =
+  private static final ClassValue<List<Member>> FIELDS =
       new ClassValue<>() {
         @Override
-        protected List<Field> computeValue(Class<?> type) {
+        protected List<Member> computeValue(Class<?> type) {
           if (type.getClassLoader() == null || type.isEnum()) {
             return List.of();
           }
@@ -31,6 +34,7 @@ final class Fingerprint {
               .flatMap(level -> Stream.of(level.getDeclaredFields()))
               .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && !field.isSynthetic())
               .filter(Field::trySetAccessible)
+              .map(Member::of)
               .toList();
         }
       };
@@ -51,12 +55,12 @@ final class Fingerprint {
     if (value == null) {
       return ABSENT;
     }
-    List<Field> members = FIELDS.get(value.getClass());
+    List<Member> members = FIELDS.get(value.getClass());
     if (depth == LOCATED_LEVELS || members.isEmpty() || value instanceof Map || value instanceof Collection) {
       return new Fingerprint(hash(value, depth), List.of());
     }
     List<Fingerprint> fields = new ArrayList<>(members.size());
-    members.forEach(field -> fields.add(of(read(field, value), depth + 1)));
+    members.forEach(field -> fields.add(of(field.read(value), depth + 1)));
     return new Fingerprint(value.getClass().hashCode(), fields);
   }
 
@@ -72,11 +76,11 @@ final class Fingerprint {
     if (value == null || value.getClass().hashCode() != hash) {
       return "";
     }
-    List<Field> members = FIELDS.get(value.getClass());
+    List<Member> members = FIELDS.get(value.getClass());
     for (int i = 0; i < fields.size(); i++) {
-      String below = fields.get(i).change(read(members.get(i), value), depth + 1);
+      String below = fields.get(i).change(members.get(i).read(value), depth + 1);
       if (below != null) {
-        return "." + members.get(i).getName() + below;
+        return "." + members.get(i).name() + below;
       }
     }
     return null;
@@ -98,9 +102,9 @@ final class Fingerprint {
         hash += mix(hash(entry.getKey(), depth + 1), hash(entry.getValue(), depth + 1));
       }
     } else {
-      List<Field> members = FIELDS.get(value.getClass());
-      for (Field field : members) {
-        hash = mix(hash, hash(read(field, value), depth + 1));
+      List<Member> members = FIELDS.get(value.getClass());
+      for (Member field : members) {
+        hash = mix(hash, hash(field.read(value), depth + 1));
       }
       return members.isEmpty() ? mix(hash, value.hashCode()) : hash;
     }
@@ -111,11 +115,22 @@ final class Fingerprint {
     return (Long.rotateLeft(hash, 41) ^ next) * 0x9E3779B97F4A7C15L;
   }
 
-  private static @Nullable Object read(Field field, Object bean) {
-    try {
-      return field.get(bean);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException("cannot read " + field, e);
+  /** A field. Its handle is much faster than reflection until the optimizing compiler has run, which few tests last long enough for. */
+  private record Member(String name, MethodHandle getter) {
+    static Member of(Field field) {
+      try {
+        return new Member(field.getName(), MethodHandles.lookup().unreflectGetter(field).asType(MethodType.genericMethodType(1)));
+      } catch (IllegalAccessException e) {
+        throw new IllegalStateException("cannot read " + field, e);
+      }
+    }
+
+    @Nullable Object read(Object bean) {
+      try {
+        return getter.invokeExact(bean);
+      } catch (Throwable e) {
+        throw new IllegalStateException("cannot read the field " + name + " of " + bean.getClass().getName(), e);
+      }
     }
   }
 }
