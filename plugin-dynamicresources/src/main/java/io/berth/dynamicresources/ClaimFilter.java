@@ -70,7 +70,7 @@ final class ClaimFilter {
     }
     if (unavailable != null) {
       state.unavailable(unavailable);
-      return unavailable.stream().allMatch(i -> preemption.isPreempted(cycle, state.claim(i))) ? PREEMPTED : NOT_AVAILABLE;
+      return areAllPreempted(cycle, state, unavailable) ? PREEMPTED : NOT_AVAILABLE;
     }
     if (allocated != null) {
       state.found(node.name(), new NodeAllocation(allocated, special));
@@ -113,6 +113,15 @@ final class ClaimFilter {
       }
     }
     return unavailable;
+  }
+
+  private boolean areAllPreempted(CycleState cycle, ClaimsState state, BitSet claims) {
+    for (int i = claims.nextSetBit(0); i >= 0; i = claims.nextSetBit(i + 1)) {
+      if (!preemption.isPreempted(cycle, state.claim(i))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean isUsable(ClaimAllocation allocation, NodeInfo node) {

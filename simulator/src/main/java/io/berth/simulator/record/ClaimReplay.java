@@ -1,9 +1,8 @@
 package io.berth.simulator.record;
 
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.internal.Beans;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,7 +42,9 @@ final class ClaimReplay {
       there = null;
     }
     if (there == null) {
-      cluster.create(new ResourceClaimBuilder(recorded).withStatus(null).build());
+      ResourceClaim unallocated = Beans.shallow(recorded);
+      unallocated.setStatus(null);
+      cluster.create(unallocated);
       return;
     }
     Set<String> back = before == null ? new HashSet<>() : new HashSet<>(before);
@@ -56,24 +57,21 @@ final class ClaimReplay {
   }
 
   private static ResourceClaim merged(ResourceClaim recorded, ResourceClaim there, Set<String> back) {
-    var builder =
-        new ResourceClaimBuilder(recorded)
-            .editMetadata()
-            .withFinalizers(there.getMetadata().getFinalizers())
-            .withResourceVersion(null)
-            .endMetadata()
-            .withStatus(there.getStatus());
+    ResourceClaim next = Beans.shallow(recorded);
+    next.setMetadata(Beans.shallow(recorded.getMetadata()));
+    next.getMetadata().setFinalizers(there.getMetadata().getFinalizers());
+    next.getMetadata().setResourceVersion(null);
     ResourceClaimStatus status = there.getStatus();
-    if (status == null || back.isEmpty()) {
-      return builder.build();
+    if (status != null && !back.isEmpty()) {
+      status = Beans.shallow(status);
+      status.setReservedFor(status.getReservedFor().stream().filter(consumer -> !back.contains(consumer.getUid())).toList());
+      if (status.getReservedFor().isEmpty()) {
+        next.getMetadata().setFinalizers(List.of());
+        status.setAllocation(null);
+      }
     }
-    List<ResourceClaimConsumerReference> left =
-        status.getReservedFor().stream().filter(consumer -> !back.contains(consumer.getUid())).toList();
-    builder.editStatus().withReservedFor(left).endStatus();
-    if (left.isEmpty()) {
-      builder.editMetadata().withFinalizers(List.of()).endMetadata().editStatus().withAllocation(null).endStatus();
-    }
-    return builder.build();
+    next.setStatus(status);
+    return next;
   }
 
   private static Set<String> uids(ResourceClaim claim) {

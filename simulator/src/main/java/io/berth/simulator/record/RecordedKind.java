@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationFeature;
@@ -39,6 +40,9 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
   /** What each kind needs from others is before it: the order in which they are created. */
   static final List<RecordedKind<?>> ALL = Stream.concat(DEVICES.stream(), OTHERS.stream()).toList();
 
+  private static final Map<String, RecordedKind<?>> BY_NAME =
+      ALL.stream().collect(Collectors.toMap(each -> each.kind.toString(), each -> each));
+
   /** Loaded on first use: every simulation asks for the kinds, and few need the mapper. */
   static final class Json {
     static final JsonMapper MAPPER = JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
@@ -53,7 +57,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
 
   /** The kind that is written so. */
   static Optional<RecordedKind<?>> of(String text) {
-    return ALL.stream().filter(each -> each.kind.toString().equals(text)).findFirst();
+    return Optional.ofNullable(BY_NAME.get(text));
   }
 
   /** Returns a kind whose objects are recorded with their type and all fields, except the bookkeeping of API server and kubectl. */

@@ -4,11 +4,11 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.berth.simulator.internal.Beans;
 import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -203,10 +203,11 @@ public final class RecordingPlayer {
 
   /** The recorded pod with what this replay's scheduler has made of it. */
   private static Pod ours(Pod recorded, @Nullable Pod there) {
-    Pod pod = new PodBuilder(recorded).build();
+    Pod pod = Beans.shallow(recorded);
+    pod.setSpec(Beans.shallow(recorded.getSpec()));
     String node = there == null ? "" : nodeName(there);
     pod.getSpec().setNodeName(node.isEmpty() ? null : node);
-    PodStatus status = pod.getStatus() == null ? new PodStatus() : pod.getStatus();
+    PodStatus status = pod.getStatus() == null ? new PodStatus() : Beans.shallow(pod.getStatus());
     pod.setStatus(status);
     List<PodCondition> conditions = new ArrayList<>(status.getConditions());
     conditions.removeIf(condition -> SCHEDULED.equals(condition.getType()));

@@ -31,6 +31,7 @@ public final class RecordingReader {
 
   private static final String NO_RECORDING = "is no recording of berth record";
 
+  private final LineParser parser = new LineParser();
   private final List<HasMetadata> initial = new ArrayList<>();
   private final List<Change> changes = new ArrayList<>();
   private List<?> declaredKinds = List.of();
@@ -94,7 +95,7 @@ public final class RecordingReader {
 
   private Recording whole(BufferedReader in) throws IOException, UnreadableRecordingException {
     String first = in.readLine();
-    Map<?, ?> header = first == null ? null : tree(first);
+    Map<?, ?> header = first == null ? null : parser.parse(first);
     if (header == null || !(header.get("berthRecording") instanceof Number version)) {
       throw new UnreadableRecordingException(NO_RECORDING + ": its first line is no header");
     }
@@ -136,7 +137,7 @@ public final class RecordingReader {
 
   /** Reads a line; gives the length of the recording when it is the last one. */
   private @Nullable Duration read(String line) throws UnreadableRecordingException {
-    Map<?, ?> tree = tree(line);
+    Map<?, ?> tree = parser.parse(line);
     if (tree == null) {
       throw damaged("is no JSON object");
     }
@@ -170,8 +171,8 @@ public final class RecordingReader {
     }
     Class<? extends HasMetadata> type = recorded == null ? GenericKubernetesResource.class : recorded.kind().type();
     try {
-      HasMetadata object = line.get("object") instanceof Map<?, ?> tree ? RecordedKind.Json.MAPPER.convertValue(tree, type) : null;
-      if (object == null || object.getMetadata() == null || object.getMetadata().getName() == null) {
+      Object value = line.get("object") instanceof Map<?, ?> tree ? RecordedKind.Json.MAPPER.convertValue(tree, type) : line.get("object");
+      if (!(value instanceof HasMetadata object) || object.getMetadata() == null || object.getMetadata().getName() == null) {
         throw damaged("has no object with a name");
       }
       return object;
@@ -182,13 +183,5 @@ public final class RecordingReader {
 
   private UnreadableRecordingException damaged(String what) {
     return new UnreadableRecordingException("is damaged: line " + (lines + 1) + " " + what);
-  }
-
-  private static @Nullable Map<?, ?> tree(String line) {
-    try {
-      return RecordedKind.Json.MAPPER.readValue(line, Map.class);
-    } catch (JacksonException e) {
-      return null;
-    }
   }
 }
