@@ -33,7 +33,9 @@ public final class LibraryVersions {
   private static final Library PROTOBUF = new Library("com.google.protobuf", "protobuf-java", "com.google.protobuf.ByteString");
   private static final Library NETTY = new Library("io.netty", "netty-transport", "io.netty.channel.Channel");
 
-  private static final Optional<String> REFUSAL = refusal(LibraryVersions.class.getClassLoader());
+  private static final String SKIP = "berth.skipLibraryCheck";
+  private static final Optional<String> REFUSAL =
+      Boolean.getBoolean(SKIP) ? Optional.empty() : refusal(LibraryVersions.class.getClassLoader());
 
   private final ClassLoader loader;
   private final List<String> tooOld = new ArrayList<>();
@@ -59,7 +61,7 @@ public final class LibraryVersions {
   }
 
   private static void refuse(String message) {
-    if (!Boolean.getBoolean("berth.skipLibraryCheck")) {
+    if (!Boolean.getBoolean(SKIP)) {
       // An Error leaves a static initialiser unwrapped, and the place of the first use explains nothing.
       var error = new LinkageError(message);
       error.setStackTrace(new StackTraceElement[0]);

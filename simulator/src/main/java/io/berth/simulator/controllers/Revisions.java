@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.simulator.internal.Beans;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -26,13 +27,13 @@ final class Revisions {
    * @param inherited the name that the template has already, if any
    */
   Revisions(PodTemplateSpec template, @Nullable String inherited) {
-    first = inherited == null ? Templates.hash(template, 0) : inherited;
+    first = inherited == null ? hash(template) : inherited;
     templates.put(first, template);
   }
 
   /** Returns the revision that the pods of this template carry: its own hash if a pod has it, or else that of the newest pod. */
   static @Nullable String latest(PodTemplateSpec template, List<Pod> pods) {
-    String own = Templates.hash(template, 0);
+    String own = hash(template);
     Comparator<Pod> order =
         Comparator.comparing((Pod pod) -> own.equals(label(pod))).thenComparing(pod -> pod.getMetadata().getCreationTimestamp());
     return pods.stream().max(order).map(Revisions::label).orElse(null);
@@ -49,7 +50,7 @@ final class Revisions {
         return known.getKey();
       }
     }
-    String name = Templates.hash(template, 0);
+    String name = hash(template);
     templates.put(name, template);
     return name;
   }
@@ -65,5 +66,9 @@ final class Revisions {
 
   private static @Nullable String label(Pod pod) {
     return Owned.orEmpty(pod.getMetadata().getLabels()).get(LABEL);
+  }
+
+  private static String hash(PodTemplateSpec template) {
+    return Templates.hash(Beans.canonicalText(template));
   }
 }

@@ -84,8 +84,12 @@ final class Templates {
 
   /** Letters and digits from the template's text; the number of its elders keeps two that collide apart. */
   static String hash(PodTemplateSpec template, int elders) {
+    return hash(template + "/" + elders);
+  }
+
+  static String hash(String content) {
     CRC32 crc = new CRC32();
-    crc.update((template + "/" + elders).getBytes(StandardCharsets.UTF_8));
+    crc.update(content.getBytes(StandardCharsets.UTF_8));
     long left = crc.getValue();
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < 7; i++) {

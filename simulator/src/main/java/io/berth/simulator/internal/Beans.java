@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,6 +157,24 @@ public final class Beans {
   public static boolean has(Class<?> type, String fieldName) {
     return type == GenericKubernetesResource.class
         || Arrays.stream(SHAPES.get(type).fields).anyMatch(field -> field.getName().equals(fieldName));
+  }
+
+  /** Returns the content as text, whatever the order of its maps. The first call of a model class's {@code toString} takes far longer. */
+  public static String canonicalText(@Nullable Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().map(Beans::canonicalText).toList().toString();
+    }
+    Map<String, String> parts = new TreeMap<>();
+    if (value instanceof Map<?, ?> map) {
+      map.forEach((key, inner) -> parts.put(String.valueOf(key), canonicalText(inner)));
+    } else if (value == null || SHAPES.get(value.getClass()).constructor == null) {
+      return value instanceof String text ? text.length() + ":" + text : String.valueOf(value);
+    } else {
+      for (Slot slot : SHAPES.get(value.getClass()).slots) {
+        parts.put(slot.field.getName(), canonicalText(slot.handle.get(value)));
+      }
+    }
+    return parts.toString();
   }
 
   private static @Nullable Field field(Object bean, String fieldName) {

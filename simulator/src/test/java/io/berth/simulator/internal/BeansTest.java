@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.testkit.AffinityKind;
 import io.berth.testkit.RandomObjects;
 import io.berth.testkit.SeededCases;
+import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -54,5 +56,18 @@ class BeansTest {
               Pod original = new RandomObjects(random).pod("p").obj();
               assertThat(Beans.frozen(original)).isEqualTo(original);
             });
+  }
+
+  @Test
+  void canonicalTextIgnoresTheOrderOfKeysAndNothingElse() {
+    assertThat(labelled("a", "1", "b", "2")).isEqualTo(labelled("b", "2", "a", "1")).isNotEqualTo(labelled("a", "2", "b", "1"));
+    assertThat(Beans.canonicalText(new Quantity("100m"))).isNotEqualTo(Beans.canonicalText(new Quantity("200m")));
+    assertThat(Beans.canonicalText(new IntOrString(80))).isNotEqualTo(Beans.canonicalText(new IntOrString("80")));
+    assertThat(Beans.canonicalText(List.of("a, b"))).isNotEqualTo(Beans.canonicalText(List.of("a", "b")));
+  }
+
+  private static String labelled(String key, String value, String secondKey, String secondValue) {
+    return Beans.canonicalText(
+        new PodBuilder().withNewMetadata().addToLabels(key, value).addToLabels(secondKey, secondValue).endMetadata().build());
   }
 }
