@@ -127,6 +127,30 @@ record Inputs(Path folder) {
         startTime: "%3$s"
       """;
 
+  private static final String CLAIMING_WORKLOAD = """
+      apiVersion: resource.k8s.io/v1
+      kind: DeviceClass
+      metadata: {name: gpu}
+      spec: {selectors: [{cel: {expression: device.driver == 'gpu.example.com'}}]}
+      ---
+      apiVersion: resource.k8s.io/v1
+      kind: ResourceClaimTemplate
+      metadata: {name: one}
+      spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu}}]}}}
+      ---
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: many}
+      spec:
+        replicas: REPLICAS
+        selector: {matchLabels: {app: many}}
+        template:
+          metadata: {labels: {app: many}}
+          spec:
+            resourceClaims: [{name: gpu, resourceClaimTemplateName: one}]
+            containers: [{name: c, image: x, resources: {claims: [{name: gpu}], requests: {cpu: 100m}}}]
+      """;
+
   record Case(String title, List<String> arguments, String answer) {}
 
   /** Running pods with their ReplicaSets, Deployments and budgets, and a new image for one Deployment. */
@@ -157,6 +181,26 @@ record Inputs(Path folder) {
         - {at: %2$ds, finish: pod/p%1$d}
         """.formatted(i, i + 30));
     return new Case("script of " + 2 * pods + " steps", List.of(nodes(10), "--script", steps), placed(pods));
+  }
+
+  /** Pods that claim one device each, and just enough nodes of eight devices. */
+  Case claims(int pods) throws IOException {
+    String slices = write("slices.yaml", pods / 8, i -> """
+        apiVersion: resource.k8s.io/v1
+        kind: ResourceSlice
+        metadata: {name: node-%1$d}
+        spec:
+          driver: gpu.example.com
+          nodeName: node-%1$d
+          pool: {name: node-%1$d, generation: 1, resourceSliceCount: 1}
+          devices: [{name: a}, {name: b}, {name: c}, {name: d}, {name: e}, {name: f}, {name: g}, {name: h}]
+        """.formatted(i));
+    String workload = write("workloads.yaml", Stream.of(CLAIMING_WORKLOAD.replace("REPLICAS", Integer.toString(pods))));
+    return new Case(pods + " pods with claims", List.of(nodes(pods / 8), slices, workload), placed(pods));
+  }
+
+  static Case replay(String file, String mode) {
+    return new Case("replay, " + mode, List.of("--replay", file, "--replay-mode", mode), " pending in both\n");
   }
 
   private static String placed(int pods) {

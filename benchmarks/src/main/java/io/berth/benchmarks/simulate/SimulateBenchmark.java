@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /** The command behind {@code benchmarks/simulate}. */
 public final class SimulateBenchmark {
-  private static final List<String> NAMES = List.of("apply", "dump", "place", "script");
+  private static final List<String> NAMES = List.of("apply", "dump", "place", "script", "claims");
+  private static final int ROUNDS = 3;
   private static final Pattern PEAK_KIB = Pattern.compile("VmHWM:\\s*(\\d+)");
 
   private final String berth;
@@ -31,16 +32,21 @@ public final class SimulateBenchmark {
   /** Takes the path of the {@code berth} script and the names of measurements; exits with 1 if a limit is exceeded. */
   public static void main(String[] args) throws IOException, InterruptedException {
     List<String> names = args.length == 1 ? NAMES : List.of(args).subList(1, args.length);
-    if (!NAMES.containsAll(names)) {
-      System.err.println("simulate: the measurements are " + String.join(", ", NAMES));
+    boolean replay = names.size() == 2 && names.get(0).equals("replay");
+    if (!replay && !NAMES.containsAll(names)) {
+      System.err.println("simulate: the measurements are " + String.join(", ", NAMES) + ", or replay with the folder of a trace");
       System.exit(2);
     }
     Path folder = Files.createTempDirectory("berth-simulate");
     folder.toFile().deleteOnExit();
     var benchmark = new SimulateBenchmark(args[0], folder);
     try {
-      for (String name : names) {
-        benchmark.measure(name);
+      if (replay) {
+        benchmark.replay(names.get(1));
+      } else {
+        for (String name : names) {
+          benchmark.measure(name);
+        }
       }
     } finally {
       try (Stream<Path> files = Files.list(folder)) {
@@ -56,8 +62,28 @@ public final class SimulateBenchmark {
       case "apply" -> check("seconds", run(inputs.dump(500, 10_000)).seconds, 5);
       case "dump" -> compare(run(inputs.dump(1_000, 10_000)), run(inputs.dump(10_000, 100_000)));
       case "place" -> compare(run(inputs.place(1_000, 10_000)), run(inputs.place(10_000, 100_000)));
+      case "claims" -> compare(run(inputs.claims(800)), run(inputs.claims(8_000)));
       default -> compare(run(inputs.script(1_800)), run(inputs.script(18_000)));
     }
+  }
+
+  private void replay(String trace) throws IOException, InterruptedException {
+    String file = inputs.folder().resolve("openb.berth").toString();
+    if (new ProcessBuilder(berth, "record", "--trace-format", "openb", trace, "--out", file).inheritIO()
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() != 0) {
+      check("recordings of the trace", 0, 1);
+      return;
+    }
+    double simulation = 0;
+    double decide = 0;
+    double follow = 0;
+    for (int round = 0; round < ROUNDS; round++) {
+      decide += run(Inputs.replay(file, "decide")).seconds;
+      simulation += run(new Inputs.Case("simulation", List.of("--trace-format", "openb", trace), " failed\n")).seconds;
+      follow += run(Inputs.replay(file, "follow")).seconds;
+    }
+    check("times the simulation's time to decide", decide / simulation, 1);
+    check("times the simulation's time to follow", follow / simulation, 1);
   }
 
   private void compare(Cost tenth, Cost whole) {
@@ -70,7 +96,7 @@ public final class SimulateBenchmark {
     boolean holds = value > 0 && value <= limit;
     passed += holds ? 1 : 0;
     failed += holds ? 0 : 1;
-    System.out.printf(Locale.ROOT, "  %s %.1f %s (limit %d)%n", holds ? "ok" : "FAILED", value, unit, limit);
+    System.out.printf(Locale.ROOT, "  %s %.2f %s (limit %d)%n", holds ? "ok" : "FAILED", value, unit, limit);
   }
 
   private Cost run(Inputs.Case input) throws IOException, InterruptedException {
