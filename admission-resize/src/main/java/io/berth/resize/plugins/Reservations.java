@@ -248,7 +248,7 @@ final class Reservations {
     release(reclaim);
     metrics.finished(reclaim, !boundTo.isEmpty());
     observers.forEach(observer -> observer.finished(reclaim, !boundTo.isEmpty()));
-    if (!boundTo.equals(reclaim.node())) {
+    if (!boundTo.equals(reclaim.node()) || !reservation.notEvicted.isEmpty()) {
       reservation.handle.planning().withdraw(reclaim.pod(), reclaim.node(), pods(reservation.notEvicted));
       queues.held().queuesEdited();
     }

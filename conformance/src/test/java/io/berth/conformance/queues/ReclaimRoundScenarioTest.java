@@ -14,7 +14,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
+import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
+import io.berth.framework.VictimExtensions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.Scenario;
@@ -23,6 +25,8 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -65,6 +69,32 @@ final class ReclaimRoundScenarioTest {
     withTwoVictims(WriteFault.failing().when(request -> failing.get())).then(placed("a", 0))
         .when("deletions work again", stage -> failing.set(false)).after(Duration.ofMinutes(1))
         .then(placed("b", 1)).then(placed("a", 1)).run();
+  }
+
+  @Test
+  void pluginsLearnOfAVictimThatStaysBecauseOtherRoomCameFree() {
+    List<String> spared = new ArrayList<>();
+    var listener = new VictimExtensions() {
+      @Override
+      public String name() {
+        return "Spared";
+      }
+
+      @Override
+      public void forgetVictims(PodInfo preemptor, String nodeName, List<PodInfo> victims) {
+        victims.forEach(victim -> spared.add(victim.name()));
+      }
+
+      @Override
+      public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
+        return PreemptionEligibility.ELIGIBLE;
+      }
+    };
+    cluster(2).using(listener).with(queue("a", "", 2), queue("b", "", 0)).running(many("b", 2, "n0"))
+        .when("deletions fail", stage -> stage.faults().arm(WriteFault.failing().on(Verb.DELETE)))
+        .arrives(many("a", 1)).after(Duration.ofSeconds(3))
+        .when("b0 ends", stage -> stage.cluster().remove(stage.cluster().pod("b0"))).after(SETTLE)
+        .then(placed("a", 1)).then(stage -> assertThat(spared).containsExactly("b1")).run();
   }
 
   @Test
