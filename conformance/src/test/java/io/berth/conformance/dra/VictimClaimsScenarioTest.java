@@ -342,4 +342,43 @@ class VictimClaimsScenarioTest {
         .then(stage -> assertThat(stage.pod("p")).isOn("n1").evictsExactly("v1", "v2", "v3"))
         .run();
   }
+
+  private Scenario twoNodesInUse() {
+    return withNodes(node("n1").hostname().cpu("4"), node("n2").hostname().cpu("4"))
+        .with(slice("n1", "d1"), slice("n2", "d1")).with(claims("c1", "c2", "cp"))
+        .when("the claim controller starts", controller::start)
+        .arrives(only("n1", user("v1", 0, "c1")), only("n2", user("v2", 1, "c2")))
+        .after(Duration.ofSeconds(5))
+        .arrives(user("p", 100, "cp"))
+        .then(stage -> assertThat(stage.pod("p")).isNominatedTo("n1"));
+  }
+
+  @Test
+  void podsThatShareAnUnallocatedClaimEvictOneVictim() {
+    twoNodesInUse()
+        .arrives(user("equal", 100, "cp"), user("lower", 50, "cp"))
+        .after(VICTIMS_ARE_GONE.plus(SETTLED))
+        .then(stage -> assertThat(consumers(stage, "cp")).containsExactlyInAnyOrder("p", "equal", "lower"))
+        .then(stage -> assertThat(stage.pod("p")).evictsExactly("v1"))
+        .run();
+  }
+
+  @Test
+  void aPodThatSharesTheClaimTakesOverFromADeletedPreemptor() {
+    twoNodesInUse()
+        .arrives(user("equal", 100, "cp"))
+        .when("p is deleted", stage -> stage.delete("p"))
+        .after(Duration.ofSeconds(5))
+        .then(stage -> assertThat(stage.pod("equal")).isNominatedTo("n1").evictsExactly("v1"))
+        .run();
+  }
+
+  @Test
+  void aPreemptorLeavesANodeThatHasLostItsDevices() {
+    twoNodesInUse()
+        .when("n1's driver withdraws its slice", stage -> stage.cluster().delete(slice("n1", "d1")))
+        .when("p is tried", stage -> retry(stage, "p"))
+        .then(stage -> assertThat(stage.pod("p")).isNominatedTo("n2"))
+        .run();
+  }
 }

@@ -77,9 +77,12 @@ final class ClaimPreemption implements DevicePreemption {
 
   @Override
   public PostFilterResult afterNoClaimFreed(PodInfo pod) {
-    return devices.release().namedBy(pod).anyMatch(claim -> !claim.isAllocated() && devices.claims().pending(claim.uid()) != null)
-        ? skipPreemption("ResourceClaim is being allocated for another pod")
-        : PostFilterResult.unschedulable();
+    for (ClaimInfo claim : devices.release().namedBy(pod).toList()) {
+      if (!claim.isAllocated() && (devices.claims().pending(claim.uid()) != null || lifecycle.waitsForHoldOfAnother(pod, claim))) {
+        return skipPreemption("ResourceClaim is being allocated for another pod");
+      }
+    }
+    return PostFilterResult.unschedulable();
   }
 
   /** Ends PostFilter and keeps the nomination: the pod's claim is changing, so this cycle's Filter results are out of date. */

@@ -14,6 +14,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies removed victims and nominated pods to a {@link Simulation}, and allocates in it. Called for several nodes at once. */
@@ -44,8 +45,17 @@ final class DeviceSimulator implements PreFilterExtensions {
       return search.hasEnough(node, demand.wanting());
     }
     // On the nominated node the answer also decides whether the pod waits for terminating victims.
-    return !victims.settling(node.name()).isEmpty()
+    boolean hasVictims = !victims.settling(node.name()).isEmpty()
         || node.pods().stream().anyMatch(other -> other.priority() < pod.priority() && ClaimRelease.hasClaims(other));
+    return hasVictims && (search.hasEnough(node, demand.wanting()) || hasAllocatedDevice(demand, node, search));
+  }
+
+  /** Devices that the driver no longer publishes do not count. */
+  private boolean hasAllocatedDevice(PodDemand demand, NodeInfo node, DeviceSearch search) {
+    Stream<String> inUse = node.pods().stream().flatMap(pod -> release.heldBy(pod).stream()).map(ClaimInfo::uid);
+    return Stream.concat(victims.settling(node.name()).stream(), inUse)
+        .flatMap(claim -> Stream.ofNullable(demand.booked().get(claim)))
+        .anyMatch(booked -> booked.isLocal(node.name(), search.pools()));
   }
 
   @Override

@@ -3,10 +3,13 @@ package io.berth.dynamicresources.nomination;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.NominationLoss;
+import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,7 @@ final class Holds {
   private record Key(String podUid, String node) {}
 
   private final Map<Key, ClaimNomination> nominations = new LinkedHashMap<>();
+  private final Map<String, List<ClaimNomination>> byClaim = new HashMap<>();
   private final List<DevicePreemption.Listener> listeners = new ArrayList<>();
   private final NodeChanges changes;
   private int withDevices;
@@ -51,12 +55,24 @@ final class Holds {
 
   private void changed(String node, @Nullable ClaimNomination before, @Nullable ClaimNomination after, @Nullable NominationLoss reason) {
     withDevices += (hasDevices(after) ? 1 : 0) - (hasDevices(before) ? 1 : 0);
+    if (before != null) {
+      before.claims().forEach(
+          claim -> byClaim.computeIfPresent(claim.uid(), (uid, all) -> all.remove(before) && all.isEmpty() ? null : all));
+    }
+    if (after != null && hasDevices(after)) {
+      after.claims().forEach(claim -> byClaim.computeIfAbsent(claim.uid(), uid -> new ArrayList<>(1)).add(after));
+    }
     changes.changed(node);
     listeners.forEach(listener -> listener.changed(before, after, reason));
   }
 
   @Nullable ClaimNomination find(String podUid, String node) {
     return nominations.isEmpty() ? null : nominations.get(new Key(podUid, node));
+  }
+
+  /** Returns the pods for which devices are held for this claim. */
+  Stream<PodInfo> holders(String claimUid) {
+    return byClaim.getOrDefault(claimUid, List.of()).stream().map(ClaimNomination::pod);
   }
 
   /** Returns the number of holds that have devices. A pod whose claims are all allocated has a hold without devices. */

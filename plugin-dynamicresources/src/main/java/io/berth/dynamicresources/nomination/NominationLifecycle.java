@@ -157,6 +157,16 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     return claim == null ? uid : claim.key();
   }
 
+  /**
+   * Returns whether a pod of equal or higher priority is making room for one of this pod's claims. A pod with a hold of its own never
+   * waits for another, so two pods cannot wait for each other.
+   */
+  boolean waitsForHoldOfAnother(PodInfo pod, ClaimInfo claim) {
+    String node = handle.nominator().nominatedNode(pod.uid());
+    return (node == null || holds.find(pod.uid(), node) == null)
+        && holds.holders(claim.uid()).anyMatch(holder -> holder.priority() >= pod.priority());
+  }
+
   @Override
   public void removeNomination(PodInfo pod, String nodeName, NominationLoss reason) {
     ClaimNomination hold = holds.remove(pod.uid(), nodeName, reason);

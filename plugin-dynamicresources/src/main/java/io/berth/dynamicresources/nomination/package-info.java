@@ -14,11 +14,13 @@
  *   ▼                 │
  *  claims settling ───┤   no further preemption: a victim's claim is still allocated
  *   │ claims are      │
- *   │ deallocated,    │ removeNomination: the pod is deleted or bound by another
- *   │ Reserve         │ scheduler, or its nomination is cleared or replaced
+ *   │ deallocated,    │ removeNomination: the pod is deleted,
+ *   │ Reserve         │ or its nomination is cleared or replaced
  *   ▼                 ▼
  *  placed            lost   the hold ends, and pods that it kept waiting are retried
  * </pre>
+ *
+ * <p>A pod is placed from any state once it is assumed or bound on any node.
  *
  * <p>The states are not stored. They follow from two records: {@code Holds}, by pod, and {@code VictimClaims}, by node. Victims' claims
  * outlive a lost nomination. Both records are in memory only.
