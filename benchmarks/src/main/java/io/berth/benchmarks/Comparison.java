@@ -84,10 +84,10 @@ final class Comparison {
       progress.printf("%s: run %d of %d, upstream%n", workload, i, runs);
       JsonNode upstreams = measure(List.of(upstream, "-kind", workload.toString(), "-nodes", nodes + "", "-pods", pods + ""), pods);
       progress.printf("%s: run %d of %d, ours%n", workload, i, runs);
-      JsonNode mine = measure(List.of(ours, workload.toString(), "--nodes", nodes + "", "--pods", pods + ""), pods);
+      JsonNode mine = measureBerth(ours, workload, nodes, pods);
       if (baseline != null) {
         progress.printf("%s: run %d of %d, baseline%n", workload, i, runs);
-        JsonNode old = measure(List.of(baseline, workload.toString(), "--nodes", nodes + "", "--pods", pods + ""), pods);
+        JsonNode old = measureBerth(baseline, workload, nodes, pods);
         cpuRatios.add(mine.get("cpuMicrosPerPod").asDouble() / old.get("cpuMicrosPerPod").asDouble());
       }
       theirs.add(upstreams.get("podsPerSecond").asDouble());
@@ -110,6 +110,11 @@ final class Comparison {
       line.put("cpuRatioToBaseline", round(median(cpuRatios)));
     }
     return line;
+  }
+
+  /** A warm run lasts less than a second, so one pause would decide it. The median of several counts. */
+  private JsonNode measureBerth(String script, Workload workload, int nodes, int pods) throws IOException, InterruptedException {
+    return measure(List.of(script, workload.toString(), "--nodes", nodes + "", "--pods", pods + "", "--runs", "5"), pods);
   }
 
   /** Runs a command whose last line of output is JSON, and which binds all pods. */

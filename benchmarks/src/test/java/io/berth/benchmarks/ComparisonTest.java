@@ -62,7 +62,7 @@ class ComparisonTest {
     assertThat(line.get("upstreamPodsPerSecond").asDouble()).isEqualTo(100);
     assertThat(line.get("coldRatio").asDouble()).isEqualTo(1);
     assertThat(folder.resolve("perf.calls")).content().startsWith("-kind basic -nodes 3 -pods 7\n");
-    assertThat(folder.resolve("run.calls")).content().startsWith("basic --nodes 3 --pods 7\n");
+    assertThat(folder.resolve("run.calls")).content().startsWith("basic --nodes 3 --pods 7 --runs 5\n");
   }
 
   @Test

@@ -40,7 +40,7 @@ final class PerformanceDocTest {
           assertThat(options.names()).isNotEmpty().allSatisfy(Contender::of);
         });
     assertThat(arguments("run").stream().flatMap(Arrays::stream)).contains("dra-preempt");
-    assertThat(arguments("compare").stream().map(args -> Options.parse(args, List.of("nodes", "pods", "runs"))))
+    assertThat(arguments("compare").stream().map(args -> Options.parse(args, List.of("nodes", "pods", "runs", "baseline"))))
         .flatMap(Options::names)
         .extracting(Workload::of)
         .containsAll(Workload.comparable());
