@@ -8,7 +8,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.ResourceQuotaSpec;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +54,7 @@ final class QuotaAdmission {
     String namespace = namespace(object);
     List<Ledger> all = byNamespace.computeIfAbsent(namespace, key -> new HashMap<>()).computeIfAbsent(kind, key -> count(kind, namespace));
     List<Ledger> ledgers = all.stream().filter(ledger -> QuotaScopes.match(ledger.spec, object)).toList();
+    ledgers.forEach(ledger -> ledger.releaseStuckPods(core.timers().now()));
     return Stream.concat(ledgers.stream().map(ledger -> ledger.unstated(object)), ledgers.stream().map(ledger -> ledger.exceeded(object)))
         .flatMap(Optional::stream)
         .findFirst();
@@ -79,6 +84,10 @@ final class QuotaAdmission {
     final SortedMap<String, ExactQuantity> hard;
     final Map<String, ExactQuantity> used = new HashMap<>();
 
+    /** The terminating pods that are still charged in full. */
+    final SortedSet<Pod> terminating =
+        new TreeSet<>(Comparator.comparing(Ledger::chargedUntil).thenComparing(pod -> pod.getMetadata().getName()));
+
     Ledger(ResourceKind<?> kind, ResourceQuota quota) {
       this.kind = kind;
       name = quota.getMetadata().getName();
@@ -87,9 +96,34 @@ final class QuotaAdmission {
     }
 
     void charge(HasMetadata object, int sign) {
-      if (QuotaScopes.match(spec, object)) {
-        QuotaUsage.of(kind, object).forEach((resource, amount) -> used.merge(resource, amount.times(sign), ExactQuantity::plus));
+      if (!QuotaScopes.match(spec, object)) {
+        return;
       }
+      boolean released = false;
+      if (object instanceof Pod pod && pod.isMarkedForDeletion() && pod.getMetadata().getDeletionGracePeriodSeconds() != null) {
+        if (sign > 0) {
+          terminating.add(pod);
+        } else {
+          released = !terminating.remove(pod);
+        }
+      }
+      add(released ? QuotaUsage.ofExistence(kind) : QuotaUsage.of(kind, object), sign);
+    }
+
+    /** A pod that outlasts its deletion by another grace period, as on a lost node, counts like a finished one. */
+    void releaseStuckPods(Instant now) {
+      while (!terminating.isEmpty() && chargedUntil(terminating.first()).isBefore(now)) {
+        charge(terminating.first(), -1);
+        add(QuotaUsage.ofExistence(kind), 1);
+      }
+    }
+
+    private static Instant chargedUntil(Pod pod) {
+      return Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(pod.getMetadata().getDeletionGracePeriodSeconds());
+    }
+
+    private void add(Map<String, ExactQuantity> usage, int sign) {
+      usage.forEach((resource, amount) -> used.merge(resource, amount.times(sign), ExactQuantity::plus));
     }
 
     Optional<String> unstated(HasMetadata object) {

@@ -33,9 +33,13 @@ final class QuotaUsage {
 
   private QuotaUsage() {}
 
+  /** Returns what any object of the kind is charged, whatever its state. */
+  static Map<String, ExactQuantity> ofExistence(ResourceKind<?> kind) {
+    return Map.of("count/" + Refusals.resource(kind), ONE);
+  }
+
   static Map<String, ExactQuantity> of(ResourceKind<?> kind, HasMetadata object) {
-    var usage = new HashMap<String, ExactQuantity>();
-    usage.put("count/" + Refusals.resource(kind), ONE);
+    var usage = new HashMap<>(ofExistence(kind));
     if (object instanceof Pod pod && !PodRules.isFinished(pod)) {
       usage.put(kind.plural(), ONE);
       usage.putAll(of(PodAmounts.of(pod, WITH_STATUS)));

@@ -37,7 +37,7 @@ final class JobSession {
     this.session = session;
     this.queue = session.queue(this::reconcile);
     this.jobs = session.mirror(ClusterKinds.JOBS, this::jobChanged);
-    this.pods = new OwnedPods(session, ClusterKinds.JOBS, queue::add);
+    this.pods = new OwnedPods(session, ClusterKinds.JOBS, queue::add, (key, before, after) -> podChanged(before, after));
   }
 
   private void jobChanged(ObjectKey key, @Nullable Job before, @Nullable Job after) {
@@ -45,6 +45,15 @@ final class JobSession {
       tallies.remove(before.getMetadata().getUid());
     }
     queue.add(key);
+  }
+
+  private void podChanged(@Nullable Pod before, @Nullable Pod after) {
+    if (before != null && after == null) {
+      JobTally tally = tallies.get(Owned.controllerUid(before, ClusterKinds.JOBS));
+      if (tally != null) {
+        tally.deleted(before, session.timers().now());
+      }
+    }
   }
 
   private Next reconcile(ObjectKey key) {

@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -56,6 +57,14 @@ final class JobTally {
       succeededThen = Math.max(0, succeededBefore - succeeded.size());
       failedThen = Math.max(0, failedBefore - failed.size());
     }
+  }
+
+  /** A pod without a grace period is never seen terminating. Upstream holds it by a finalizer, and counts it as failed. */
+  void deleted(Pod pod, Instant now) {
+    Pod last = Beans.shallow(pod);
+    last.setMetadata(Beans.shallow(pod.getMetadata()));
+    last.getMetadata().setDeletionTimestamp(now.toString());
+    count(List.of(last), now);
   }
 
   /** The pod is no failure: nobody needs it any more. */
