@@ -1,6 +1,7 @@
 package io.berth.app.simulate;
 
 import java.io.File;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -57,8 +58,8 @@ final class CapacityOptions {
     }
   }
 
-  @Nullable CapacityQuestion question() {
-    return Optional.ofNullable(headroom).<CapacityQuestion>map(HeadroomQuestion::new)
+  @Nullable CapacityQuestion question(List<Path> ruleFiles) {
+    return Optional.ofNullable(headroom).<CapacityQuestion>map(name -> new HeadroomQuestion(name, ruleFiles))
         .or(() -> Optional.ofNullable(nodesNeeded).map(NodesNeededQuestion::new))
         .or(() -> Optional.ofNullable(zones).map(ZoneLossQuestion::new))
         .or(() -> Optional.ofNullable(drain).map(DrainQuestion::new))

@@ -3,6 +3,7 @@ package io.berth.app.simulate;
 import io.berth.app.internal.dump.Owner;
 import io.berth.app.workload.internal.Drain;
 import io.berth.app.workload.internal.NodeOperations;
+import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ record DrainQuestion(List<String> nodes) implements CapacityQuestion {
     Set<String> promoted = new HashSet<>();
     List<Drain> blocked = new ArrayList<>();
     Simulation simulation = inquiry.start();
+    inquiry.warnOfUnfinishedChanges(simulation);
     for (Drain failure = drainAll(inquiry, simulation, order); failure != null; failure = drainAll(inquiry, simulation, order)) {
       boolean wasFirst = order.get(0).equals(failure.node());
       order.remove(failure.node());
@@ -79,18 +81,25 @@ record DrainQuestion(List<String> nodes) implements CapacityQuestion {
       String why = "would be pending: " + pod.message().replaceFirst("\\. preemption: .*", "");
       pods.computeIfAbsent(why, unused -> new ArrayList<>()).add(pod.namespace() + "/" + pod.pod());
     }
-    displaced.notReplaced().stream()
+    List<Pod> lost = displaced.notReplaced();
+    List<Shortfall> shortfalls = lost.isEmpty() ? List.of() : simulation.controlPlane().shortfalls();
+    lost.stream()
         .filter(pod -> drain.obstacles().isEmpty() || Owner.of(pod).isEmpty())
-        .forEach(pod -> pods.computeIfAbsent(whyNotMoved(pod, simulation), unused -> new ArrayList<>()).add(Workloads.key(pod)));
+        .forEach(pod -> pods.computeIfAbsent(whyNotMoved(pod, simulation, shortfalls), why -> new ArrayList<>()).add(Workloads.key(pod)));
     Stream<String> ofPods = pods.entrySet().stream().map(group -> TableReport.names(group.getValue()) + " " + group.getKey());
     return Stream.concat(drain.obstacles().stream(), ofPods).toList();
   }
 
-  private static String whyNotMoved(Pod pod, Simulation simulation) {
+  private static String whyNotMoved(Pod pod, Simulation simulation, List<Shortfall> shortfalls) {
     if (Owner.of(pod).isEmpty()) {
       return "would be lost without a controller (kubectl drain needs --force)";
     }
-    return simulation.world().cluster().get(pod) == null ? "would not be replaced" : "would be on the node afterwards";
+    if (simulation.world().cluster().get(pod) != null) {
+      return "would be on the node afterwards";
+    }
+    List<String> owners = simulation.controlPlane().owners(pod).toList();
+    return "would not be replaced" + shortfalls.stream().filter(each -> owners.contains(each.workload())).findFirst()
+        .map(each -> " (" + each.sentence() + ")").orElse("");
   }
 
   private Answer describe(List<String> order, ControllerReport report) {

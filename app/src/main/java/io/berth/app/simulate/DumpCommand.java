@@ -6,6 +6,7 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.dump.ClusterDump;
+import io.berth.app.internal.rules.WorkloadRules;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
@@ -72,6 +73,9 @@ public final class DumpCommand implements Callable<Integer> {
   @Option(names = "--config", paramLabel = "FILE", description = "A KubeSchedulerConfiguration whose plugins watch further kinds.")
   private @Nullable Path config;
 
+  @Option(names = "--workload-rules", paramLabel = "FILE", description = "Rules whose custom workloads are listed too; may be repeated.")
+  private List<Path> ruleFiles = new ArrayList<>();
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Console console;
@@ -87,9 +91,11 @@ public final class DumpCommand implements Callable<Integer> {
   public Integer call() {
     OptionChecks.refuseEmpty(spec);
     var problems = new Problems();
-    PageOutput.canBeWritten(out, Stream.of(kubeconfig, config).filter(Objects::nonNull).map(Path::toString).toList(), problems);
+    Stream<Path> read = Stream.concat(Stream.of(kubeconfig, config).filter(Objects::nonNull), ruleFiles.stream());
+    PageOutput.canBeWritten(out, read.map(Path::toString).toList(), problems);
     List<WatchScope<?>> scopes = scopes(problems);
-    ClusterDump dump = problems.hasErrors() ? null : ClusterDump.read(kubeconfig, scopes, problems);
+    WorkloadRules rules = WorkloadRules.read(ruleFiles, problems);
+    ClusterDump dump = problems.hasErrors() ? null : ClusterDump.read(kubeconfig, scopes, rules, problems);
     if (dump != null) {
       write(dump, problems);
     }

@@ -1,12 +1,16 @@
 package io.berth.app.simulate;
 
 import io.berth.app.internal.dump.PodTemplates;
+import io.berth.app.internal.rules.CustomWorkloads;
+import io.berth.app.internal.rules.WorkloadRules;
+import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
-import io.berth.preemption.DefaultPreemption;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -14,6 +18,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,24 +31,26 @@ import java.util.stream.Stream;
 
 /**
  * How many more replicas of a pod or workload fit. As cluster-capacity does, it adds copies until one is pending or refused. No pod is
- * preempted.
+ * evicted.
  */
-record HeadroomQuestion(String name) implements CapacityQuestion {
+record HeadroomQuestion(String name, List<Path> ruleFiles) implements CapacityQuestion {
 
   private static final int MAX_REPLICAS = 150_000;
   private static final int MAX_BATCH = 512;
 
   @Override
   public Answer answer(Inquiry inquiry) {
-    Simulation simulation = inquiry.without(DefaultPreemption.NAME).start();
+    Simulation simulation = inquiry.withoutEvictions().start();
     InMemoryCluster cluster = simulation.world().cluster();
-    List<Manifest> file = inquiry.read(name, simulation);
+    List<Manifest> file = read(inquiry, simulation.world().kinds());
     List<HasMetadata> candidates =
         file.isEmpty() ? WorkloadNames.find(name, cluster) : file.stream().map(Manifest::object).filter(HeadroomQuestion::hasPods).toList();
     HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
     refuseFixedPlacement(subject, inquiry);
+    boolean hasCurrentPods = file.isEmpty() && simulation.controlPlane().shortfalls().stream()
+        .noneMatch(shortfall -> shortfall.isRefusal() && shortfall.workload().equals(Workloads.subject(subject)));
     simulation.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
-    Pod model = model(subject, file.isEmpty() ? WorkloadNames.pods(WorkloadNames.of(subject), cluster) : List.of());
+    Pod model = model(subject, hasCurrentPods ? WorkloadNames.pods(WorkloadNames.of(subject), cluster) : List.of());
     refuseOtherScheduler(model, simulation.world(), inquiry);
     List<Pod> copies = new ArrayList<>();
     Optional<String> refusal = fill(simulation, model, copies);
@@ -52,6 +59,12 @@ record HeadroomQuestion(String name) implements CapacityQuestion {
     Optional<String> limit = pending.stream().findFirst().map(pod -> inquiry.reasons(simulation, List.of(pod)).get(0).message());
     simulation.warnOfGaps(false, inquiry.problems());
     return describe(Workloads.subject(subject), results, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
+  }
+
+  private List<Manifest> read(Inquiry inquiry, List<ResourceKind<?>> watched) {
+    Problems problems = inquiry.problems();
+    WorkloadRules rules = WorkloadRules.read(ruleFiles, problems);
+    return new CustomWorkloads(rules, new Inventory(problems), problems).replaceIn(inquiry.read(name, rules.kindsAnd(watched)), watched);
   }
 
   private void refuseFixedPlacement(HasMetadata subject, Inquiry inquiry) {

@@ -44,7 +44,7 @@ final class InputReader {
     WorkloadRules rules = WorkloadRules.read(request.ruleFiles(), problems);
     List<ResourceKind<?>> kinds = rules.kindsAnd(world.kinds());
     List<Manifest> changes = new ArrayList<>();
-    Inventory inventory = readCluster(sources(request, world, console, problems), changes, kinds, console, problems);
+    Inventory inventory = readCluster(sources(request, rules, world, console, problems), changes, kinds, console, problems);
     changes.addAll(readChanges(request.apply(), request.namespace(), kinds, console, problems));
     if (problems.hasErrors()) {
       return null;
@@ -57,10 +57,10 @@ final class InputReader {
     return problems.hasErrors() ? null : input;
   }
 
-  private static List<Source> sources(Request request, World world, Console console, Problems problems) {
+  private static List<Source> sources(Request request, WorkloadRules rules, World world, Console console, Problems problems) {
     Path kubeconfig = request.kubeconfig();
     List<Source> sources = new ArrayList<>(Sources.of(request.files(), console.in(), problems));
-    ClusterDump dump = kubeconfig == null || problems.hasErrors() ? null : ClusterDump.read(kubeconfig, world.watches(), problems);
+    ClusterDump dump = kubeconfig == null || problems.hasErrors() ? null : ClusterDump.read(kubeconfig, world.watches(), rules, problems);
     if (dump != null) {
       sources.add(0, dump.source());
     }

@@ -6,10 +6,18 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.opsche.Opsche;
+import io.berth.preemption.DefaultPreemption;
+import io.berth.resize.plugins.FairShare;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.File;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The input of a {@link CapacityQuestion}, from which any number of independent simulations can be started. */
@@ -31,9 +39,10 @@ record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Cons
 
   /** Returns a simulation in which the input's changes are applied and its pending pods have been tried. That state is marked. */
   Simulation start() {
-    Simulation simulation = Simulation.load(input, World.of(configuration), console, problems);
+    Simulation simulation = Simulation.load(input, World.of(configuration, input), console, problems);
     if (simulation != null) {
       simulation.start();
+      simulation.controlPlane().finishTerminations();
       simulation.settle();
       simulation.mark();
     }
@@ -48,15 +57,37 @@ record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Cons
     return new Inquiry(input, configuration, console, new Problems()).start();
   }
 
-  Inquiry without(String plugin) {
-    return new Inquiry(input, configuration.without(plugin), console, problems);
+  /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
+  Inquiry withoutEvictions() {
+    SchedulerConfiguration base = configuration.without(DefaultPreemption.NAME).without(Opsche.NAME);
+    List<Profile> profiles = base.profiles().stream().map(Profile::toBuilder)
+        .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
+        .map(Profile.Builder::build)
+        .toList();
+    var changed =
+        new SchedulerConfiguration(profiles, base.percentageOfNodesToScore(), base.podInitialBackoff(), base.podMaxBackoff(), base.gates());
+    return new Inquiry(input, changed, console, problems);
+  }
+
+  /** Warns if the applied manifests have left workloads short of pods, which an answer about running pods would hide. */
+  void warnOfUnfinishedChanges(Simulation simulation) {
+    if (input.changes().isEmpty()) {
+      return;
+    }
+    List<String> pending = simulation.pending().stream().map(Workloads::key).toList();
+    List<String> findings = new ArrayList<>(pending.isEmpty() ? List.of() : List.of("pending: " + TableReport.names(pending)));
+    simulation.controlPlane().shortfalls().forEach(shortfall -> findings.add(shortfall.sentence()));
+    if (!findings.isEmpty()) {
+      String what = "the answer covers only running pods, and not all run after --apply (" + String.join("; ", findings) + ")";
+      problems.warning("unfinished changes", new Problem(null, "", "", what, "run --apply alone to see why"));
+    }
   }
 
   /** Returns the manifests of the file that an option's value names; empty if the value is not a file's name. */
-  List<Manifest> read(String value, Simulation simulation) {
+  List<Manifest> read(String value, List<ResourceKind<?>> kinds) {
     var file = new File(value);
     List<String> files = file.exists() && !file.isDirectory() ? List.of(value) : List.of();
-    List<Manifest> manifests = InputReader.readChanges(files, "default", simulation.world().kinds(), console, problems);
+    List<Manifest> manifests = InputReader.readChanges(files, "default", kinds, console, problems);
     if (problems.hasErrors()) {
       throw new UnanswerableException();
     }

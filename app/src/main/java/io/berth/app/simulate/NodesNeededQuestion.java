@@ -66,7 +66,7 @@ record NodesNeededQuestion(String name) implements CapacityQuestion {
   }
 
   private NodeTemplate template(Inquiry inquiry, Simulation simulation) {
-    List<HasMetadata> file = inquiry.read(name, simulation).stream().map(Manifest::object).toList();
+    List<HasMetadata> file = inquiry.read(name, simulation.world().kinds()).stream().map(Manifest::object).toList();
     InMemoryCluster cluster = simulation.world().cluster();
     Stream<Node> nodes = file.isEmpty()
         ? Stream.ofNullable(cluster.node(DrainQuestion.nodeName(name)))

@@ -14,16 +14,10 @@ import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Pod;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -140,17 +134,7 @@ public final class QueuesCommand implements Callable<Integer> {
       return null;
     }
     // Minimum run times are measured against the time of the dump.
-    input.manifests().stream().flatMap(manifest -> latestTime(manifest.object()).stream()).max(Comparator.naturalOrder())
-        .filter(world.time().now()::isBefore).ifPresent(world::goTo);
+    world.goTo(StartTime.of(input.manifests()));
     return Simulation.run(input, world, new Simulation.Wishes(List.of(), false, Plan.simple(), false), console, problems);
-  }
-
-  private static Optional<Instant> latestTime(HasMetadata object) {
-    String started = object instanceof Pod pod && pod.getStatus() != null ? pod.getStatus().getStartTime() : null;
-    try {
-      return Optional.ofNullable(started == null ? object.getMetadata().getCreationTimestamp() : started).map(Instant::parse);
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
   }
 }

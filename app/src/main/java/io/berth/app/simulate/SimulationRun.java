@@ -16,7 +16,7 @@ import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingPlayer;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -80,31 +80,38 @@ public final class SimulationRun {
   }
 
   private boolean run(World world, BiConsumer<InMemoryCluster, VirtualTime> beforeStart, Problems problems) {
-    var output = new ReportOutput(options, world, console);
     pluginInputs = world.pluginInputs();
-    world.beforeStart(() -> beforeStart.accept(world.cluster(), world.time()));
     if (options.replay != null) {
-      return replayRecording(options.replay, world, output, problems);
+      return replayRecording(options.replay, world, observe(world, beforeStart), problems);
     }
-    return options.trace.isGiven() ? replayTrace(world, output, problems) : simulate(world, output, problems);
+    return options.trace.isGiven() ? replayTrace(world, observe(world, beforeStart), problems) : simulate(world, beforeStart, problems);
   }
 
-  private boolean simulate(World world, ReportOutput output, Problems problems) {
-    Plan plan = plan(world, output, problems);
+  private ReportOutput observe(World world, BiConsumer<InMemoryCluster, VirtualTime> beforeStart) {
+    world.beforeStart(() -> beforeStart.accept(world.cluster(), world.time()));
+    return new ReportOutput(options, world, console);
+  }
+
+  private boolean simulate(World empty, BiConsumer<InMemoryCluster, VirtualTime> beforeStart, Problems problems) {
+    Script script = options.script == null ? Script.EMPTY : ScriptReader.read(options.script, StartTime.EARLIEST, empty.kinds(), problems);
+    Duration until = options.until(StartTime.EARLIEST);
     var request =
         new InputReader.Request(cluster.kubeconfig(), options.inputs, options.profiles.ruleFiles(), options.apply, options.namespace);
-    SimulationInput input = InputReader.read(request, plan.script().brings(), world, console, problems);
+    SimulationInput input = InputReader.read(request, script.brings(), empty, console, problems);
     if (input == null) {
       return false;
     }
+    World world = empty.withClockFor(input);
+    ReportOutput output = observe(world, beforeStart);
     if (!options.apply.isEmpty() && input.changes().isEmpty()) {
       output.warnOfEmptyApply(problems);
     }
-    CapacityQuestion question = capacity.question();
+    CapacityQuestion question = capacity.question(options.profiles.ruleFiles());
     if (question != null) {
       CapacityQuestion.Answer answer = new Inquiry(input, world.configuration(), console, problems).ask(question).orElse(null);
       return answer != null && output.write(answer::text, () -> answer.tree(problems), problems);
     }
+    var plan = new Plan(script, until, output::step);
     var wishes = new Simulation.Wishes(options.explain, options.profiles.ignoresVolumes(), plan, options.format != Format.TABLE);
     Report report = Simulation.run(input, world, wishes, console, problems);
     if (report == null) {
@@ -115,12 +122,6 @@ public final class SimulationRun {
         () -> TableReport.of(report, real.text(report) + world.sections()),
         () -> world.withSections(real.addTo(ReportTree.of(report), report)),
         problems);
-  }
-
-  private Plan plan(World world, ReportOutput output, Problems problems) {
-    Instant start = world.time().now();
-    Script steps = options.script == null ? Script.EMPTY : ScriptReader.read(options.script, start, world.kinds(), problems);
-    return new Plan(steps, options.until(start), output::step);
   }
 
   private boolean replayTrace(World world, ReportOutput output, Problems problems) {

@@ -1,6 +1,7 @@
 package io.berth.app.simulate;
 
 import io.berth.app.internal.dump.Owner;
+import io.berth.app.internal.rules.CustomWorkloads;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
@@ -25,14 +26,14 @@ final class WorkloadNames {
   static List<HasMetadata> find(String name, InMemoryCluster cluster) {
     return Stream.concat(Workloads.KINDS.stream(), Stream.of(ResourceKind.PODS))
         .<HasMetadata>flatMap(kind -> cluster.list(kind).stream())
-        .filter(object -> matches(name, object.getKind(), Workloads.key(object)))
+        .filter(object -> matches(name, object.getKind(), Workloads.key(object)) || standsFor(object, name))
         .toList();
   }
 
   /** Returns the active pods that the name means, directly or through a controller of any kind. */
   static List<Pod> pods(String name, InMemoryCluster cluster) {
-    Predicate<HasMetadata> controlled =
-        object -> Owner.of(object).filter(owner -> matches(name, owner.kind(), owner.namespace() + "/" + owner.name())).isPresent();
+    Predicate<HasMetadata> controlled = object -> standsFor(object, name)
+        || Owner.of(object).filter(owner -> matches(name, owner.kind(), owner.namespace() + "/" + owner.name())).isPresent();
     return cluster.list(ResourceKind.PODS).stream()
         .filter(PodStates::isActive)
         .filter(pod -> matches(name, "Pod", Workloads.key(pod)) || Workloads.chain(pod, cluster).stream().anyMatch(controlled))
@@ -42,6 +43,12 @@ final class WorkloadNames {
   /** Returns the name that means only this object. */
   static String of(HasMetadata object) {
     return object.getKind().toLowerCase(Locale.ROOT) + "/" + Workloads.key(object);
+  }
+
+  /** Returns whether the object runs the pods of the custom workload with this name. */
+  private static boolean standsFor(HasMetadata object, String name) {
+    String[] source = object.getMetadata().getAnnotations().getOrDefault(CustomWorkloads.SOURCE, "").split("/", 2);
+    return source.length == 2 && matches(name, source[0], object.getMetadata().getNamespace() + "/" + source[1]);
   }
 
   private static boolean matches(String name, String kind, String key) {

@@ -55,7 +55,7 @@ final class World {
   /** Enough for the million pods that workloads may create at one instant. */
   private static final long EVENTS_PER_INSTANT = 100_000_000;
 
-  private final VirtualTime time = VirtualTime.startingAt(VirtualTime.create().now(), EVENTS_PER_INSTANT);
+  private final VirtualTime time;
   private final InMemoryCluster cluster;
   private final Scheduler scheduler;
   private final Set<String> schedulerNames;
@@ -84,7 +84,8 @@ final class World {
 
   private Runnable beforeStart = () -> {};
 
-  private World(SchedulerConfiguration configuration, Pace pace, boolean watching) {
+  private World(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start) {
+    time = VirtualTime.startingAt(start, EVENTS_PER_INSTANT);
     this.configuration = configuration;
     this.pace = pace;
     cluster =
@@ -144,17 +145,28 @@ final class World {
    * @throws IllegalArgumentException when the profiles do not work together, with everything that is wrong
    */
   static World of(SchedulerConfiguration configuration) {
-    return new World(configuration, Pace.FLAT_OUT, false);
+    return new World(configuration, Pace.FLAT_OUT, false, StartTime.EARLIEST);
   }
 
   /** As above; time passes as the pace says. */
   static World of(SchedulerConfiguration configuration, Pace pace) {
-    return new World(configuration, pace, false);
+    return new World(configuration, pace, false, StartTime.EARLIEST);
+  }
+
+  /** Returns an empty world whose clock suits the input. */
+  static World of(SchedulerConfiguration configuration, SimulationInput input) {
+    return new World(configuration, Pace.FLAT_OUT, false, StartTime.of(input.manifests()));
+  }
+
+  /** Returns this world, which must be empty, or one like it whose clock suits the input. */
+  World withClockFor(SimulationInput input) {
+    Instant start = StartTime.of(input.manifests());
+    return start.equals(time.now()) ? this : new World(configuration, pace, false, start);
   }
 
   /** The same with a scheduler that sees everything, can be asked, and schedules nothing. */
   static World watching(SchedulerConfiguration configuration) {
-    return new World(configuration, Pace.FLAT_OUT, true);
+    return new World(configuration, Pace.FLAT_OUT, true, StartTime.EARLIEST);
   }
 
   /** Returns the scheduler's rule for requests, which reports must use too. */

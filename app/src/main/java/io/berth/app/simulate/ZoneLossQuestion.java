@@ -4,6 +4,7 @@ import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.Node;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +16,9 @@ record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
 
   private static final String ZONE = "topology.kubernetes.io/zone";
 
+  /** The time given to quotas to stop charging the lost pods, and to controllers to retry. No event announces either. */
+  private static final Duration QUOTA_RELEASE = Duration.ofHours(1);
+
   ZoneLossQuestion {
     zones = zones.stream().map(String::strip).distinct().toList();
   }
@@ -22,12 +26,17 @@ record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
   @Override
   public Answer answer(Inquiry inquiry) {
     Simulation simulation = inquiry.start();
+    inquiry.warnOfUnfinishedChanges(simulation);
     ControlPlane plane = simulation.controlPlane();
     Set<String> lost = new TreeSet<>();
     zones.forEach(zone -> lost.addAll(nodes(zone, inquiry, plane.cluster().list(ResourceKind.NODES))));
     var displaced = new Displacement(simulation, lost);
     lost.forEach(plane.nodes()::lose);
     simulation.settle();
+    if (!plane.shortfalls().isEmpty()) {
+      simulation.world().goTo(simulation.world().time().now().plus(QUOTA_RELEASE));
+      simulation.settle();
+    }
     List<Report.PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
     List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
     simulation.warnOfGaps(false, inquiry.problems());

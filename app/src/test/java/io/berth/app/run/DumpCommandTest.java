@@ -76,6 +76,16 @@ final class DumpCommandTest {
   }
 
   @Test
+  void customWorkloadsAreListedWhereThatIsAllowed() {
+    server.refuse("/apis/ray.io/.*", 403);
+    server.serve("/apis/argoproj.io/v1alpha1/rollouts", object("""
+        {"apiVersion": "argoproj.io/v1alpha1", "kind": "Rollout", "metadata": {"name": "api", "namespace": "a"}, "spec": {}}"""));
+
+    assertThat(berth(0, "dump", kubeconfig)).contains("kind: Rollout");
+    assertThat(err.toString()).isEmpty();
+  }
+
+  @Test
   void dumpRemembersForbiddenKinds() {
     server.refuse(".*/(services|poddisruptionbudgets)", 403);
     String file = folder.resolve("cluster.yaml").toString();

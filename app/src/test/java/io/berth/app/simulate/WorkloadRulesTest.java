@@ -74,6 +74,16 @@ class WorkloadRulesTest {
   }
 
   @Test
+  void sparkConfSetsDynamicAllocationAndNodeSelectors() throws IOException {
+    String spark = object("sparkoperator.k8s.io/v1beta2", "SparkApplication", """
+        type: Scala, driver: {}, executor: {},
+          sparkConf: {spark.dynamicAllocation.enabled: 'true', spark.dynamicAllocation.minExecutors: '4', KEY: absent}""");
+    assertRequested(simulate(spark), "pods", "5");
+    assertRequested(simulate(spark.replace("KEY", "spark.kubernetes.executor.node.selector.a.io/pool")), "pods", "1");
+    assertRequested(simulate(spark.replace("KEY", "spark.kubernetes.node.selector.pool")), "pods", "0");
+  }
+
+  @Test
   void rolloutsAndKnativeServicesHaveTheirReplicas() throws IOException {
     Ran ran = simulate(object("argoproj.io/v1alpha1", "Rollout", "replicas: 2, template: TEMPLATE")
         + object("serving.knative.dev/v1", "Service", """

@@ -1,5 +1,6 @@
 package io.berth.app.internal.dump;
 
+import io.berth.app.internal.rules.WorkloadRules;
 import io.berth.app.manifest.ManifestReader;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
@@ -38,27 +39,30 @@ public final class ClusterDump {
 
   private static final Set<String> REQUIRED = Set.of("Node", "Pod");
 
+  private final List<ResourceKind<?>> customWorkloads;
   private final String server;
   private final KubernetesSerialization json;
   private final Map<String, byte[]> objects = new LinkedHashMap<>();
   private final Set<String> errors = new TreeSet<>();
   private final Set<String> forbidden = new TreeSet<>();
 
-  private ClusterDump(KubernetesClient client) {
+  private ClusterDump(KubernetesClient client, List<ResourceKind<?>> customWorkloads) {
+    this.customWorkloads = customWorkloads;
     server = client.getMasterUrl().toString();
     json = client.getKubernetesSerialization();
   }
 
   /**
-   * Reads the kinds that every simulation reads, and those of plugins. A kind that the server lacks has no objects.
+   * Reads the kinds that every simulation reads, and those of plugins and rules. A kind that the server lacks has no objects.
    *
    * @param kubeconfig the file to use, or {@code null} to search as kubectl does
    * @return {@code null} after reporting an error
    */
-  public static @Nullable ClusterDump read(@Nullable Path kubeconfig, List<WatchScope<?>> ofPlugins, Problems problems) {
+  public static @Nullable ClusterDump read(
+      @Nullable Path kubeconfig, List<WatchScope<?>> ofPlugins, WorkloadRules rules, Problems problems) {
     try (KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv())) {
-      var dump = new ClusterDump(client);
-      dump.list(new Fabric8Cluster(client, Clock.systemUTC(), Runnable::run, "berth-dump"), versionsByKind(ofPlugins), problems);
+      var dump = new ClusterDump(client, rules.kindsAnd(List.of()));
+      dump.list(new Fabric8Cluster(client, Clock.systemUTC(), Runnable::run, "berth-dump"), dump.versionsByKind(ofPlugins), problems);
       dump.recordForbidden();
       return problems.hasErrors() ? null : dump;
     } catch (UnusableException e) {
@@ -68,10 +72,11 @@ public final class ClusterDump {
   }
 
   /** Returns for each kind the scopes to try, the newest API version first. */
-  private static List<List<WatchScope<?>>> versionsByKind(List<WatchScope<?>> ofPlugins) {
+  private List<List<WatchScope<?>>> versionsByKind(List<WatchScope<?>> ofPlugins) {
     List<ResourceKind<?>> builtIn = ManifestReader.builtInKinds();
     Map<Object, List<WatchScope<?>>> versions = new LinkedHashMap<>();
     builtIn.forEach(kind -> versions.computeIfAbsent(kind.type(), unused -> new ArrayList<>()).add(kind.all()));
+    customWorkloads.forEach(kind -> versions.computeIfAbsent(kind.group() + kind.kind(), unused -> new ArrayList<>()).add(kind.all()));
     ofPlugins.stream().filter(scope -> !builtIn.contains(scope.kind())).forEach(scope -> versions.put(scope, List.of(scope)));
     return List.copyOf(versions.values());
   }
@@ -100,6 +105,9 @@ public final class ClusterDump {
   }
 
   private void failed(WatchFailure failure) {
+    if (failure.isKindUnavailable() && customWorkloads.contains(failure.kind())) {
+      return; // a server also forbids the kinds that it lacks, and the pods of these are listed anyway
+    }
     if (!failure.isKindUnavailable() || (failure.kind().group().isEmpty() && REQUIRED.contains(failure.kind().kind()))) {
       errors.add(failure.message());
     } else if (failure.reason() == WatchFailure.Reason.FORBIDDEN) {

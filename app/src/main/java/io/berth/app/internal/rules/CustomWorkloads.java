@@ -28,6 +28,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The Deployments that stand for the custom objects of one input. Pods that the input already has are not created again. */
 public final class CustomWorkloads {
+  /** An annotation of each Deployment: the {@code Kind/name} of its custom object. */
+  public static final String SOURCE = "berth.io/custom-workload";
+
   private static final String SELECTOR_LABEL = "berth.io/workload";
 
   private final WorkloadRules rules;
@@ -110,10 +113,12 @@ public final class CustomWorkloads {
     Map<Object, Object> template =
         Overlays.merge(group.template(), Map.of("metadata", Map.of("labels", Overlays.merge(group.labels(), selector))));
     template.computeIfPresent("spec", (key, spec) -> spec instanceof Map<?, ?> fields ? forDeployment(fields) : spec);
+    HasMetadata source = manifest.object();
     Map<String, Object> tree = new TreeMap<>(Map.of(
         "apiVersion", "apps/v1",
         "kind", "Deployment",
-        "metadata", Map.of("namespace", manifest.object().getMetadata().getNamespace(), "name", name),
+        "metadata", Map.of("namespace", source.getMetadata().getNamespace(), "name", name,
+            "annotations", Map.of(SOURCE, source.getKind() + "/" + source.getMetadata().getName())),
         "spec", Map.of("replicas", missingPods(manifest, name, group), "selector", Map.of("matchLabels", selector), "template", template)));
     var findings = new Problems();
     if (new PatchReader(findings).read(tree, manifest.origin()) instanceof Deployment deployment) {

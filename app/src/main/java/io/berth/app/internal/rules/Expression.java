@@ -70,8 +70,9 @@ final class Expression {
         .addVar("status", SimpleType.DYN)
         .addVar("item", SimpleType.DYN)
         .addVar("index", SimpleType.INT)
-        .addCompilerLibraries(CelExtensions.optional(), CelExtensions.bindings(), CelExtensions.math())
-        .addRuntimeLibraries(CelExtensions.optional(), CelExtensions.math())
+        .addCompilerLibraries(CelExtensions.optional(), CelExtensions.bindings(), CelExtensions.math(), CelExtensions.strings(),
+            CelExtensions.comprehensions())
+        .addRuntimeLibraries(CelExtensions.optional(), CelExtensions.math(), CelExtensions.strings(), CelExtensions.comprehensions())
         .addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
             MEBIBYTES, CelOverloadDecl.newGlobalOverload(MEBIBYTES, SimpleType.INT, SimpleType.STRING)))
         .addFunctionBindings(CelFunctionBinding.from(MEBIBYTES, String.class, Environment::mebibytes))

@@ -7,6 +7,7 @@ import io.berth.app.manifest.Source;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.InvalidArgsException;
+import io.fabric8.kubernetes.api.Pluralize;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -70,8 +71,9 @@ public final class WorkloadRules {
       rule.problems().add(rule.path("kind"), "give a custom kind like this: group: ray.io, versions: [v1], kind: RayCluster");
       return pods;
     }
-    for (String version : versions) { // the plural is needed only on a real cluster
-      var kind = new ResourceKind<>(group, version, name.toLowerCase(Locale.ROOT), name, true, GenericKubernetesResource.class);
+    String plural = Pluralize.toPlural(name.toLowerCase(Locale.ROOT));
+    for (String version : versions) {
+      var kind = new ResourceKind<>(group, version, plural, name, true, GenericKubernetesResource.class);
       byKind.put(kind.apiVersion() + " " + name, new Rule(file, kind, pods));
     }
     return pods;

@@ -9,6 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -45,6 +46,7 @@ public final class Applier {
   private final ManifestMerger merger;
   private final GeneratedNames names = new GeneratedNames();
   private final Map<String, String> loadedNamespaces = new HashMap<>();
+  private boolean namespacesDumped;
 
   Applier(InMemoryCluster cluster, Ownership ownership, Collection<ResourceKind<?>> kinds, Problems problems) {
     this.cluster = cluster;
@@ -56,6 +58,7 @@ public final class Applier {
 
   /** Stores an object of the input. */
   void load(Manifest manifest) {
+    namespacesDumped |= manifest.object() instanceof Namespace namespace && Workloads.hasUid(namespace);
     HasMetadata stored = create(manifest, manifest.object() instanceof Pod pod ? PodStates.withAssumedStatus(pod) : manifest.object());
     if (stored != null && Workloads.isWorkload(stored)) {
       loadedNamespaces.put(kindAndName(stored), stored.getMetadata().getNamespace());
@@ -72,8 +75,8 @@ public final class Applier {
       problems.error(new Problem(manifest.origin(), "", "", manifest.subject() + " is there already", "use apply, or another name"));
       return Result.REFUSED;
     }
-    if (live == null && mode == Mode.APPLY && "default".equals(manifest.object().getMetadata().getNamespace())) {
-      warnOfNamesake(manifest);
+    if (live == null && mode == Mode.APPLY) {
+      warnOfNamespace(manifest);
     }
     HasMetadata stored = live == null ? create(manifest, manifest.object()) : update(manifest, live, mode);
     if (stored == null) {
@@ -87,6 +90,16 @@ public final class Applier {
   }
 
   /** {@code helm template} often writes no namespace, and the workload would then be counted twice. */
+  private void warnOfNamespace(Manifest manifest) {
+    String namespace = Objects.toString(manifest.object().getMetadata().getNamespace(), "");
+    if (namespace.equals("default")) {
+      warnOfNamesake(manifest);
+    } else if (namespacesDumped && !namespace.isEmpty() && knownNamespace(namespace) == null) {
+      String what = "the dump has no namespace " + namespace + ", so kubectl apply would fail";
+      problems.warning("no namespace", problem(manifest, "", what, "correct the name, or apply the Namespace first"));
+    }
+  }
+
   private void warnOfNamesake(Manifest manifest) {
     String namespace = loadedNamespaces.get(kindAndName(manifest.object()));
     if (namespace != null) {

@@ -49,6 +49,7 @@ public final class ControlPlane {
   private final Problems problems;
   private final ControllerLoop loop;
   private final SharedInformers informers;
+  private final InjectedContainers injected;
   private final PodCreator creator;
   private final Cluster client;
   private final Kubelets kubelets;
@@ -75,7 +76,8 @@ public final class ControlPlane {
     this.problems = problems;
     loop = new ControllerLoop(time);
     informers = new SharedInformers(cluster, polled, loop::changed);
-    creator = new PodCreator(cluster, informers);
+    injected = new InjectedContainers(cluster, problems);
+    creator = new PodCreator(cluster, informers, injected);
     client = new ControllerClient(cluster, informers, creator);
     kubelets = new Kubelets(cluster, time, departures);
     nodes = new NodeOperations(cluster, kubelets, new NodeDrain(client, loop, loop, Duration.ZERO));
@@ -100,6 +102,7 @@ public final class ControlPlane {
     omitted.forEach(manifest -> informers.addOmitted(asIfStored((Pod) manifest.object())));
     Ownership.restoreReplicaSets(informers.withPrefix(ResourceKind.PODS, ""), cluster);
     cluster.list(Workloads.JOBS).stream().filter(Shortfall::hasFailed).map(Workloads::subject).forEach(failedAtStart::add);
+    injected.learn(input);
     history.start(informers);
     kubelets.start(informers);
     nodes.start(informers);
@@ -259,7 +262,7 @@ public final class ControlPlane {
   /** Reports refused pods as warnings, for callers that show no {@link #shortfalls}. */
   public void warnOfRefusals() {
     shortfalls().stream()
-        .filter(shortfall -> shortfall.reason().startsWith(Shortfall.REFUSED))
+        .filter(Shortfall::isRefusal)
         .forEach(shortfall -> problems.warning("refused pods", new Problem(null, shortfall.workload(), "", shortfall.reason(), "")));
   }
 

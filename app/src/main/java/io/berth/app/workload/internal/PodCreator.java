@@ -25,12 +25,14 @@ final class PodCreator {
 
   private final InMemoryCluster cluster;
   private final SharedInformers informers;
+  private final InjectedContainers injected;
   private final GeneratedNames names = new GeneratedNames();
   private final Map<String, String> unusedNames = new HashMap<>();
   private final Map<String, String> refusals = new HashMap<>();
   private final Map<String, Integer> boundAtCreation = new HashMap<>();
 
-  PodCreator(InMemoryCluster cluster, SharedInformers informers) {
+  PodCreator(InMemoryCluster cluster, SharedInformers informers, InjectedContainers injected) {
+    this.injected = injected;
     this.informers = informers;
     this.cluster = cluster;
   }
@@ -47,7 +49,7 @@ final class PodCreator {
     String refusal = PodStates.isBound(draft) ? checkNodeName(draft, owner) : null;
     if (refusal == null) {
       try {
-        Pod pod = cluster.create(Fields.with(draft, "metadata.name", name));
+        Pod pod = cluster.create(Fields.with(injected.addTo(draft), "metadata.name", name));
         unusedNames.remove(prefix);
         refusals.remove(owner);
         if (PodStates.isBound(pod)) {

@@ -22,10 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param workload kind, namespace and name
  */
 public record Shortfall(String workload, String reason) {
-  static final String REFUSED = "cannot create pods: ";
+  private static final String REFUSED = "cannot create pods: ";
 
   public String sentence() {
     return workload + ": " + reason;
+  }
+
+  /** Returns whether admission refuses the workload's new pods. */
+  public boolean isRefusal() {
+    return reason.startsWith(REFUSED);
   }
 
   /** Returns the shortfalls of all workloads except those with the ignored subjects. */

@@ -41,11 +41,19 @@ rules:
     replicas: |
       spec.?suspend.orValue(false) ? 0 : item == 'driver' ? 1 :
         cel.bind(instances, spec.executor.?instances.or(spec.?sparkConf['spark.executor.instances']),
-          !spec.?dynamicAllocation.enabled.orValue(false) ? int(dyn(instances.orValue(1))) : math.greatest(int(dyn(instances.orValue(0))),
-            spec.dynamicAllocation.?initialExecutors.orValue(0), spec.dynamicAllocation.?minExecutors.orValue(0)))
+        cel.bind(dynamic, ['enabled', 'initialExecutors', 'minExecutors'].map(key,
+            string(dyn(spec.?dynamicAllocation[key].or(spec.?sparkConf['spark.dynamicAllocation.' + key]).orValue(0)))),
+          dynamic[0] != 'true' ? int(dyn(instances.orValue(1)))
+            : math.greatest(int(dyn(instances.orValue(0))), int(dynamic[1]), int(dynamic[2]))))
     labels: "{'sparkoperator.k8s.io/app-name': metadata.name, 'spark-role': item}"
     template: spec[item].?template.orValue({})
     overlays:
+    - |
+      {'spec': {'nodeSelector': spec.?sparkConf.orValue({}).transformMapEntry(key, value,
+        key.startsWith('spark.kubernetes.node.selector.'), {key.split('.node.selector.', 2)[1]: value})}}
+    - |
+      {'spec': {'nodeSelector': spec.?sparkConf.orValue({}).transformMapEntry(key, value,
+        key.startsWith('spark.kubernetes.' + item + '.node.selector.'), {key.split('.node.selector.', 2)[1]: value})}}
     # The memory is the heap plus an overhead: by default 10 % (40 % for Python and R), and at least 384 MiB.
     - |
       cel.bind(role, spec[item],

@@ -1,0 +1,103 @@
+package io.berth.app.workload.internal;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.simulator.InMemoryCluster;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Stands in for webhooks that inject sidecars. If a workload's newest pod in a dump has containers that its template lacks, the workload's
+ * new pods get them too.
+ */
+final class InjectedContainers {
+  private static final Comparator<Pod> BY_CREATION =
+      Comparator.comparing(pod -> Objects.toString(pod.getMetadata().getCreationTimestamp(), ""));
+
+  private final InMemoryCluster cluster;
+  private final Problems problems;
+  private final Map<String, Injection> byWorkload = new HashMap<>();
+  private final Set<String> warned = new HashSet<>();
+
+  private record Injection(List<Container> initContainers, List<Container> containers) {}
+
+  InjectedContainers(InMemoryCluster cluster, Problems problems) {
+    this.cluster = cluster;
+    this.problems = problems;
+  }
+
+  /** Compares the input's pods with the templates of their controllers, which must be stored already. */
+  void learn(List<Manifest> input) {
+    Map<String, Pod> newest = new LinkedHashMap<>();
+    for (Manifest manifest : input) {
+      OwnerReference owner = Workloads.controllerOf(manifest.object());
+      if (manifest.object() instanceof Pod pod && owner != null && owner.getUid() != null) {
+        newest.merge(owner.getUid(), pod, BinaryOperator.maxBy(BY_CREATION));
+      }
+    }
+    newest.values().stream().sorted(BY_CREATION).forEach(this::compareWithTemplate);
+    byWorkload.values().removeIf(injection -> injection.initContainers.isEmpty() && injection.containers.isEmpty());
+  }
+
+  private void compareWithTemplate(Pod pod) {
+    PodSpec spec = pod.getSpec();
+    // A pod that lacks a container of the template was made from another version of it.
+    if (Fields.get(Workloads.owner(pod, cluster), "spec.template.spec") instanceof PodSpec template
+        && missingFrom(spec, template.getContainers()).isEmpty()) {
+      var injection = new Injection(missingFrom(template, spec.getInitContainers()), missingFrom(template, spec.getContainers()));
+      byWorkload.put(workloadOf(pod), injection);
+    }
+  }
+
+  /** Returns a controller's new pod with the injected containers of its workload. */
+  Pod addTo(Pod draft) {
+    Injection injection = byWorkload.isEmpty() ? null : byWorkload.get(workloadOf(draft));
+    if (injection == null) {
+      return draft;
+    }
+    PodSpec spec = draft.getSpec();
+    List<Container> init = missingFrom(spec, injection.initContainers);
+    List<Container> others = missingFrom(spec, injection.containers);
+    warn(workloadOf(draft), names(init, others));
+    Pod pod = Fields.with(draft, "spec.initContainers", concat(init, spec.getInitContainers()));
+    pod.getSpec().setContainers(concat(spec.getContainers(), others));
+    return pod;
+  }
+
+  private void warn(String workload, List<String> added) {
+    if (!added.isEmpty() && warned.add(workload)) {
+      String what = "its pods have containers that its template lacks (" + String.join(", ", added) + ")";
+      problems.warning("injected containers", new Problem(null, workload, "", what, "new pods get them too, as from a webhook"));
+    }
+  }
+
+  private String workloadOf(Pod pod) {
+    return Workloads.subject(Workloads.root(pod, cluster));
+  }
+
+  private static List<Container> missingFrom(PodSpec spec, List<Container> containers) {
+    List<String> present = names(spec.getInitContainers(), spec.getContainers());
+    return containers.stream().filter(container -> !present.contains(container.getName())).toList();
+  }
+
+  private static List<String> names(List<Container> first, List<Container> second) {
+    return concat(first, second).stream().map(Container::getName).toList();
+  }
+
+  private static List<Container> concat(List<Container> first, List<Container> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}
