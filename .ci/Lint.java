@@ -17,8 +17,8 @@ final class Lint {
     for (String argument : args) {
       Path classPath = Path.of(argument).toRealPath();
       Path module = classPath.getParent().getParent();
-      clean &= check(sources(module.resolve("src/main/java"), exempt), classPath, "ERROR");
-      clean &= check(sources(module.resolve("src/test/java"), exempt), classPath, "OFF");
+      clean &= check(module.resolve("src/main/java"), exempt, classPath, "ERROR");
+      clean &= check(module.resolve("src/test/java"), exempt, classPath, "OFF");
     }
     System.exit(clean ? 0 : 1);
   }
@@ -29,11 +29,12 @@ final class Lint {
     }
   }
 
-  private static boolean check(List<String> sources, Path classPath, String nullAway) throws IOException {
+  private static boolean check(Path folder, Set<Path> exempt, Path classPath, String nullAway) throws IOException {
+    List<String> sources = sources(folder, exempt);
     String output = Files.createDirectories(classPath.resolveSibling("lint")).toString();
     // With a processor path that has no tools, javac takes those of this JVM, which are loaded and compiled only once.
-    List<String> arguments = new ArrayList<>(List.of("-d", output, "-processorpath", output, "-sourcepath", output,
-        "-cp", Files.readString(classPath), "-encoding", "UTF-8", "-Werror", "-proc:none", "-parameters",
+    List<String> arguments = new ArrayList<>(List.of("-d", output, "-processorpath", output, "-sourcepath", folder.toString(),
+        "-implicit:none", "-cp", Files.readString(classPath), "-encoding", "UTF-8", "-Werror", "-proc:none", "-parameters",
         "-XDcompilePolicy=simple", "--should-stop=ifError=FLOW", "--should-stop=ifNoError=FLOW",
         // InlineMeSuggester asks for an annotation that would add a dependency to framework-api.
         "-Xplugin:ErrorProne -Xep:InlineMeSuggester:OFF -Xep:NullAway:" + nullAway + " -XepOpt:NullAway:AnnotatedPackages=io.berth"));
