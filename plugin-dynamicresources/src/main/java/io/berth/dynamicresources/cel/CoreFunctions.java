@@ -66,7 +66,7 @@ final class CoreFunctions {
   private static Object element(List<?> list, Number index) {
     int position = position(list, index);
     if (position < 0) {
-      throw RuntimeErrors.invalid("index out of bounds: " + index);
+      throw RuntimeErrors.invalid("index out of bounds: " + GoTexts.ofKey(index));
     }
     return list.get(position);
   }

@@ -31,6 +31,11 @@ final class GoTexts {
         + (exponent < 0 ? "e-" : "e+") + (Math.abs(exponent) < 10 ? "0" : "") + Math.abs(exponent);
   }
 
+  /** Returns a key or an index as error messages show it. */
+  static String ofKey(Object key) {
+    return key instanceof Double number ? of(number) : key.toString();
+  }
+
   static String special(double number) {
     return Double.isNaN(number) ? "NaN" : number > 0 ? "+Inf" : "-Inf";
   }

@@ -24,7 +24,7 @@ final class RuntimeErrors {
   private RuntimeErrors() {}
 
   static CelRuntimeException noSuchKey(Object key) {
-    return CelAttributeNotFoundException.of(NO_SUCH_KEY + key);
+    return CelAttributeNotFoundException.of(NO_SUCH_KEY + GoTexts.ofKey(key));
   }
 
   static CelRuntimeException noSuchOverload(String function) {

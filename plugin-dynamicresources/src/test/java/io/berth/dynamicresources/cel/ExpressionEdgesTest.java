@@ -39,6 +39,12 @@ class ExpressionEdgesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"dyn('a')[1.0] == 1", "dyn({2: 1})[1.0] == 1", "dyn([1])[1.0] == 1"})
+  void errorsShowAWholeDoubleWithoutItsPoint(String expression) {
+    assertThat(failure(expression)).contains(": 1").doesNotContain("1.0");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {
       "!dyn('%s').exists(x, true)", "dyn(b'%s').all(i, x, false)", "dyn('%s').map(x, 1) == []", "dyn(['%s']).all(s, s.all(x, false))"
   })
