@@ -210,6 +210,17 @@ class ExecutionTest {
   }
 
   @Test
+  void evictionsThatTheWatchShowsLateAreNoFailures() {
+    for (String name : new String[] {"v1", "v2", "v3"}) {
+      PodFixture victim = pod(name).cpu("3").on("n1");
+      bench.pods(victim);
+      assertThat(bench.cycle(PREEMPTOR).status().isSuccess()).as(name).isTrue();
+      run();
+      bench.gone(victim);
+    }
+  }
+
+  @Test
   void aVictimThatIsGoneAndStillSeenIsNotAskedToGoOverAndOver() {
     bench.pods(pod("v").cpu("3").on("n1"));
     for (int i = 0; i < 2; i++) {

@@ -45,13 +45,16 @@ public final class PreemptionExecutor {
   private final Status gated;
   private final Map<String, PreemptionTask> running = new HashMap<>();
   private final Set<String> awaitingWakeUp = new HashSet<>();
-  private final Map<String, Integer> failures =
+  private final Map<String, Failures> failures =
       new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Integer> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Failures> eldest) {
           return size() > REMEMBERED_FAILURES;
         }
       };
+
+  /** A pod's consecutive preemptions that have shown no effect. */
+  private record Failures(PreemptionTask last, int count) {}
 
   /** Creates an executor that acts in the name of a plugin. */
   public PreemptionExecutor(Handle handle, String pluginName) {
@@ -160,7 +163,11 @@ public final class PreemptionExecutor {
     if (!task.spared().isEmpty() && !task.preemptor().resizeDeferred()) {
       handle.runner().runNominationExtensionsVictimsSpared(task.preemptor(), task.node(), task.spared());
     }
-    Duration pause = pause(failures.merge(uid, 1, Integer::sum));
+    Failures earlier = failures.get(uid);
+    // An earlier victim that was only late to show in the watch was no failure.
+    int inARow = earlier != null && earlier.last.isVain() ? earlier.count + 1 : 1;
+    failures.put(uid, new Failures(task, inARow));
+    Duration pause = pause(inARow);
     pause = task.retryAfter().compareTo(pause) > 0 ? task.retryAfter() : pause;
     if (pause.isZero()) {
       leave(task);
