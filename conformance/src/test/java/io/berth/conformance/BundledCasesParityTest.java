@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,5 +30,17 @@ class BundledCasesParityTest {
     assertThat(report.failed()).as(out.toString(StandardCharsets.UTF_8)).isZero();
     assertThat(report.passed()).isEqualTo(passed);
     assertThat(report.leftOut()).isEqualTo(leftOut);
+  }
+
+  /** A pod that preempts twice, rivals on one node, and a partitioned card whose claim settles. */
+  @Test
+  void agreesWithUpstreamOnRareScriptsOfOtherSeeds() throws IOException {
+    var out = new ByteArrayOutputStream();
+    var report = new Report(new PrintStream(out, true, StandardCharsets.UTF_8));
+    try (InputStream in = getClass().getResourceAsStream("/claimnomination-rare.json.gz")) {
+      new Runner(SuiteKind.named("claimnomination").orElseThrow(), report).run(in);
+    }
+    assertThat(report.passed()).as(out.toString(StandardCharsets.UTF_8)).isEqualTo(3);
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("1 scripts agree until a second preemptor");
   }
 }

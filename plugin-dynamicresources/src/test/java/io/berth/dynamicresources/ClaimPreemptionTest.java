@@ -80,16 +80,15 @@ class ClaimPreemptionTest {
   }
 
   @Test
-  void whatIsReleasedForThePodIsWaitedForThoughTheNodeLosesItsDevices() {
+  void aNominatedNodeThatLosesItsDevicesIsUnresolvable() {
     PodInfo low = on("n1", PluginBench.pod("low", "a"));
     bench.devices("n1", "gpu-0").claims(held("a", "gpu-0", "uid-low").obj(), claim("wanted").obj());
     start();
     nominate(low);
+    assertThat(bench.filter(preemptor, "n1")).hasCode(Code.UNSCHEDULABLE);
     bench.handle.objects(ResourceKind.RESOURCE_SLICES).delete(bench.handle.objects(ResourceKind.RESOURCE_SLICES).list().get(0));
     start();
 
-    assertThat(bench.filter(preemptor, "n1")).hasCode(Code.UNSCHEDULABLE);
-    bench.plugin.removeNomination(preemptor, "n1", NominationLoss.CLEARED);
     assertThat(bench.filter(preemptor, "n1")).hasCode(Code.UNSCHEDULABLE_AND_UNRESOLVABLE);
   }
 

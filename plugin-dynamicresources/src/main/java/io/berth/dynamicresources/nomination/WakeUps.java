@@ -148,6 +148,9 @@ final class WakeUps {
 
   /** Returns whether an attempt would change nothing: the pod may not preempt yet, and its node still lacks free devices. */
   private boolean waitsForMoreClaims(PodInfo pod, String nodeName, ResourceClaim changed) {
+    if (handle.nominator().nominatedPodsForNode(nodeName).size() > 1) {
+      return false; // an attempt changes the pod's turn among its rivals
+    }
     // The last cycle's version of the node is enough: a later change of the node has its own event.
     NodeInfo node = victims.settling(nodeName).isEmpty() ? null : handle.snapshot().node(nodeName);
     List<ClaimInfo> claims = devices.release().namedBy(pod).toList();
