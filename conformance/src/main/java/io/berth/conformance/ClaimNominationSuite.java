@@ -52,11 +52,13 @@ final class ClaimNominationSuite implements Suite {
     boolean sameCycles = true;
     try (var run = new ScriptRun(profile, GATES)) {
       JsonNode steps = one.input().path("steps");
+      boolean counters = steps.findValue("sharedCounters") != null;
       for (int i = 0; i < steps.size(); i++) {
         JsonNode expected = one.expected().path("steps").path(i);
         JsonNode actual = run.step(steps.path(i)).set("claims", run.claims()).set("messages", run.messages());
         sameCycles &= expected.path("cycles").equals(actual.path("cycles"));
-        List<Mismatch> mismatches = JsonDiff.between(decisions(i, expected, sameCycles), decisions(i, actual, sameCycles));
+        List<Mismatch> mismatches =
+            JsonDiff.between(decisions(i, expected, sameCycles, counters), decisions(i, actual, sameCycles, counters));
         if (!mismatches.isEmpty()) {
           return new Comparison(mismatches, sameCycles, SettlingCounters.servedEarlier(steps, expected, actual));
         }
@@ -65,7 +67,7 @@ final class ClaimNominationSuite implements Suite {
     return new Comparison(List.of(), sameCycles, false);
   }
 
-  private static JsonNode decisions(int index, JsonNode step, boolean withMessages) {
+  private static JsonNode decisions(int index, JsonNode step, boolean withMessages, boolean counters) {
     ObjectNode decisions = step.deepCopy().asObject().retain("evicted", "pods", "claims");
     decisions.path("pods").forEach(pod -> pod.asObject().retain("node", "terminating", "nominated", "binding"));
     for (JsonNode claim : decisions.path("claims")) {
@@ -74,8 +76,10 @@ final class ClaimNominationSuite implements Suite {
     }
     if (withMessages) {
       // The two schedulers skip different hopeless nodes, so they word a failed preemption differently.
+      // Where it counts counters twice, upstream also lists the terminating victims of other preemptors.
+      String vague = "(preemption: 0/\\d+ nodes" + (counters ? "|, preempting " : "") + ").*";
       step.path("messages").forEachEntry((pod, text) ->
-          decisions.withObjectProperty("messages").put(pod, text.asString().replaceFirst("(preemption: 0/\\d+ nodes).*", "$1")));
+          decisions.withObjectProperty("messages").put(pod, text.asString().replaceFirst(vague, "$1")));
     }
     return KubeObjects.object().set("step " + index, decisions);
   }
