@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * fits into one batch needs no other thread. A failure is thrown where the parser met it, an I/O error as {@link UncheckedIOException}.
  */
 final class ReadAhead implements Tokens {
-  private static final int BATCH_TOKENS = 1 << 14;
+  static final int BATCH_TOKENS = 1 << 14;
   private static final int BATCH_BYTES = 1 << 20;
 
   private final Parser parser;

@@ -121,6 +121,7 @@ final class DumpQuestionsScenarioTest {
   private static String queued(String queue, String spec) {
     return """
         {apiVersion: v1, kind: Pod, metadata: {name: %1$s, labels: {kai.scheduler/queue: %1$s}},
-         spec: {schedulerName: kai-scheduler, %2$s, %3$s}, status: {startTime: '2030-05-01T00:00:00Z'}}""".formatted(queue, CONTAINER, spec);
+         spec: {schedulerName: kai-scheduler, %2$s, %3$s},
+         status: {startTime: '2030-05-01T00:00:00Z'}}""".formatted(queue, CONTAINER, spec);
   }
 }
