@@ -34,7 +34,9 @@ final class Batch {
   }
 
   void add(String key) {
-    keys.add(key);
+    if (!keys.contains(key)) { // most keys are there, and adding one again would write to the set
+      keys.add(key);
+    }
     schedule();
   }
 

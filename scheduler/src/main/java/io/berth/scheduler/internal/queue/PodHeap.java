@@ -144,7 +144,7 @@ final class PodHeap implements ActiveQueue {
     }
   }
 
-  private int compare(QueuedPod a, QueuedPod b) {
+  int compare(QueuedPod a, QueuedPod b) {
     if (a.moving != b.moving) {
       return a.moving ? -1 : 1;
     }

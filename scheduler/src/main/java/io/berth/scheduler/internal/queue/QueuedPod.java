@@ -40,6 +40,11 @@ public final class QueuedPod implements QueuedPodInfo {
   /** The slot in the one heap that the pod is in, or -1. */
   int heapIndex = -1;
 
+  /** The neighbours in the list of a {@link GroupPods}. */
+  @Nullable QueuedPod earlier;
+
+  @Nullable QueuedPod later;
+
   /** When the pod came to the place where it is, as a running number: breaks ties. */
   long sequence;
 
