@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -59,12 +60,21 @@ public final class SimulateBenchmark {
 
   private void measure(String name) throws IOException, InterruptedException {
     switch (name) {
-      case "apply" -> check("seconds", run(inputs.dump(500, 10_000)).seconds, 5);
+      case "apply" -> check("seconds", medianSeconds(inputs.dump(500, 10_000)), 5);
       case "dump" -> compare(run(inputs.dump(1_000, 10_000)), run(inputs.dump(10_000, 100_000)));
       case "place" -> compare(run(inputs.place(1_000, 10_000)), run(inputs.place(10_000, 100_000)));
       case "claims" -> compare(run(inputs.claims(800)), run(inputs.claims(8_000)));
       default -> compare(run(inputs.script(1_800)), run(inputs.script(18_000)));
     }
+  }
+
+  private double medianSeconds(Inputs.Case input) throws IOException, InterruptedException {
+    double[] seconds = new double[5];
+    for (int i = 0; i < seconds.length; i++) {
+      seconds[i] = run(input).seconds;
+    }
+    Arrays.sort(seconds);
+    return seconds[seconds.length / 2];
   }
 
   private void replay(String trace) throws IOException, InterruptedException {
