@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -31,13 +32,17 @@ final class Lint {
 
   private static boolean check(Path folder, Set<Path> exempt, Path classPath, String nullAway) throws IOException {
     List<String> sources = sources(folder, exempt);
+    // The compiler reads exempt sources that others refer to, if they have not been compiled.
+    String excluded = exempt.stream().filter(file -> file.startsWith(folder)).map(file -> Pattern.quote(folder.relativize(file).toString()))
+        .collect(Collectors.joining("|", ".*/(", ")"));
     String output = Files.createDirectories(classPath.resolveSibling("lint")).toString();
     // With a processor path that has no tools, javac takes those of this JVM, which are loaded and compiled only once.
     List<String> arguments = new ArrayList<>(List.of("-d", output, "-processorpath", output, "-sourcepath", folder.toString(),
         "-implicit:none", "-cp", Files.readString(classPath), "-encoding", "UTF-8", "-Werror", "-proc:none", "-parameters",
         "-XDcompilePolicy=simple", "--should-stop=ifError=FLOW", "--should-stop=ifNoError=FLOW",
         // InlineMeSuggester asks for an annotation that would add a dependency to framework-api.
-        "-Xplugin:ErrorProne -Xep:InlineMeSuggester:OFF -Xep:NullAway:" + nullAway + " -XepOpt:NullAway:AnnotatedPackages=io.berth"));
+        "-Xplugin:ErrorProne -Xep:InlineMeSuggester:OFF -Xep:NullAway:" + nullAway + " -XepOpt:NullAway:AnnotatedPackages=io.berth"
+            + " -XepExcludedPaths:" + excluded));
     arguments.addAll(sources);
     return sources.isEmpty() || ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)) == 0;
   }
