@@ -1,8 +1,5 @@
 package io.berth.testkit;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -23,10 +20,10 @@ final class Fingerprint {
 
   private static final int LOCATED_LEVELS = 2;
   private static final Fingerprint ABSENT = new Fingerprint(0, List.of());
-  private static final ClassValue<List<Member>> FIELDS =
+  private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
         @Override
-        protected List<Member> computeValue(Class<?> type) {
+        protected List<Field> computeValue(Class<?> type) {
           if (type.getClassLoader() == null || type.isEnum()) {
             return List.of();
           }
@@ -34,7 +31,6 @@ final class Fingerprint {
               .flatMap(level -> Stream.of(level.getDeclaredFields()))
               .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && !field.isSynthetic())
               .filter(Field::trySetAccessible)
-              .map(Member::of)
               .toList();
         }
       };
@@ -55,12 +51,12 @@ final class Fingerprint {
     if (value == null) {
       return ABSENT;
     }
-    List<Member> members = FIELDS.get(value.getClass());
+    List<Field> members = FIELDS.get(value.getClass());
     if (depth == LOCATED_LEVELS || members.isEmpty() || value instanceof Map || value instanceof Collection) {
       return new Fingerprint(hash(value, depth), List.of());
     }
     List<Fingerprint> fields = new ArrayList<>(members.size());
-    members.forEach(field -> fields.add(of(field.read(value), depth + 1)));
+    members.forEach(field -> fields.add(of(read(field, value), depth + 1)));
     return new Fingerprint(value.getClass().hashCode(), fields);
   }
 
@@ -76,11 +72,11 @@ final class Fingerprint {
     if (value == null || value.getClass().hashCode() != hash) {
       return "";
     }
-    List<Member> members = FIELDS.get(value.getClass());
+    List<Field> members = FIELDS.get(value.getClass());
     for (int i = 0; i < fields.size(); i++) {
-      String below = fields.get(i).change(members.get(i).read(value), depth + 1);
+      String below = fields.get(i).change(read(members.get(i), value), depth + 1);
       if (below != null) {
-        return "." + members.get(i).name() + below;
+        return "." + members.get(i).getName() + below;
       }
     }
     return null;
@@ -102,9 +98,9 @@ final class Fingerprint {
         hash += mix(hash(entry.getKey(), depth + 1), hash(entry.getValue(), depth + 1));
       }
     } else {
-      List<Member> members = FIELDS.get(value.getClass());
-      for (Member field : members) {
-        hash = mix(hash, hash(field.read(value), depth + 1));
+      List<Field> members = FIELDS.get(value.getClass());
+      for (Field field : members) {
+        hash = mix(hash, hash(read(field, value), depth + 1));
       }
       return members.isEmpty() ? mix(hash, value.hashCode()) : hash;
     }
@@ -115,22 +111,11 @@ final class Fingerprint {
     return (Long.rotateLeft(hash, 41) ^ next) * 0x9E3779B97F4A7C15L;
   }
 
-  /** A field. Its handle is much faster than reflection until the optimizing compiler has run, which few tests last long enough for. */
-  private record Member(String name, MethodHandle getter) {
-    static Member of(Field field) {
-      try {
-        return new Member(field.getName(), MethodHandles.lookup().unreflectGetter(field).asType(MethodType.genericMethodType(1)));
-      } catch (IllegalAccessException e) {
-        throw new IllegalStateException("cannot read " + field, e);
-      }
-    }
-
-    @Nullable Object read(Object bean) {
-      try {
-        return getter.invokeExact(bean);
-      } catch (Throwable e) {
-        throw new IllegalStateException("cannot read the field " + name + " of " + bean.getClass().getName(), e);
-      }
+  private static @Nullable Object read(Field field, Object bean) {
+    try {
+      return field.get(bean);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException("cannot read " + field, e);
     }
   }
 }
