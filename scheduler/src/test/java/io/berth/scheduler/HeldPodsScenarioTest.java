@@ -174,8 +174,10 @@ class HeldPodsScenarioTest {
   void podThatAQuotaRejectsInItsCycleIsNeverMarkedUnschedulable() {
     start(new LateQuota("Quota", new AtomicReference<>(Status.SUCCESS)));
     assertThat(state().isHeldBy("Quota")).isTrue();
+    harness.advance(ofSeconds(4));
+    assertThat(conditions()).isEmpty();
     harness.advance(ofHours(1));
-    assertThat(conditions()).hasSize(2).allMatch(condition -> condition.startsWith("SchedulingHeld: "));
+    assertThat(conditions()).singleElement().asString().startsWith("SchedulingHeld: held in PreEnqueue by Quota").endsWith(SINCE);
   }
 
   @Test

@@ -75,7 +75,10 @@ final class FailureHandler {
     context
         .cluster()
         .event(pod, null, EventNote.warning("FailedScheduling", "Scheduling", failure.message(), attempt.profile().name()));
-    String reason = failure.unschedulable() ? UNSCHEDULABLE : SCHEDULER_ERROR;
-    statuses.notScheduled(pod, held ? PodStatusWriter.HELD : reason, failure.message(), nominating);
+    if (held) {
+      statuses.nominated(pod, nominating); // the condition follows if the hold lasts
+    } else {
+      statuses.notScheduled(pod, failure.unschedulable() ? UNSCHEDULABLE : SCHEDULER_ERROR, failure.message(), nominating);
+    }
   }
 }

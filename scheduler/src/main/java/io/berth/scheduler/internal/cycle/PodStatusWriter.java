@@ -40,7 +40,7 @@ final class PodStatusWriter {
   void notScheduled(PodInfo pod, String reason, String message, NominatingInfo nominating) {
     PodCondition old = condition(pod.pod());
     boolean sameStatus = old != null && "False".equals(old.getStatus());
-    String last = reason.equals(HELD) ? lastReasons.put(pod.uid(), reason) : lastReasons.replace(pod.uid(), reason);
+    String last = lastReasons.replace(pod.uid(), reason);
     boolean changed = HELD.equals(last) || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
     String nomination = nomination(pod, nominating);
     if (!changed && nomination == null) {
@@ -77,7 +77,12 @@ final class PodStatusWriter {
 
   /** The pod is about to be bound to the node; tells others, such as an autoscaler, early. */
   void nominated(PodInfo pod, String nodeName) {
-    String nomination = nomination(pod, NominatingInfo.override(nodeName));
+    nominated(pod, NominatingInfo.override(nodeName));
+  }
+
+  /** Writes the nomination, and leaves the condition as it is. */
+  void nominated(PodInfo pod, NominatingInfo nominating) {
+    String nomination = nomination(pod, nominating);
     if (nomination != null) {
       patches.write(pod, new PodStatusPatch(List.of(), nomination));
     }
