@@ -42,10 +42,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The handle of one plugin of a profile. Plugins are made before runner and queue are, so those come in later. */
 final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPublisher {
+  private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
+  private static final int SUSPICIOUS_USAGE_CALLS = 100;
+
   private final String profileName;
+  private final String pluginName;
   private final EngineParts parts;
   private final HandleGuard guard;
   private final PodNominator nominator;
@@ -54,12 +60,14 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private @Nullable SchedulingQueue queue;
   private @Nullable PlanningService planning;
   private @Nullable PodWaits waits;
+  private int usageCalls;
 
   /** An object that plugins share, and the scopes that it reads on behalf of each of them. */
   record Shared(Object object, List<WatchScope<?>> scopes) {}
 
   ProfileHandle(String profileName, String pluginName, EngineParts parts) {
     this.profileName = profileName;
+    this.pluginName = pluginName;
     this.parts = parts;
     this.guard = parts.guards().of("plugin " + pluginName);
     this.nominator = guard.guard(parts.nominator());
@@ -117,6 +125,11 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public <K> Usage<K> usage(Function<PodInfo, @Nullable K> key, Function<PodInfo, Resources> amount) {
+    guard.checkThread("Handle.usage");
+    if (++usageCalls == SUSPICIOUS_USAGE_CALLS) {
+      LOG.warn("plugin {} has called Handle.usage {} times. Each call opens books that are updated for as long as the scheduler runs: "
+          + "call it in the plugin's constructor and keep the result in a field", pluginName, usageCalls);
+    }
     return guard.guard(parts.usage().add(new UsageBooks<K>(key, amount)));
   }
 

@@ -10,6 +10,8 @@ import io.berth.framework.SnapshotListener;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.event.PreQueueingHintFn;
+import io.berth.framework.event.QueueingHintFn;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.guard.ThreadConfinement;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -22,7 +24,9 @@ import java.util.stream.Stream;
 
 /** The misuse checks of a {@link FakeHandle}. The thread that created the handle, or last ran its tasks, is the scheduler's thread. */
 final class FakeChecks {
-  private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+  /** Only a hidden frame shows which interface a lambda or a method reference implements. */
+  private static final StackWalker STACK =
+      StackWalker.getInstance(Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE, StackWalker.Option.SHOW_HIDDEN_FRAMES));
 
   /** The interfaces whose methods a scheduler calls only after its start. */
   private static final List<Class<?>> CALLBACKS =
@@ -34,6 +38,8 @@ final class FakeChecks {
                   NominationExtensions.class,
                   VictimExtensions.class,
                   PreemptionExtensions.class,
+                  QueueingHintFn.class,
+                  PreQueueingHintFn.class,
                   SnapshotListener.class,
                   ResourceEventHandler.class))
           .toList();
@@ -62,7 +68,6 @@ final class FakeChecks {
     Class<?> type = frame.getDeclaringClass();
     String method = frame.getMethodName();
     return type == FakeTimers.class
-        || method.startsWith("lambda$eventsToRegister$")
         || CALLBACKS.stream()
             .filter(callback -> callback.isAssignableFrom(type))
             .flatMap(callback -> Stream.of(callback.getDeclaredMethods()))

@@ -31,6 +31,7 @@ import io.berth.framework.usage.UsageBooks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,6 +63,7 @@ public final class FakeHandle implements Handle {
   private final List<Plugin> plugins = new ArrayList<>();
   private final List<PodInfo> activated = new ArrayList<>();
   private final List<String> changedKeys = new ArrayList<>();
+  private final List<String> changedGroups = new ArrayList<>();
   private final List<ClusterEvent<?>> published = new ArrayList<>();
   private @Nullable EventPublisher listener;
   private final Map<Class<?>, Object> shared = new HashMap<>();
@@ -199,6 +201,11 @@ public final class FakeHandle implements Handle {
     return List.copyOf(changedKeys);
   }
 
+  /** Returns the groups that the plugin has passed to {@link QueueOrder#groupChanged}, in order. */
+  public List<String> changedGroups() {
+    return List.copyOf(changedGroups);
+  }
+
   /** From now on this one hears of each event that is published, too. */
   public FakeHandle onPublished(EventPublisher publisher) {
     listener = publisher;
@@ -243,6 +250,7 @@ public final class FakeHandle implements Handle {
   /** Counts the pods of {@link #cache()}, which stand for bound and reserved pods, and those of {@code objects(ResourceKind.PODS)}. */
   @Override
   public <K> Usage<K> usage(Function<PodInfo, @Nullable K> key, Function<PodInfo, Resources> amount) {
+    checks.guard.checkThread("Handle.usage");
     return checks.guard.guard(FakeUsageFeed.feed(this, new UsageBooks<K>(key, amount)));
   }
 
@@ -250,7 +258,7 @@ public final class FakeHandle implements Handle {
   @Override
   public Planning planning() {
     checks.guard.checkThread("Handle.planning");
-    return new FakePlanning(this, plugins);
+    return new FakePlanning(this, plugins, checks.guard);
   }
 
   @Override
@@ -280,9 +288,18 @@ public final class FakeHandle implements Handle {
 
   @Override
   public QueueOrder queueOrder() {
-    return podUids -> {
-      checks.guard.checkThread("QueueOrder.keysChanged");
-      changedKeys.addAll(podUids);
+    return new QueueOrder() {
+      @Override
+      public void keysChanged(Collection<String> podUids) {
+        checks.guard.checkThread("QueueOrder.keysChanged");
+        changedKeys.addAll(podUids);
+      }
+
+      @Override
+      public void groupChanged(String group) {
+        checks.guard.checkThread("QueueOrder.groupChanged");
+        changedGroups.add(group);
+      }
     };
   }
 

@@ -7,6 +7,7 @@ import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
@@ -23,24 +24,34 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Planning for a fake handle. A trial edits the fake cache and the nominations, and undoes its steps afterwards. */
-record FakePlanning(FakeHandle handle, List<Plugin> plugins) implements Planning {
+record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) implements Planning {
   @Override
   public boolean isSynced() {
+    guard.checkThread("Planning.isSynced");
     return true;
   }
 
   @Override
   public boolean isRunning() {
+    guard.checkThread("Planning.isRunning");
     return true;
   }
 
   @Override
+  public boolean isClosed() {
+    guard.checkThread("Planning.isClosed");
+    return false;
+  }
+
+  @Override
   public Snapshot currentSnapshot() {
+    guard.checkThread("Planning.currentSnapshot");
     return handle.cache().snapshot();
   }
 
   @Override
   public <T> T trial(Function<Trial, T> steps) {
+    guard.checkThread("Planning.trial");
     FakeTrial trial = new FakeTrial();
     try {
       return steps.apply(trial);
@@ -53,6 +64,7 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins) implements Planning
 
   @Override
   public Status nominate(PodInfo pod, String nodeName, List<PodInfo> victims) {
+    guard.checkThread("Planning.nominate");
     CycleState state = new CycleState();
     Status status = filter(state, pod, nodeName);
     if (status.isError() || currentSnapshot().node(nodeName) == null) {
@@ -65,6 +77,7 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins) implements Planning
 
   @Override
   public void withdraw(PodInfo pod, String nodeName, List<PodInfo> spared) {
+    guard.checkThread("Planning.withdraw");
     if (!spared.isEmpty()) {
       handle.runner().runNominationExtensionsVictimsSpared(pod, nodeName, spared);
     }

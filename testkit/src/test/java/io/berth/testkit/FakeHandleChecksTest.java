@@ -7,18 +7,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
+import io.berth.framework.QueueOrder;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.event.QueueingHint;
+import io.berth.framework.event.QueueingHintFn;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Planning;
+import io.berth.framework.planning.Trial;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The fake handle fails the mistakes that a running scheduler only warns about, or cannot see. */
@@ -66,6 +74,41 @@ class FakeHandleChecksTest {
     assertThatThrownBy(() -> filter((p, n) -> handle.lister(ResourceKind.PODS)))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContainingAll("lister of pods.v1 after the start", "FakeHandleChecksTest.java:", "in the plugin's constructor");
+  }
+
+  @Test
+  void listerRequestedInAHintThatIsAMethodReferenceFails() {
+    QueueingHintFn<PodInfo> hint = this::asksForALister;
+    assertThatThrownBy(() -> hint.hint(pod, null, pod)).hasMessageContainingAll("lister of pods.v1 after the start", "asksForALister");
+  }
+
+  private QueueingHint asksForALister(PodInfo waiting, @Nullable PodInfo before, @Nullable PodInfo after) {
+    return handle.lister(ResourceKind.PODS).list(waiting.namespace()).isEmpty() || Objects.equals(before, after)
+        ? QueueingHint.QUEUE_SKIP
+        : QueueingHint.QUEUE;
+  }
+
+  @Test
+  void servicesObtainedOnTheSchedulersThreadStillCheckEachCall() {
+    Planning planning = handle.planning();
+    QueueOrder order = handle.queueOrder();
+    Map<String, Runnable> calls = Map.of(
+        "Planning.currentSnapshot", planning::currentSnapshot,
+        "Planning.trial", () -> planning.trial(Trial::snapshot),
+        "Planning.isSynced", planning::isSynced,
+        "Planning.isRunning", planning::isRunning,
+        "Planning.isClosed", planning::isClosed,
+        "Planning.nominate", () -> planning.nominate(pod, "n1", List.of()),
+        "Planning.withdraw", () -> planning.withdraw(pod, "n1", List.of()),
+        "QueueOrder.groupChanged", () -> order.groupChanged("team"),
+        "Handle.usage", () -> handle.usage(PodInfo::namespace));
+    calls.forEach((name, call) -> {
+      handle.workExecutor().execute(call);
+      assertThatThrownBy(handle.time()::run).hasMessageContaining(name + " from a task of workExecutor()");
+      assertThatThrownBy(handle::verify).hasMessageContaining(name);
+      call.run();
+    });
+    assertThat(handle.changedGroups()).containsExactly("team");
   }
 
   @Test

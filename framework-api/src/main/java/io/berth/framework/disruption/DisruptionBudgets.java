@@ -34,7 +34,7 @@ public final class DisruptionBudgets implements ResourceEventHandler<PodDisrupti
 
   private DisruptionBudgets() {}
 
-  /** Returns the scheduler's live index. Call it when the plugin is created, and list the kind in the plugin's {@code reads()}. */
+  /** Returns the scheduler's live index. Call it when the plugin is created. */
   public static DisruptionBudgets of(Handle handle) {
     Informer<PodDisruptionBudget> informer = handle.informer(ResourceKind.POD_DISRUPTION_BUDGETS);
     return handle.shared(

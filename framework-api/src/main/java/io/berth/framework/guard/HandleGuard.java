@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public final class HandleGuard {
   private static final Pattern FORWARDERS =
       Pattern.compile(
-          "java\\..*|io\\.berth\\..*\\.(guard\\.\\w+|\\w*Handle|ProfilePlanning|FakeChecks|Lister|Scheduler|Engine|QueueView)(\\$.*)?");
+          "java\\..*|io\\.berth\\..*\\.(guard\\.\\w+|\\w*Handle|\\w+Planning|FakeChecks|Lister|Scheduler|Engine|QueueView)(\\$.*)?");
 
   private final String caller;
   private final ThreadConfinement thread;
