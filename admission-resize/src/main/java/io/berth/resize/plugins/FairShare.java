@@ -137,6 +137,7 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
     if (counted != null && shared.reservations.of(pod) == null) {
       accounting.tree().path(accounting.membership(counted).queue()).forEach(queue -> path.add(queue.name()));
       Collections.reverse(path);
+      shared.demandOf(pod); // computed now, while the pod's data is in the processor's cache
     }
     return path;
   }

@@ -6,15 +6,16 @@ import io.berth.framework.GroupSortPlugin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,14 +32,14 @@ final class GroupedQueue<K> implements ActiveQueue {
   private final GroupSortPlugin<K> plugin;
   private final PodHeap.Order podOrder;
   private final Group root;
-  private final Map<QueuedPod, Group> groupOf = new LinkedHashMap<>();
   private final Map<String, List<Group>> byName = new HashMap<>();
   private final Set<String> changed = new LinkedHashSet<>();
   /** The stale groups of each depth, the top level first. */
   private final List<Deque<Group>> stale = new ArrayList<>();
   private long turns;
+  private int size;
 
-  private final class Group {
+  final class Group {
     final String name;
     final @Nullable Group parent;
     final int depth;
@@ -82,12 +83,12 @@ final class GroupedQueue<K> implements ActiveQueue {
 
   @Override
   public int size() {
-    return groupOf.size();
+    return size;
   }
 
   @Override
   public boolean isEmpty() {
-    return groupOf.isEmpty();
+    return size == 0;
   }
 
   @Override
@@ -101,7 +102,8 @@ final class GroupedQueue<K> implements ActiveQueue {
       failed("groupPath", e);
     }
     group.pods.add(pod);
-    groupOf.put(pod, group);
+    pod.group = group;
+    size++;
     invalidate(group);
   }
 
@@ -135,13 +137,20 @@ final class GroupedQueue<K> implements ActiveQueue {
 
   @Override
   public boolean remove(QueuedPod pod) {
-    Group group = groupOf.remove(pod);
+    Group group = groupOf(pod);
     if (group == null) {
       return false;
     }
+    pod.group = null;
+    size--;
     invalidate(group);
     group.pods.remove(pod);
     return true;
+  }
+
+  @SuppressWarnings("unchecked") // a pod is in one scheduler's queue only
+  private @Nullable Group groupOf(QueuedPod pod) {
+    return (Group) pod.group;
   }
 
   @Override
@@ -151,7 +160,7 @@ final class GroupedQueue<K> implements ActiveQueue {
 
   @Override
   public void repositionAll(Collection<QueuedPod> pods) {
-    pods.stream().collect(Collectors.groupingBy(groupOf::get)).forEach((group, members) -> group.pods.keysChanged(members));
+    pods.stream().collect(Collectors.groupingBy(this::groupOf)).forEach((group, members) -> group.pods.keysChanged(members));
     pods.forEach(this::remove);
     pods.forEach(this::add);
   }
@@ -242,12 +251,17 @@ final class GroupedQueue<K> implements ActiveQueue {
 
   @Override
   public List<QueuedPod> unsorted() {
-    return new ArrayList<>(groupOf.keySet());
+    return groups().flatMap(group -> group.pods.sorted().stream()).sorted(Comparator.comparingLong(pod -> pod.sequence))
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private Stream<Group> groups() {
+    return Stream.concat(Stream.of(root), byName.values().stream().flatMap(List::stream));
   }
 
   @Override
   public void violations(String name, List<String> found) {
-    groupOf.values().stream().distinct().forEach(group -> group.pods.violations(name + ", group " + group.name, found));
+    groups().forEach(group -> group.pods.violations(name + ", group " + group.name, found));
     int reachable = sorted().size();
     if (reachable != size()) {
       found.add(name + ": " + reachable + " of " + size() + " pods can be reached through their groups");

@@ -40,6 +40,9 @@ public final class QueuedPod implements QueuedPodInfo {
   /** The slot in the one heap that the pod is in, or -1. */
   int heapIndex = -1;
 
+  /** The pod's group while it is in a {@link GroupedQueue}. */
+  GroupedQueue<?>.@Nullable Group group;
+
   /** The neighbours in the list of a {@link GroupPods}. */
   @Nullable QueuedPod earlier;
 
