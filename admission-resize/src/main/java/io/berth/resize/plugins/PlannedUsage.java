@@ -66,7 +66,7 @@ final class PlannedUsage {
   }
 
   /** A victim that was not bound yet keeps its UID, and may be placed on another node. */
-  private boolean isVictim(String uid, String node) {
+  boolean isVictim(String uid, String node) {
     PodInfo victim = victims.get(uid);
     return victim != null && victim.nodeName().equals(node);
   }

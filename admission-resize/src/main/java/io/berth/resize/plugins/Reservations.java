@@ -32,7 +32,7 @@ final class Reservations {
   /** Published with the node's name when a reservation ends. */
   static final EventResource<String> EVENTS = EventResource.published("FairShareReservation", String.class);
 
-  /** How long a pod may overrun its grace period, and how long released room waits for its pod. */
+  /** How long a pod may take to begin terminating or overrun its grace period, and how long released room waits for its pod. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int EVICTION_ATTEMPTS = 5;
 
@@ -45,6 +45,10 @@ final class Reservations {
   private final Map<String, List<Reclaim>> onNode = new HashMap<>();
   /** The victims, by UID, for which every attempt of a reclaim has failed. */
   private final Map<String, PodInfo> failedVictims = new HashMap<>();
+  /** The evicted victims, by UID, that the watch has yet to show as terminating. */
+  private final Map<String, Unconfirmed> unconfirmed = new LinkedHashMap<>();
+
+  private record Unconfirmed(PodInfo pod, Instant deadline) {}
 
   private static final class Reservation {
     final Reclaim reclaim;
@@ -186,6 +190,8 @@ final class Reservations {
     PodInfo stored = reservation.handle.pod(victim.pod().key());
     if (stored == null || stored.nodeName().isEmpty()) {
       planned.setVictim(victim.pod(), false);
+    } else {
+      unconfirmed.put(victim.pod().uid(), new Unconfirmed(victim.pod(), reservation.handle.timers().now().plus(PATIENCE)));
     }
     ticker.request();
   }
@@ -197,9 +203,15 @@ final class Reservations {
     }
   }
 
-  /** Stops counting on pods that are stuck in termination, and closes the reservations that have become useless. */
+  /** Stops counting on pods that do not begin or finish to terminate, and closes the reservations that have become useless. */
   void review(Instant now) {
     failedVictims.values().removeIf(pod -> queues.counted(pod) == null);
+    for (Unconfirmed victim : List.copyOf(unconfirmed.values())) {
+      if (!planned.isVictim(victim.pod.uid(), victim.pod.nodeName()) || hasPassed(victim.deadline, now)) {
+        planned.setVictim(victim.pod, false);
+        unconfirmed.remove(victim.pod.uid());
+      }
+    }
     for (PodInfo pod : planned.leaving()) {
       RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp())
           .filter(end -> hasPassed(end.plus(PATIENCE), now)).ifPresent(end -> planned.setInactive(pod, false));

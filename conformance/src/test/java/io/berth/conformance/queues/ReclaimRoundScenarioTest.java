@@ -64,6 +64,11 @@ final class ReclaimRoundScenarioTest {
   }
 
   @Test
+  void aVictimThatIsReportedGoneButKeepsRunningIsEvictedAgain() {
+    withTwoVictims(WriteFault.conflicting().atMost(1)).after(Duration.ofMinutes(1)).then(placed("b", 1)).then(placed("a", 1)).run();
+  }
+
+  @Test
   void aVictimWhoseEvictionFailedRemainsTheLastResort() {
     var failing = new AtomicBoolean(true);
     withTwoVictims(WriteFault.failing().when(request -> failing.get())).then(placed("a", 0))
