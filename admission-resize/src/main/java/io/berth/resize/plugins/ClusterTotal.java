@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The resources that queues share: those of ready, uncordoned nodes, minus the pods on them that have no queue. */
@@ -24,6 +26,8 @@ final class ClusterTotal {
 
   private final Map<String, QueueAmounts> byNode = new HashMap<>();
   private final Set<String> ready = new HashSet<>(Set.of(NO_NODE));
+  /** The number of devices by pool, generation and node. */
+  private final Map<String, TreeMap<Long, Map<String, Integer>>> pools = new HashMap<>();
   private QueueAmounts total = QueueAmounts.ZERO;
 
   QueueAmounts get() {
@@ -57,10 +61,28 @@ final class ClusterTotal {
     count(after, 1);
   }
 
-  private void count(@Nullable ResourceSlice slice, long sign) {
+  /** While a driver republishes a pool, the slices of its older generations offer nothing. */
+  private void count(@Nullable ResourceSlice slice, int sign) {
     ResourceSliceSpec spec = slice == null ? null : slice.getSpec();
-    if (spec != null && spec.getDevices() != null && requireNonNullElse(spec.getDriver(), "").contains("gpu")) {
-      add(requireNonNullElse(spec.getNodeName(), NO_NODE), QueueAmounts.ZERO.plusGpus(BigDecimal.valueOf(sign * spec.getDevices().size())));
+    if (spec == null || spec.getDevices() == null || spec.getPool() == null || !requireNonNullElse(spec.getDriver(), "").contains("gpu")) {
+      return;
+    }
+    String key = spec.getDriver() + "/" + spec.getPool().getName();
+    long generation = requireNonNullElse(spec.getPool().getGeneration(), 0L);
+    TreeMap<Long, Map<String, Integer>> pool = pools.computeIfAbsent(key, unused -> new TreeMap<>());
+    countNewest(pool, -1);
+    Map<String, Integer> devices = pool.computeIfAbsent(generation, unused -> new HashMap<>());
+    String node = requireNonNullElse(spec.getNodeName(), NO_NODE);
+    devices.merge(node, sign * spec.getDevices().size(), Integer::sum);
+    devices.remove(node, 0);
+    pool.remove(generation, Map.of());
+    countNewest(pool, 1);
+    pools.remove(key, Map.of());
+  }
+
+  private void countNewest(NavigableMap<Long, Map<String, Integer>> pool, long sign) {
+    if (!pool.isEmpty()) {
+      pool.lastEntry().getValue().forEach((node, devices) -> add(node, QueueAmounts.ZERO.plusGpus(BigDecimal.valueOf(sign * devices))));
     }
   }
 

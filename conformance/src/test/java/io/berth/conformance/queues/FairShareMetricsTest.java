@@ -17,10 +17,13 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.RecordingMetrics;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class FairShareMetricsTest {
@@ -60,9 +63,24 @@ final class FairShareMetricsTest {
 
   @Test
   void devicesOfAGpuDriverAreDivided() {
-    var slice = new ResourceSliceBuilder().withNewMetadata().withName("s").endMetadata().withNewSpec().withDriver("gpu.nvidia.com")
-        .withNodeName("n").withNewPool(1L, "n", 1L).addNewDevice().withName("d0").endDevice().endSpec().build();
-    start(node("n").obj(), slice, queue("a", "", 0), in("a", "a0", 5).obj()).close();
+    start(node("n").obj(), slice("s", 1, "d0"), queue("a", "", 0), in("a", "a0", 5).obj()).close();
     assertThat(metrics.value("queue_fair_share_gpu", "a")).isOne();
+  }
+
+  @Test
+  void onlyThePoolsNewestGenerationIsDivided() {
+    ResourceSlice newer = slice("new", 2, "d0");
+    try (Scheduler ignored = start(node("n").obj(), slice("old", 1, "d0", "d1"), newer, queue("a", "", 0), in("a", "a0", 5).obj())) {
+      assertThat(metrics.value("queue_fair_share_gpu", "a")).isOne();
+      cluster.remove(newer);
+      time.advance(SharedCluster.SETTLE);
+      assertThat(metrics.value("queue_fair_share_gpu", "a")).isEqualTo(2);
+    }
+  }
+
+  private static ResourceSlice slice(String name, long generation, String... devices) {
+    return new ResourceSliceBuilder().withNewMetadata().withName(name).endMetadata().withNewSpec().withDriver("gpu.nvidia.com")
+        .withNodeName("n").withNewPool(generation, "n", 1L)
+        .withDevices(Stream.of(devices).map(device -> new DeviceBuilder().withName(device).build()).toList()).endSpec().build();
   }
 }
