@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Actor {
   private static final Duration REST_AT_LEAST = Duration.ofSeconds(45);
   private static final Duration REST_AT_MOST = Duration.ofSeconds(180);
+  private static final int MOST_RESTS = 10;
 
   private final RunningHistory history;
   private final World world;
@@ -157,11 +158,18 @@ final class Actor {
     } else if (action instanceof Action.Rest) {
       removeOrphans();
       history.themes().forEach(theme -> theme.rest(world));
-      world.rest(REST_AT_LEAST, REST_AT_MOST);
+      rest();
     } else {
       return false;
     }
     return true;
+  }
+
+  private void rest() {
+    int rests = 0;
+    do {
+      world.rest(REST_AT_LEAST, REST_AT_MOST);
+    } while (++rests < MOST_RESTS && history.themes().stream().anyMatch(ThemeRun::needsLongerRest));
   }
 
   /** As the garbage collector of pods does. */

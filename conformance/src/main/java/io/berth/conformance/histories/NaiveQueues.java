@@ -45,7 +45,7 @@ final class NaiveQueues {
       return "no usable queue";
     }
     for (String queue : path(leaf)) {
-      for (String resource : List.of("cpu", "memory")) {
+      for (String resource : NaiveShares.RESOURCES) {
         KaiQueue.Share share = requireNonNull(queues.get(queue)).share(resource);
         long wanted = takes(pod, resource);
         if (wanted > 0 && exceeds(used(queue, resource, false) + wanted, share.limit(), resource)) {
@@ -88,11 +88,11 @@ final class NaiveQueues {
   /** Pods have their memory in MiB, and queues in 10^6 bytes. */
   private static boolean exceeds(long amount, @Nullable Double bound, String resource) {
     long max = bound == null ? 0 : bound.longValue();
-    return max != -1 && (resource.equals("cpu") ? amount > max : (amount << 20) > max * 1_000_000);
+    return max != -1 && (resource.equals("memory") ? (amount << 20) > max * 1_000_000 : amount > max);
   }
 
   private long takes(Pod pod, String resource) {
-    return reader.read(pod).takes().getOrDefault(resource, 0L);
+    return reader.read(pod).takes().getOrDefault(resource.equals("gpu") ? NodeSpec.GPU : resource, 0L);
   }
 
   static @Nullable String groupName(Pod pod) {

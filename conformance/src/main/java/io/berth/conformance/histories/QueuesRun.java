@@ -17,6 +17,7 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,6 +62,16 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   @Override
   public void before(Action action) {
     requireNonNull(reclaims).before(action);
+  }
+
+  /** Preemption need not come to rest, as upstream: the replacement of a victim can take the room of an anti-affine preemptor. */
+  @Override
+  public boolean needsLongerRest() {
+    return isBusy() && (!preempts || requireNonNull(reclaims).hasReclaimOlderThan(Duration.ofSeconds(15)));
+  }
+
+  private boolean isBusy() {
+    return fairShare && requireNonNull(reclaims).isBusy();
   }
 
   @Override
@@ -129,6 +140,12 @@ final class QueuesRun implements ThemeRun, WorldObserver {
         here.violated("held in vain", "pod " + pod.key() + " has room in its queue, but is held");
       }
     }
+    if (!isBusy()) { // the status is written a second after a change
+      checkStatus(here, queues);
+    }
+  }
+
+  private static void checkStatus(World here, NaiveQueues queues) {
     for (KaiQueue queue : here.cluster().list(KaiQueue.KIND)) {
       String name = queue.getMetadata().getName();
       long shown = QueueInfo.of(queue).reportedUsage().allocated().get(QueueResource.CPU).longValueExact();

@@ -39,6 +39,8 @@ record QueuesTheme() implements Theme {
   private static final class Draft implements ThemeDraft {
     private final RandomGenerator random;
     private boolean contended;
+    /** Whether GPUs and memory have quotas and weights too, and GPUs limits. */
+    private boolean boundsAll;
     private int pods;
 
     Draft(RandomGenerator random) {
@@ -47,7 +49,11 @@ record QueuesTheme() implements Theme {
 
     @Override
     public void meet(List<Theme> others) {
-      contended = others.isEmpty() && chance(75);
+      if (others.isEmpty()) {
+        int draw = random.nextInt(100);
+        contended = draw < 75;
+        boundsAll = draw % 3 == 0;
+      }
     }
 
     @Override
@@ -69,7 +75,7 @@ record QueuesTheme() implements Theme {
       if (contended && chance(90)) {
         PodSpec.Life life = pod.life();
         return pod.with(chance(85) ? PodSpec.Rules.NONE : pod.rules())
-            .with(new PodSpec.Size(random.nextInt(1, 7) * 250, pod.size().memoryMi() / 2, chance(10) ? 1 : 0, pod.size().port()))
+            .with(new PodSpec.Size(random.nextInt(1, 7) * 250, pod.size().memoryMi() / 2, chance(boundsAll ? 40 : 10) ? 1 : 0, pod.size().port()))
             .with(new PodSpec.Life("default", life.priority(), life.gated(), life.scheduler(), life.graceSeconds(), 0, life.held()))
             .plus(new InGroup(pick(pods++ < 8 ? List.of("g0", "g3") : GROUPS)))
             .plus(new Workloads.Owner(chance(75) ? "ReplicaSet" : "StatefulSet", "w" + pods, random.nextInt(3) * 700));
@@ -108,10 +114,22 @@ record QueuesTheme() implements Theme {
 
     private SetQueue queue(String name, String parent) {
       int scale = LEAVES.contains(name) ? 1 : 2;
-      var sharing = new Sharing(random.nextInt(4), chance(15) ? 200 : 100, chance(20) ? random.nextInt(10) + "s" : null);
-      return contended
-          ? new SetQueue(name, parent, bound(name.equals("mid") ? 40 : 10, 750), bound(95, 250 * scale), bound(5, 1200), sharing)
-          : new SetQueue(name, parent, bound(55, 500 * scale), bound(45, 250 * scale), bound(20, 600 * scale), sharing);
+      int cpuWeight = random.nextInt(4);
+      int priority = chance(15) ? 200 : 100;
+      String minRuntime = chance(20) ? random.nextInt(10) + "s" : null;
+      List<Share> shares = new ArrayList<>();
+      shares.add(contended
+          ? new Share("cpu", bound(name.equals("mid") ? 40 : 10, 750), bound(95, 250 * scale), cpuWeight)
+          : new Share("cpu", bound(55, 500 * scale), bound(45, 250 * scale), cpuWeight));
+      int memoryLimit = contended ? bound(5, 1200) : bound(20, 600 * scale);
+      if (boundsAll) {
+        shares.add(new Share("memory", memoryLimit, bound(60, 300 * scale), random.nextInt(4)));
+        shares.add(new Share("gpu", chance(30) ? random.nextInt(4 * scale) : -1, chance(80) ? random.nextInt(3 * scale) : -1,
+            random.nextInt(4)));
+      } else {
+        shares.add(new Share("memory", memoryLimit, -1, 1));
+      }
+      return new SetQueue(name, parent, shares, priority, minRuntime);
     }
 
     private int bound(int percent, int step) {
@@ -140,13 +158,17 @@ record QueuesTheme() implements Theme {
     }
   }
 
-  record Sharing(int cpuWeight, int priority, @Nullable String minRuntime) {}
+  record Share(String resource, int limit, int quota, int weight) {}
 
-  record SetQueue(String name, String parent, int cpuLimit, int cpuQuota, int memoryLimit, Sharing sharing) implements Action.OfTheme {
+  record SetQueue(String name, String parent, List<Share> shares, int priority, @Nullable String minRuntime) implements Action.OfTheme {
     @Override
     public void happen(RunningHistory history) {
-      history.put(KaiQueue.of(name, parent).withLimit("cpu", cpuLimit).withQuota("cpu", cpuQuota).withLimit("memory", memoryLimit)
-          .withWeight("cpu", sharing.cpuWeight).withPriority(sharing.priority).withMinRuntimes(sharing.minRuntime, sharing.minRuntime));
+      KaiQueue queue = KaiQueue.of(name, parent).withPriority(priority).withMinRuntimes(minRuntime, minRuntime);
+      for (Share share : shares) {
+        queue = queue.withLimit(share.resource, share.limit).withQuota(share.resource, share.quota)
+            .withWeight(share.resource, share.weight);
+      }
+      history.put(queue);
     }
   }
 

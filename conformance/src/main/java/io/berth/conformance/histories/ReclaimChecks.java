@@ -17,8 +17,10 @@ import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,11 +31,14 @@ import java.util.stream.Stream;
 
 /** The checks of each reclaim, of the room that it reserves, and of the shares and waiting pods at rest. */
 final class ReclaimChecks implements FairShareObserver, WorldObserver {
+  private static final Duration LONGEST_RECLAIM = Duration.ofMinutes(5);
+
   private final World world;
   private final NaiveFit fit;
   private final Map<String, Long> counts;
   private final RestOfReclaims rest;
   private final Map<String, Reclaim> open = new LinkedHashMap<>();
+  private final Map<Reclaim, Instant> openedAt = new HashMap<>();
   /** The open reclaims that no step of the history and no fault can have disturbed. */
   private final Set<Reclaim> undisturbed = new HashSet<>();
   /** Victims that the scheduler may or may not count as leaving. */
@@ -87,11 +92,12 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
       checkRules(known, reclaim, victims);
     }
     open.put(reclaim.pod().uid(), reclaim);
+    openedAt.put(reclaim, world.time().now());
     named.addAll(NaiveReclaim.uids(victims));
     doubtful.addAll(NaiveReclaim.uids(victims.stream().filter(pod -> !PodStates.hasNode(pod)).toList()));
     victims.forEach(rest::lost);
-    require(fitsAfterwards(known, reclaim, List.of()) || PodRules.dependOnOthers(reclaim.pod().pod()), "reclaim", reclaim + " in vain");
-    if (!calmFrom.isAfter(world.time().now()) && isUpToDate(known) && !PodRules.dependOnOthers(reclaim.pod().pod())) {
+    require(fitsAfterwards(known, reclaim, List.of()), "reclaim", reclaim + " in vain");
+    if (!calmFrom.isAfter(world.time().now()) && isUpToDate(known)) {
       undisturbed.add(reclaim);
     }
   }
@@ -176,21 +182,32 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   public void atRest(World here) {
     here.cluster().events().stream().filter(event -> event.note().startsWith("Reclaimed"))
         .forEach(event -> require(named.contains(event.regardingUid()), "reclaim", "no reclaim named " + event.regarding()));
-    Collection<Pod> pods = Seen.in(here).all(ResourceKind.PODS);
-    if (!open.isEmpty() || !rest.isQuiet() || pods.stream().anyMatch(Pod::isMarkedForDeletion)) {
+    if (isBusy()) {
       count("rests with a round or reclaim still to come");
+      boolean calm = calmFrom.isBefore(here.time().now().minus(LONGEST_RECLAIM));
+      require(!calm || !hasReclaimOlderThan(LONGEST_RECLAIM), "rest", "a reclaim does not end: " + open.values());
       return;
     }
+    Collection<Pod> pods = Seen.in(here).all(ResourceKind.PODS);
     count("rests compared with all allowed reclaims");
     List<Pod> running = pods.stream().filter(PodStates::hasNode).toList();
     var naive = new NaiveShares(Seen.in(here), fit, running);
     checkShares(naive);
     for (Pod pod : pods) {
       long members = running.stream().filter(other -> NaiveReclaim.job(other).equals(NaiveReclaim.job(pod))).count();
-      if (PodStates.waits(here, pod) && !PodRules.dependOnOthers(pod) && members + 1 >= naive.minMember(pod) && naive.mayAsk(pod)) {
+      if (PodStates.waits(here, pod) && members + 1 >= naive.minMember(pod) && naive.mayAsk(pod)) {
         checkWaiting(pod, naive, running);
       }
     }
+  }
+
+  /** Returns whether a round, a reclaim or a termination is still to come, so that shares and waiting pods cannot be judged. */
+  boolean isBusy() {
+    return !open.isEmpty() || !rest.isQuiet() || Seen.in(world).all(ResourceKind.PODS).stream().anyMatch(Pod::isMarkedForDeletion);
+  }
+
+  boolean hasReclaimOlderThan(Duration age) {
+    return open.values().stream().anyMatch(reclaim -> requireNonNull(openedAt.get(reclaim)).plus(age).isBefore(world.time().now()));
   }
 
   /** Above its quota, a pod has no claim to pods that were reclaimed before. */

@@ -53,6 +53,11 @@ public interface ThemeRun {
   /** From now on nothing goes wrong until nothing happens any more: controllers that were stopped start. */
   default void rest(World world) {}
 
+  /** Returns whether the theme could not judge the last rest, because work was in progress. The rest is then prolonged. */
+  default boolean needsLongerRest() {
+    return false;
+  }
+
   /**
    * What a theme is asked about a pod and a node.
    *
