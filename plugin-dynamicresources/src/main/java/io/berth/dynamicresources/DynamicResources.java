@@ -78,6 +78,7 @@ public final class DynamicResources
 
   private static final Status NO_STATE = Status.error("not found").withPlugin(NAME);
 
+  private final Handle handle;
   private final FeatureGates gates;
   private final Lister<ResourceClaim> claimLister;
   private final DeviceManager manager;
@@ -93,6 +94,7 @@ public final class DynamicResources
   private final ClaimPreBind preBind;
 
   private DynamicResources(Handle handle, DynamicResourcesArgs args) {
+    this.handle = handle;
     gates = handle.featureGates();
     manager = DeviceManager.of(handle);
     claimLister = handle.lister(ResourceKind.RESOURCE_CLAIMS);
@@ -233,6 +235,18 @@ public final class DynamicResources
     return claims == null ? null : signatures.of(state, claims, pod);
   }
 
+  /** Score and Reserve search again on a node that passed by a cached result. With claim nomination, the search also depends on the pod. */
+  @Override
+  public boolean isFilterPure() {
+    return !gates.enabled(FeatureGates.DRA_PREEMPTION);
+  }
+
+  /** Lets the state know the node's devices, also if Filter did not run there in this cycle. */
+  private Status findDevices(CycleState state, ClaimsState claims, PodInfo pod, @Nullable NodeInfo node) {
+    boolean mayBeCached = node != null && isFilterPure() && !claims.wanting().isEmpty() && claims.specialIndex() < 0;
+    return mayBeCached && claims.onNode(node.name()) == null ? filter.filter(state, claims, pod, node) : Status.SUCCESS;
+  }
+
   @Override
   public CompletionStage<PostFilterResult> postFilter(
       CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
@@ -253,8 +267,11 @@ public final class DynamicResources
   @Override
   public long score(CycleState state, PodInfo pod, NodeInfo node) {
     ClaimsState claims = state.find(ClaimsState.KEY);
-    NodeAllocation found = claims == null ? null : claims.onNode(node.name());
-    return claims == null || found == null ? 0 : PrioritizedScore.score(claims, found);
+    if (claims == null || !findDevices(state, claims, pod, node).isSuccess()) {
+      return 0;
+    }
+    NodeAllocation found = claims.onNode(node.name());
+    return found == null ? 0 : PrioritizedScore.score(claims, found);
   }
 
   @Override
@@ -274,7 +291,8 @@ public final class DynamicResources
     if (claims == null) {
       return NO_STATE;
     }
-    Status status = reserve.reserve(claims, pod, nodeName);
+    Status found = claims.isEmpty() ? Status.SUCCESS : findDevices(state, claims, pod, handle.snapshot().node(nodeName));
+    Status status = found.isError() ? found : reserve.reserve(claims, pod, nodeName);
     if (status.isSuccess()) {
       preemption.reserved(pod, claims.demand());
     }

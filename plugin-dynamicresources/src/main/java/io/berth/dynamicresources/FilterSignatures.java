@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>For the scheduler's own thread.
  */
 final class FilterSignatures {
+  private static final String ALL = "All";
   private static final Object NO_CLASS = new Object();
 
   private final DeviceManager manager;
@@ -45,6 +46,9 @@ final class FilterSignatures {
       parts.add(spec);
       for (DeviceRequest request : spec.getDevices().getRequests()) {
         addClasses(request, parts);
+        if (asksForAll(request)) {
+          parts.add(claim.key()); // the rejection for an incomplete pool names the claim
+        }
       }
     }
     return parts.contains(NO_CLASS) ? null : List.copyOf(parts);
@@ -54,6 +58,11 @@ final class FilterSignatures {
     return search.pools() == manager.pools()
         && manager.preemption().allocated(cycle, state.demand()) == manager.allocated()
         && state.demand().booked() == manager.claims().booked();
+  }
+
+  private static boolean asksForAll(DeviceRequest request) {
+    return (request.getExactly() != null && ALL.equals(request.getExactly().getAllocationMode()))
+        || request.getFirstAvailable().stream().anyMatch(alternative -> ALL.equals(alternative.getAllocationMode()));
   }
 
   private void addClasses(DeviceRequest request, List<Object> parts) {

@@ -278,11 +278,13 @@ class ClaimAllocationTest {
   }
 
   @Test
-  void aNodeThatWasNotFilteredCannotBeReserved() {
+  void reserveSearchesANodeWhoseFilterResultWasCached() {
     bench.devices("n1", "gpu-0").claims(claim("c").obj());
     bench.preFilter(pod);
 
-    assertThat(bench.plugin.reserve(bench.state, pod, "n1")).isError().hasReasons("claim allocation not found for node");
+    assertThat(bench.plugin.reserve(bench.state, pod, "n2")).isError().hasReasons("claim allocation not found for node");
+    assertThat(bench.plugin.reserve(bench.state, pod, "n1")).isSuccess();
+    assertThat(bench.tracker().pendingUids()).containsExactly("uid-c");
   }
 
   @Test

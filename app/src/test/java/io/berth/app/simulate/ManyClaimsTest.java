@@ -14,6 +14,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -58,5 +60,31 @@ class ManyClaimsTest {
     assertThat(Berth.command().plugin(counter.name(), handle -> counter).execute(out, out, "simulate", input.toString())).isZero();
     assertThat(text.toString()).contains("160 placed, 0 pending");
     assertThat(counter.calls()).hasValueBetween(160, 160 * 20);
+  }
+
+  /** The second pod finds the first one's results in the cache. */
+  @Test
+  void aRejectionNamesThePodsOwnClaim(@TempDir Path folder) throws IOException {
+    String all = WORKLOAD.replace("replicas: 160", "replicas: 2")
+        .replace("deviceClassName: gpu", "deviceClassName: gpu, allocationMode: All");
+    Path input = Files.writeString(folder.resolve("in.yaml"), all + NODE.replace("NAME", "n1").replace("SliceCount: 1", "SliceCount: 2"));
+
+    Ran ran = Ran.berth("simulate", input.toString());
+
+    Matcher claims = Pattern.compile("claim (\\S+), request gpu: asks for all").matcher(ran.out());
+    assertThat(claims.results().map(claim -> claim.group(1)).distinct()).as(ran.out()).hasSize(2);
+  }
+
+  @Test
+  void aPreferredDeviceIsScoredOnNodesWhoseFilterResultIsCached(@TempDir Path folder) throws IOException {
+    String preferring = WORKLOAD.replace("replicas: 160", "replicas: 8").replace("exactly: {deviceClassName: gpu}", """
+        firstAvailable: [{name: fast, deviceClassName: gpu, selectors: [{cel: {expression: "device.driver == 'fast.example.com'"}}]},
+            {name: any, deviceClassName: gpu}]""");
+    String fast = NODE.replace("gpu.example.com", "fast.example.com");
+    String nodes = NODE.replace("NAME", "slow") + fast.replace("NAME", "fast1") + fast.replace("NAME", "fast2");
+    Path input = Files.writeString(folder.resolve("in.yaml"), preferring + nodes);
+
+    String uncached = Ran.berth("simulate", input.toString(), "--feature-gates", "DRAPreemption=true").out();
+    assertThat(Ran.berth("simulate", input.toString()).out()).isEqualTo(uncached).containsSubsequence("  fast1\n", "  fast2\n", "  fast1\n", "  slow\n");
   }
 }

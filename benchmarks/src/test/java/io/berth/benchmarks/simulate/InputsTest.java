@@ -48,4 +48,13 @@ class InputsTest {
 
     assertThat(run(inputs.script(4_000))).isLessThanOrEqualTo(11 * tenth);
   }
+
+  /** The case many-claims-quadratic. Nodes grow with the pods, so work for each pair of them would grow a hundredfold. */
+  @Test
+  void theWorkOfPodsWithClaimsGrowsLinearly() throws IOException {
+    run(inputs.claims(80));
+    long tenth = run(inputs.claims(320));
+
+    assertThat(run(inputs.claims(3_200))).isLessThanOrEqualTo(11 * tenth);
+  }
 }
