@@ -187,7 +187,12 @@ public record SchedulerConfiguration(
   public SchedulerConfiguration without(String plugin) {
     var changed =
         profiles.stream().map(Profile::toBuilder).map(each -> (each.isEnabled(plugin) ? each.disable(plugin) : each).build()).toList();
-    return new SchedulerConfiguration(changed, percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, gates);
+    return withProfiles(changed);
+  }
+
+  /** Returns a copy with other profiles. */
+  public SchedulerConfiguration withProfiles(List<Profile> others) {
+    return new SchedulerConfiguration(others, percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, gates);
   }
 
   /** The same with other features on. */

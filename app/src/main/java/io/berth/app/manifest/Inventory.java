@@ -18,6 +18,7 @@ public final class Inventory implements ManifestSink {
 
   private final Problems problems;
   private final List<Manifest> manifests = new ArrayList<>();
+  private final List<Manifest> withGeneratedNames = new ArrayList<>();
   private final Map<String, Integer> positions = new HashMap<>();
   private final BinaryOperator<Manifest> merge;
   private final Map<String, Manifest> byUid = new HashMap<>();
@@ -42,6 +43,7 @@ public final class Inventory implements ManifestSink {
     if (meta.getName() == null || meta.getName().isEmpty()) {
       String scope = key(manifest.object(), "");
       meta.setName(names.next(scope, meta.getGenerateName(), name -> positions.containsKey(key(manifest.object(), name))));
+      withGeneratedNames.add(manifest);
     }
     Integer position = positions.putIfAbsent(key(manifest.object(), meta.getName()), manifests.size());
     if (position == null) {
@@ -122,6 +124,11 @@ public final class Inventory implements ManifestSink {
   /** All objects, in the order of the input. */
   public List<Manifest> manifests() {
     return Collections.unmodifiableList(manifests);
+  }
+
+  /** Returns the objects that had only {@code generateName}, and got their name here. */
+  public List<Manifest> withGeneratedNames() {
+    return Collections.unmodifiableList(withGeneratedNames);
   }
 
   /** The objects of one type, in the order of the input. */

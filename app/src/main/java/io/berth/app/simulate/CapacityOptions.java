@@ -1,7 +1,6 @@
 package io.berth.app.simulate;
 
 import java.io.File;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -31,7 +30,7 @@ final class CapacityOptions {
 
   /** Refuses options that do not go with the question. */
   void check(SimulationOptions others) {
-    Predicate<String> isGiven = others.spec.commandLine().getParseResult()::hasMatchedOption;
+    Predicate<String> isGiven = option -> others.spec.commandLine().getParseResult().hasMatchedOption(option);
     List<String> given = Stream.concat(QUESTIONS.stream(), EXCLUDED.stream()).filter(isGiven).toList();
     if (given.size() > 1 && QUESTIONS.contains(given.get(0))) {
       throw others.invalid(given.get(0) + " cannot be combined with " + given.get(1) + "; run them one after the other.");
@@ -58,8 +57,8 @@ final class CapacityOptions {
     }
   }
 
-  @Nullable CapacityQuestion question(List<Path> ruleFiles) {
-    return Optional.ofNullable(headroom).<CapacityQuestion>map(name -> new HeadroomQuestion(name, ruleFiles))
+  @Nullable CapacityQuestion question() {
+    return Optional.ofNullable(headroom).<CapacityQuestion>map(HeadroomQuestion::new)
         .or(() -> Optional.ofNullable(nodesNeeded).map(NodesNeededQuestion::new))
         .or(() -> Optional.ofNullable(zones).map(ZoneLossQuestion::new))
         .or(() -> Optional.ofNullable(drain).map(DrainQuestion::new))

@@ -18,7 +18,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,7 +32,7 @@ import java.util.stream.Stream;
  * How many more replicas of a pod or workload fit. As cluster-capacity does, it adds copies until one is pending or refused. No pod is
  * evicted.
  */
-record HeadroomQuestion(String name, List<Path> ruleFiles) implements CapacityQuestion {
+record HeadroomQuestion(String name) implements CapacityQuestion {
 
   private static final int MAX_REPLICAS = 150_000;
   private static final int MAX_BATCH = 512;
@@ -63,7 +62,7 @@ record HeadroomQuestion(String name, List<Path> ruleFiles) implements CapacityQu
 
   private List<Manifest> read(Inquiry inquiry, List<ResourceKind<?>> watched) {
     Problems problems = inquiry.problems();
-    WorkloadRules rules = WorkloadRules.read(ruleFiles, problems);
+    WorkloadRules rules = inquiry.input().rules();
     return new CustomWorkloads(rules, new Inventory(problems), problems).replaceIn(inquiry.read(name, rules.kindsAnd(watched)), watched);
   }
 

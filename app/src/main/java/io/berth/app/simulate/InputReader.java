@@ -45,7 +45,7 @@ final class InputReader {
     List<ResourceKind<?>> kinds = rules.kindsAnd(world.kinds());
     List<Manifest> changes = new ArrayList<>();
     Inventory inventory = readCluster(sources(request, rules, world, console, problems), changes, kinds, console, problems);
-    changes.addAll(readChanges(request.apply(), request.namespace(), kinds, console, problems));
+    changes.addAll(readApplied(request, kinds, console, problems));
     if (problems.hasErrors()) {
       return null;
     }
@@ -53,7 +53,7 @@ final class InputReader {
     custom.addToCluster();
     List<Manifest> applied = custom.replaceIn(changes, world.kinds());
     ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), later.stream()).toList());
-    SimulationInput input = SimulationInput.of(inventory, world.kinds(), problems).withChanges(applied);
+    SimulationInput input = SimulationInput.of(inventory, rules, world.kinds(), problems).withChanges(applied);
     return problems.hasErrors() ? null : input;
   }
 
@@ -83,13 +83,24 @@ final class InputReader {
     return inventory;
   }
 
-  /** Reads the manifests of {@code --apply}. Those without a namespace take the given one. */
-  static List<Manifest> readChanges(
-      List<String> arguments, String namespace, Collection<ResourceKind<?>> kinds, Console console, Problems problems) {
+  /** Reads the manifests of {@code --apply}. Those without a namespace take the request's. */
+  private static List<Manifest> readApplied(Request request, Collection<ResourceKind<?>> kinds, Console console, Problems problems) {
     var inventory = new Inventory(problems);
-    if (!arguments.isEmpty()) {
-      readInto(inventory, Sources.of(arguments, console.in(), problems), namespace, kinds, console, problems);
+    if (!request.apply().isEmpty()) {
+      readInto(inventory, Sources.of(request.apply(), console.in(), problems), request.namespace(), kinds, console, problems);
     }
+    for (Manifest manifest : inventory.withGeneratedNames()) {
+      String what = "kubectl apply would fail for an object without a name";
+      String advice = "it is created here as by kubectl create";
+      problems.warning(what, new Problem(manifest.origin(), manifest.subject(), "metadata.generateName", what, advice));
+    }
+    return inventory.manifests();
+  }
+
+  /** Reads the manifests of a file that an option names. */
+  static List<Manifest> readFile(String file, Collection<ResourceKind<?>> kinds, Console console, Problems problems) {
+    var inventory = new Inventory(problems);
+    readInto(inventory, Sources.of(List.of(file), console.in(), problems), "default", kinds, console, problems);
     return inventory.manifests();
   }
 

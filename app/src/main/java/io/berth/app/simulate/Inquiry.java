@@ -64,9 +64,7 @@ record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Cons
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
         .map(Profile.Builder::build)
         .toList();
-    var changed =
-        new SchedulerConfiguration(profiles, base.percentageOfNodesToScore(), base.podInitialBackoff(), base.podMaxBackoff(), base.gates());
-    return new Inquiry(input, changed, console, problems);
+    return new Inquiry(input, base.withProfiles(profiles), console, problems);
   }
 
   /** Warns if the applied manifests have left workloads short of pods, which an answer about running pods would hide. */
@@ -86,8 +84,7 @@ record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Cons
   /** Returns the manifests of the file that an option's value names; empty if the value is not a file's name. */
   List<Manifest> read(String value, List<ResourceKind<?>> kinds) {
     var file = new File(value);
-    List<String> files = file.exists() && !file.isDirectory() ? List.of(value) : List.of();
-    List<Manifest> manifests = InputReader.readChanges(files, "default", kinds, console, problems);
+    List<Manifest> manifests = file.exists() && !file.isDirectory() ? InputReader.readFile(value, kinds, console, problems) : List.of();
     if (problems.hasErrors()) {
       throw new UnanswerableException();
     }

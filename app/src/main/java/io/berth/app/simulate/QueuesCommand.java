@@ -124,8 +124,7 @@ public final class QueuesCommand implements Callable<Integer> {
     Profile.Builder kai = Profile.builder(KAI_SCHEDULER);
     read.profiles().get(0).plugins().forEach(kai::enable);
     Stream<Profile> others = read.profiles().stream().filter(profile -> !profile.schedulerName().equals(KAI_SCHEDULER));
-    return new SchedulerConfiguration(Stream.concat(others, Stream.of(kai.build())).toList(),
-        read.percentageOfNodesToScore(), read.podInitialBackoff(), read.podMaxBackoff(), read.gates());
+    return read.withProfiles(Stream.concat(others, Stream.of(kai.build())).toList());
   }
 
   private @Nullable Report simulate(SimulationInput input, World world, Problems problems) {

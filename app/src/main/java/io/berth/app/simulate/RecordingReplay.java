@@ -2,6 +2,7 @@ package io.berth.app.simulate;
 
 import io.berth.app.Console;
 import io.berth.app.ProgressLine;
+import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.simulate.ReplayReport.ReplayedPod;
@@ -11,8 +12,12 @@ import io.berth.scheduler.NodeRanking;
 import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.simulator.record.RecordingPlayer.Mode;
+import io.berth.simulator.record.UnreadableRecordingException;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,23 +49,54 @@ final class RecordingReplay implements RecordingPlayer.Listener {
   }
 
   /** Runs it to its end, on a world without anything in it; returns {@code null} after reporting an error. */
-  static @Nullable ReplayReport run(Recording recording, Mode mode, World world, Console console, Problems problems) {
-    var replay = new RecordingReplay(mode, world, console);
-    RecordingPlayer player;
-    try {
-      player = new RecordingPlayer(recording, world.cluster(), mode, replay::served, world.pluginInputs());
-    } catch (IllegalArgumentException e) {
-      problems.error(new Problem(null, "--replay", "", String.valueOf(e.getMessage()), "use the version of the plugin that recorded it"));
+  static @Nullable ReplayReport run(Path file, Mode mode, World world, Console console, Problems problems) {
+    String advice = "--replay takes a file that berth record wrote";
+    if (!Files.isRegularFile(file)) {
+      problems.error(Problem.ofFile(file.toString(), Files.exists(file) ? "is no file" : "does not exist", advice));
       return null;
     }
-    player.prepare(replay);
-    world.start();
-    player.play(world.time(), replay);
+    var replay = new RecordingReplay(mode, world, console);
+    try (var parts = new RecordingParts(file, world.pluginInputs().kinds())) {
+      if (!RecordingParts.isIntact(file)) {
+        while (parts.hasNext()) { // fails where the damage is, without the wait for a replay
+          parts.next();
+        }
+      }
+      return replay.play(parts, problems);
+    } catch (UnreadableRecordingException e) {
+      problems.error(Problem.ofFile(file.toString(), String.valueOf(e.getMessage()), ""));
+    } catch (IOException e) {
+      problems.error(Problem.ofFile(file.toString(), "cannot be read (" + IoReason.of(e) + ")", advice));
+    } finally {
+      replay.progress.clear();
+    }
+    return null;
+  }
+
+  private @Nullable ReplayReport play(RecordingParts parts, Problems problems) throws IOException, UnreadableRecordingException {
+    var nothing = new Recording(start, false, List.of(), List.of(), Duration.ZERO);
+    var player = new RecordingPlayer(nothing, world.cluster(), mode, this::served, world.pluginInputs());
+    int nodes = 0;
+    for (boolean first = true; parts.hasNext(); first = false) {
+      Recording part = parts.next();
+      try {
+        player.append(part);
+      } catch (IllegalArgumentException e) {
+        problems.error(new Problem(null, "--replay", "", String.valueOf(e.getMessage()), "use the version of the plugin that recorded it"));
+        return null;
+      }
+      nodes += (int) part.initial().stream().filter(Node.class::isInstance).count();
+      player.prepare(this);
+      if (first) {
+        world.start();
+      }
+      player.playSoFar(world.time(), this);
+    }
+    player.play(world.time(), this);
     world.check();
-    replay.progress.clear();
-    replay.tellOfOthers(problems);
-    int nodes = (int) recording.initial().stream().filter(Node.class::isInstance).count();
-    return new ReplayReport(mode, nodes, recording.length(), replay.all.stream().map(Comparison::result).toList());
+    parts.compareKinds(problems);
+    tellOfOthers(problems);
+    return new ReplayReport(mode, nodes, since(), all.stream().map(Comparison::result).toList());
   }
 
   private boolean served(Pod pod) {

@@ -1,5 +1,6 @@
 package io.berth.app.simulate;
 
+import io.berth.app.internal.rules.WorkloadRules;
 import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Origin;
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  * @param unknownNode pods on nodes that are not in the input; they are left out
  * @param finished pods that have come to their end; they are left out
  * @param changes manifests that are applied once the cluster has been loaded
+ * @param rules the rules by which custom workloads were expanded
  */
 record SimulationInput(
     List<Manifest> classes,
@@ -55,10 +57,11 @@ record SimulationInput(
     List<Manifest> waiting,
     List<Manifest> unknownNode,
     List<Manifest> finished,
-    List<Manifest> changes) {
+    List<Manifest> changes,
+    WorkloadRules rules) {
 
   /** Sorts an inventory; what is left out becomes a warning. */
-  static SimulationInput of(Inventory inventory, Collection<ResourceKind<?>> watched, Problems problems) {
+  static SimulationInput of(Inventory inventory, WorkloadRules rules, Collection<ResourceKind<?>> watched, Problems problems) {
     var sorter = new Sorter(inventory, watched, problems);
     inventory.manifests().forEach(sorter::add);
     if (sorter.nodes.isEmpty()) {
@@ -73,13 +76,14 @@ record SimulationInput(
         sorter.waiting,
         sorter.unknownNode,
         sorter.finished,
-        List.of());
+        List.of(),
+        rules);
   }
 
   /** Returns the input with further changes. */
   SimulationInput withChanges(List<Manifest> more) {
     List<Manifest> all = Stream.concat(changes.stream(), more.stream()).toList();
-    return new SimulationInput(classes, others, manifests, nodes, running, waiting, unknownNode, finished, all);
+    return new SimulationInput(classes, others, manifests, nodes, running, waiting, unknownNode, finished, all, rules);
   }
 
   /** Returns the input with these pods in place of its running and waiting ones. */
@@ -87,13 +91,14 @@ record SimulationInput(
     Map<Boolean, List<Manifest>> bound =
         pods.stream().map(pod -> new Manifest(pod, Origin.of("")))
             .collect(Collectors.partitioningBy(m -> PodStates.isBound((Pod) m.object())));
-    return new SimulationInput(classes, others, manifests, nodes, bound.get(true), bound.get(false), unknownNode, finished, changes);
+    return new SimulationInput(classes, others, manifests, nodes, bound.get(true), bound.get(false), unknownNode, finished, changes, rules);
   }
 
   /** Returns the input with StatefulSets that create all their pods at once. */
   SimulationInput unordered() {
     UnaryOperator<List<Manifest>> each = list -> list.stream().map(Workloads::unordered).toList();
-    return new SimulationInput(classes, each.apply(others), manifests, nodes, running, waiting, unknownNode, finished, each.apply(changes));
+    return new SimulationInput(
+        classes, each.apply(others), manifests, nodes, running, waiting, unknownNode, finished, each.apply(changes), rules);
   }
 
   /** Returns the objects of the cluster, in an order in which each finds what its admission reads. */

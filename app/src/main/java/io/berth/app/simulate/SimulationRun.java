@@ -13,7 +13,6 @@ import io.berth.app.simulate.SimulationOptions.Format;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.PluginInputs;
-import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingPlayer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,7 +105,7 @@ public final class SimulationRun {
     if (!options.apply.isEmpty() && input.changes().isEmpty()) {
       output.warnOfEmptyApply(problems);
     }
-    CapacityQuestion question = capacity.question(options.profiles.ruleFiles());
+    CapacityQuestion question = capacity.question();
     if (question != null) {
       CapacityQuestion.Answer answer = new Inquiry(input, world.configuration(), console, problems).ask(question).orElse(null);
       return answer != null && output.write(answer::text, () -> answer.tree(problems), problems);
@@ -137,11 +136,7 @@ public final class SimulationRun {
   }
 
   private boolean replayRecording(Path file, World world, ReportOutput output, Problems problems) {
-    Recording recording = Recordings.read(file, world.pluginInputs().kinds(), problems);
-    if (recording == null) {
-      return false;
-    }
-    ReplayReport report = RecordingReplay.run(recording, options.replayMode, world, console, problems);
+    ReplayReport report = RecordingReplay.run(file, options.replayMode, world, console, problems);
     if (report == null) {
       return false;
     }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -178,5 +179,25 @@ class RecordAndReplayScenarioTest {
     Ran again = Ran.berth("simulate", "--replay", out);
     assertThat(lastLine(again.out()))
         .isEqualTo("3 pods: 2 on the same node, 0 on another node, 0 pending here only, 0 placed here only, 1 pending in both");
+  }
+
+  @Test
+  void aLongRecordingIsPlayedWholeOrRefusedWithoutAReport() throws IOException {
+    String many = PODS.replace("replicas: 4", "replicas: 300");
+    assertThat(Ran.withStdin(NODES + many, "record", "-", "--out", file("long.berth")).status()).isZero();
+    assertThat(lastLine(Ran.berth("simulate", "--replay", file("long.berth")).out()))
+        .startsWith("302 pods: ").contains(" 0 on another node, 0 pending here only, 0 placed here only");
+
+    String text;
+    try (var in = new GZIPInputStream(Files.newInputStream(dir.resolve("long.berth")))) {
+      text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+    try (var out = new GZIPOutputStream(Files.newOutputStream(dir.resolve("long.berth")))) {
+      out.write(text.replace("\"end\":", "\"ends\":").getBytes(StandardCharsets.UTF_8));
+    }
+    Ran damaged = Ran.berth("simulate", "--replay", file("long.berth"), "--timeline");
+    assertThat(damaged.status()).isEqualTo(2);
+    assertThat(damaged.out()).isEmpty();
+    assertThat(damaged.err()).contains("is damaged: line " + text.lines().count() + " is no change");
   }
 }

@@ -12,8 +12,11 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -36,13 +39,17 @@ public final class RecordingPlayer {
 
   private static final String SCHEDULED = "PodScheduled";
 
-  private final Recording recording;
+  private final List<ResourceKind<?>> pluginKinds;
+  private final Deque<HasMetadata> initial = new ArrayDeque<>();
+  private final Deque<Change> changes = new ArrayDeque<>();
   private final InMemoryCluster cluster;
   private final Mode mode;
   private final Predicate<Pod> served;
   private final ClaimReplay claims;
   private final Set<String> ours = new LinkedHashSet<>();
   private final Set<String> boundThen = new LinkedHashSet<>();
+  private Duration length = Duration.ZERO;
+  private @Nullable Instant start;
 
   /** Who places the pods that the recorded scheduler placed. */
   public enum Mode {
@@ -83,17 +90,30 @@ public final class RecordingPlayer {
    * @throws IllegalArgumentException if a recorded object does not fit the class of its kind
    */
   public RecordingPlayer(Recording recording, InMemoryCluster cluster, Mode mode, Predicate<Pod> served, PluginInputs inputs) {
-    inputs.kinds().forEach(cluster::register);
-    this.recording = TypedObjects.of(recording, inputs.kinds());
+    this.pluginKinds = inputs.kinds();
+    pluginKinds.forEach(cluster::register);
     this.cluster = cluster;
     this.mode = mode;
     this.served = served;
     this.claims = new ClaimReplay(cluster);
+    append(recording);
+  }
+
+  /**
+   * Adds the next part of a recording that is {@linkplain RecordingReader#inParts read in parts}.
+   *
+   * @throws IllegalArgumentException if a recorded object does not fit the class of its kind
+   */
+  public void append(Recording part) {
+    Recording typed = TypedObjects.of(part, pluginKinds);
+    initial.addAll(typed.initial());
+    changes.addAll(typed.changes());
+    length = typed.length();
   }
 
   /** Creates what was there at the start. */
   public void prepare(Listener listener) {
-    for (HasMetadata object : recording.initial()) {
+    for (HasMetadata object = initial.poll(); object != null; object = initial.poll()) {
       add(object, listener);
       if (object instanceof ResourceClaim claim) {
         claims.known(claim);
@@ -101,7 +121,12 @@ public final class RecordingPlayer {
     }
   }
 
-  /** Plays the whole recording from now on. */
+  /** Plays the parts that have been appended, and leaves the replay open for more. {@link #play} ends it. */
+  public void playSoFar(VirtualTime time, Listener listener) {
+    playChanges(time, time::runUntil, listener);
+  }
+
+  /** Plays the whole recording from now on, or the rest of it after {@link #playSoFar}. */
   public void play(VirtualTime time, Listener listener) {
     play(time, time::runUntil, listener);
   }
@@ -112,17 +137,27 @@ public final class RecordingPlayer {
    * @param goTo lets time pass until then, and everything happen that is due; it may be then already
    */
   public void play(Timers timers, Consumer<Instant> goTo, Listener listener) {
-    Instant start = timers.now();
-    for (Change change : recording.changes()) {
-      Instant at = start.plus(change.at());
+    playChanges(timers, goTo, listener);
+    goTo.accept(start(timers).plus(length));
+    for (String key : List.copyOf(ours)) {
+      end(cluster.get(ResourceKind.PODS, key.substring(0, key.indexOf('/')), key.substring(key.indexOf('/') + 1)), listener);
+    }
+  }
+
+  private Instant start(Timers timers) {
+    if (start == null) {
+      start = timers.now();
+    }
+    return start;
+  }
+
+  private void playChanges(Timers timers, Consumer<Instant> goTo, Listener listener) {
+    for (Change change = changes.poll(); change != null; change = changes.poll()) {
+      Instant at = start(timers).plus(change.at());
       if (at.isAfter(timers.now())) {
         goTo.accept(at);
       }
       play(change, () -> goTo.accept(timers.now()), listener);
-    }
-    goTo.accept(start.plus(recording.length()));
-    for (String key : List.copyOf(ours)) {
-      end(cluster.get(ResourceKind.PODS, key.substring(0, key.indexOf('/')), key.substring(key.indexOf('/') + 1)), listener);
     }
   }
 

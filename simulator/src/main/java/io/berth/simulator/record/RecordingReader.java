@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
@@ -30,16 +31,26 @@ import tools.jackson.core.JacksonException;
 public final class RecordingReader {
 
   private static final String NO_RECORDING = "is no recording of berth record";
+  private static final int CHANGES_PER_PART = 128;
 
+  private final InputStream source;
+  private final int changesPerPart;
   private final LineParser parser = new LineParser();
   private final List<HasMetadata> initial = new ArrayList<>();
   private final List<Change> changes = new ArrayList<>();
   private List<?> declaredKinds = List.of();
+  private @Nullable BufferedReader text;
+  private Instant start = Instant.EPOCH;
+  private boolean anonymised;
+  private boolean ended;
   private long lines;
   private boolean cut;
   private Duration last = Duration.ZERO;
 
-  private RecordingReader() {}
+  private RecordingReader(InputStream source, int changesPerPart) {
+    this.source = source;
+    this.changesPerPart = changesPerPart;
+  }
 
   /**
    * Reads a file.
@@ -60,19 +71,53 @@ public final class RecordingReader {
 
   /** Reads a recording, and passes on each kind that its header lists, such as {@code configmaps.v1}, even if it has no objects. */
   public static Recording read(InputStream in, Consumer<String> kinds) throws IOException, UnreadableRecordingException {
-    var reader = new RecordingReader();
+    var reader = new RecordingReader(in, Integer.MAX_VALUE);
+    Recording whole = reader.nextPart();
+    reader.kinds().forEach(kinds);
+    return whole;
+  }
+
+  /**
+   * Returns a reader of one part after the other, for a {@link RecordingPlayer} to play a recording that is never in memory as a whole.
+   * The caller closes the stream.
+   */
+  public static RecordingReader inParts(InputStream in) {
+    return new RecordingReader(in, CHANGES_PER_PART);
+  }
+
+  /** Returns whether the end of the recording has yet to be read. */
+  public boolean hasNextPart() {
+    return !ended;
+  }
+
+  /** Returns the kinds that the header lists, such as {@code configmaps.v1}, once the first part is read. */
+  public List<String> kinds() {
+    return declaredKinds.stream().map(String::valueOf).toList();
+  }
+
+  /**
+   * Reads the next changes, with the length of the recording so far. The first part also has the initial objects.
+   *
+   * @throws UnreadableRecordingException if the file is damaged within this part
+   * @throws NoSuchElementException after the last part
+   */
+  public Recording nextPart() throws IOException, UnreadableRecordingException {
+    if (ended) {
+      throw new NoSuchElementException("the recording has ended");
+    }
     try {
-      var text = new InputStreamReader(reader.new UpToTheCut(new GZIPInputStream(in)), StandardCharsets.UTF_8);
-      Recording recording = reader.whole(new BufferedReader(text));
-      reader.declaredKinds.forEach(kind -> kinds.accept(String.valueOf(kind)));
-      return recording;
-    } catch (EOFException cut) {
+      if (text == null) {
+        text = new BufferedReader(new InputStreamReader(new UpToTheCut(new GZIPInputStream(source)), StandardCharsets.UTF_8));
+        readHeader(text);
+      }
+      return readPart(text);
+    } catch (EOFException empty) {
       throw new UnreadableRecordingException(NO_RECORDING + ": it is empty, or breaks off at once");
     } catch (ZipException notCompressed) {
       throw new UnreadableRecordingException(
-          reader.lines == 0 ? NO_RECORDING + ": it is not compressed as one" : "is damaged after line " + reader.lines + ": " + notCompressed.getMessage());
+          lines == 0 ? NO_RECORDING + ": it is not compressed as one" : "is damaged after line " + lines + ": " + notCompressed.getMessage());
     } catch (UnreadableRecordingException e) {
-      throw reader.cut && reader.lines > 0 ? reader.truncated() : e;
+      throw cut && lines > 0 ? truncated() : e;
     }
   }
 
@@ -93,7 +138,7 @@ public final class RecordingReader {
     }
   }
 
-  private Recording whole(BufferedReader in) throws IOException, UnreadableRecordingException {
+  private void readHeader(BufferedReader in) throws IOException, UnreadableRecordingException {
     String first = in.readLine();
     Map<?, ?> header = first == null ? null : parser.parse(first);
     if (header == null || !(header.get("berthRecording") instanceof Number version)) {
@@ -105,21 +150,28 @@ public final class RecordingReader {
     }
     lines = 1;
     declaredKinds = header.get("kinds") instanceof List<?> kinds ? kinds : List.of();
-    Instant start = start(header);
-    for (String line = in.readLine(); line != null; line = in.readLine()) {
-      Duration end = read(line);
-      if (end != null) {
-        if (in.readLine() != null) {
-          throw damaged("is the last one, and more follows");
-        }
-        if (cut) {
-          throw truncated();
-        }
-        return new Recording(start, Boolean.TRUE.equals(header.get("anonymised")), initial, changes, end);
+    start = start(header);
+    anonymised = Boolean.TRUE.equals(header.get("anonymised"));
+  }
+
+  private Recording readPart(BufferedReader in) throws IOException, UnreadableRecordingException {
+    initial.clear();
+    changes.clear();
+    while (!ended && changes.size() < changesPerPart) {
+      String line = in.readLine();
+      if (line == null) {
+        throw truncated();
+      }
+      ended = read(line);
+      if (ended && in.readLine() != null) {
+        throw damaged("is the last one, and more follows");
+      }
+      if (ended && cut) {
+        throw truncated();
       }
       lines++;
     }
-    throw truncated();
+    return new Recording(start, anonymised, initial, changes, last);
   }
 
   private UnreadableRecordingException truncated() {
@@ -135,15 +187,15 @@ public final class RecordingReader {
     }
   }
 
-  /** Reads a line; gives the length of the recording when it is the last one. */
-  private @Nullable Duration read(String line) throws UnreadableRecordingException {
+  /** Reads a line, and returns whether it is the last one. */
+  private boolean read(String line) throws UnreadableRecordingException {
     Map<?, ?> tree = parser.parse(line);
     if (tree == null) {
       throw damaged("is no JSON object");
     }
     if (tree.get("initial") instanceof String kind) {
       initial.add(object(kind, tree));
-      return null;
+      return false;
     }
     if (!(tree.get("at") instanceof Number nanos) || nanos.longValue() < last.toNanos()) {
       throw damaged("has no time, or one before the line above it");
@@ -153,12 +205,12 @@ public final class RecordingReader {
       if (count.longValue() != lines) {
         throw damaged("ends a recording of " + count + " lines, and there are " + lines + " before it");
       }
-      return last;
+      return true;
     }
     for (Type type : Type.values()) {
       if (tree.get(type.name().toLowerCase(Locale.ROOT)) instanceof String kind) {
         changes.add(new Change(last, type, object(kind, tree)));
-        return null;
+        return false;
       }
     }
     throw damaged("is no change");

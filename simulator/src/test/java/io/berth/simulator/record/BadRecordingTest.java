@@ -1,14 +1,23 @@
 package io.berth.simulator.record;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BadRecordingTest {
 
@@ -49,6 +58,36 @@ class BadRecordingTest {
       assertThatThrownBy(() -> RecordingReader.read(new ByteArrayInputStream(cut))).isInstanceOf(UnreadableRecordingException.class);
     }
     refused(zipped(HEADER), "breaks off after line 1");
+  }
+
+  private static String namespaces(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> "{\"at\":%d,\"add\":\"namespaces.v1\",\"object\":{\"metadata\":{\"name\":\"n%d\"}}}\n".formatted(i, i))
+        .collect(Collectors.joining());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 127, 128, 129, 256})
+  void partsAddUpToTheWholeRecording(int changes) throws Exception {
+    byte[] file = zipped(HEADER + namespaces(changes) + "{\"at\":900,\"end\":" + (changes + 1) + "}\n");
+    RecordingReader reader = RecordingReader.inParts(new ByteArrayInputStream(file));
+    List<Recording> parts = new ArrayList<>();
+    while (reader.hasNextPart()) {
+      parts.add(reader.nextPart());
+    }
+
+    assertThat(parts).hasSize(changes / 128 + 1).last().extracting(Recording::length).isEqualTo(Duration.ofNanos(900));
+    assertThat(parts.stream().flatMap(part -> part.changes().stream()).toList())
+        .hasSize(changes).isEqualTo(RecordingReader.read(new ByteArrayInputStream(file)).changes());
+    assertThatThrownBy(reader::nextPart).isInstanceOf(NoSuchElementException.class);
+  }
+
+  @Test
+  void damageIsFoundInThePartThatHasIt() throws Exception {
+    RecordingReader reader = RecordingReader.inParts(new ByteArrayInputStream(zipped(HEADER + namespaces(200) + "x\n")));
+
+    assertThat(reader.nextPart().changes()).hasSize(128);
+    assertThatThrownBy(reader::nextPart).hasMessage("is damaged: line 202 is no JSON object");
   }
 
   @Test

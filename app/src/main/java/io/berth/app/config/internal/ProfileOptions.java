@@ -106,7 +106,6 @@ public final class ProfileOptions {
     Map<String, Profile> byName = new LinkedHashMap<>();
     Stream.concat(read.profiles().stream(), SchedulerConfiguration.ofDefaults(schedulerNames, plugins).profiles().stream())
         .forEach(profile -> byName.putIfAbsent(profile.schedulerName(), profile));
-    return new SchedulerConfiguration(
-        List.copyOf(byName.values()), read.percentageOfNodesToScore(), read.podInitialBackoff(), read.podMaxBackoff(), read.gates());
+    return read.withProfiles(List.copyOf(byName.values()));
   }
 }

@@ -88,8 +88,7 @@ record Question(Goal goal, Solver solver, Duration timeLimit, int maxMoves, Set<
       created.accept(probe);
       return probe;
     }).build());
-    FeatureGates gates = given.gates().with(FeatureGates.DRA_PREEMPTION, true);
-    return new SchedulerConfiguration(profiles, given.percentageOfNodesToScore(), given.podInitialBackoff(), given.podMaxBackoff(), gates);
+    return given.withProfiles(profiles).withGates(given.gates().with(FeatureGates.DRA_PREEMPTION, true));
   }
 
   private CompletionStage<Optional<PlanReport>> ask(Probe probe, Problems problems) {

@@ -1,0 +1,100 @@
+package io.berth.app.simulate;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.record.Recording;
+import io.berth.simulator.record.RecordingReader;
+import io.berth.simulator.record.UnreadableRecordingException;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/** The recording that the user names, in parts. While the caller replays one part, another thread reads the next. */
+final class RecordingParts implements AutoCloseable {
+  private final InputStream in;
+  private final RecordingReader reader;
+  private final List<ResourceKind<?>> pluginKinds;
+  private final Set<String> unreadKinds = new LinkedHashSet<>();
+  private @Nullable ForkJoinTask<Part> following;
+  private boolean anonymised;
+
+  /** The outcome of a read, which throws its failure on the caller's thread. */
+  private interface Part {
+    Recording get() throws IOException, UnreadableRecordingException;
+  }
+
+  RecordingParts(Path file, List<ResourceKind<?>> pluginKinds) throws IOException {
+    this.pluginKinds = pluginKinds;
+    in = Files.newInputStream(file);
+    reader = RecordingReader.inParts(in);
+    following = ForkJoinPool.commonPool().submit(this::read);
+  }
+
+  /** Returns whether the file's compression is intact. It is quick, and finds a file that is cut off or garbled. */
+  static boolean isIntact(Path file) {
+    try (InputStream raw = Files.newInputStream(file); InputStream text = new GZIPInputStream(raw)) {
+      text.transferTo(OutputStream.nullOutputStream());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private Part read() {
+    try {
+      Recording part = reader.nextPart();
+      return () -> part;
+    } catch (IOException | UnreadableRecordingException e) {
+      return () -> {
+        throw e;
+      };
+    }
+  }
+
+  boolean hasNext() {
+    return following != null;
+  }
+
+  Recording next() throws IOException, UnreadableRecordingException {
+    Recording part = requireNonNull(following).join().get();
+    following = reader.hasNextPart() ? ForkJoinPool.commonPool().submit(this::read) : null;
+    anonymised = part.anonymised();
+    Stream.concat(part.initial().stream(), part.changes().stream().map(Recording.Change::object))
+        .filter(object -> object instanceof GenericKubernetesResource && pluginKinds.stream().noneMatch(kind -> kind.describes(object)))
+        .forEach(object -> unreadKinds.add(object.getApiVersion() + " " + object.getKind()));
+    return part;
+  }
+
+  /** After the last part, warns of kinds that plugins read and the recording lacks, and of recorded kinds that no enabled plugin reads. */
+  void compareKinds(Problems problems) {
+    String advice = anonymised ? "--anonymise leaves this kind out" : "record and replay with the same plugins and --config";
+    Consumer<String> warn = what -> problems.warning(what, new Problem(null, "", "", what, advice));
+    pluginKinds.stream()
+        .filter(kind -> !reader.kinds().contains(kind.toString()))
+        .forEach(kind -> warn.accept("a plugin reads " + kind.apiVersion() + " " + kind.kind() + ", which was not recorded"));
+    unreadKinds.forEach(kind -> warn.accept("the recording has " + kind + " objects, but no enabled plugin reads them"));
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (following != null) {
+      following.quietlyJoin();
+    }
+    in.close();
+  }
+}
