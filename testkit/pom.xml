@@ -69,4 +69,13 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- The launcher's build. Maven includes this module for the tests of others, although it skips them. -->
+      <id>launcher</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -64,6 +64,19 @@ public final class BerthCommand implements Runnable {
     }
   }
 
+  /** A lambda whose type names {@code CommandLine} would keep that large class out of the launcher's class-data archive. */
+  private record Failures(PrintWriter err) implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
+    @Override
+    public int handleExecutionException(Exception exception, CommandLine command, CommandLine.ParseResult parsed) {
+      return failed(exception, err);
+    }
+
+    @Override
+    public int handleParseException(ParameterException exception, String[] args) {
+      return wrongCommandLine(exception, err);
+    }
+  }
+
   @Override
   public void run() {
     throw new ParameterException(spec.commandLine(), "Say which command to run.");
@@ -76,13 +89,17 @@ public final class BerthCommand implements Runnable {
 
   static int execute(Console console, PluginRegistry plugins, String[] args) {
     var commandLine = new CommandLine(new BerthCommand());
-    commands(console, plugins, args.length == 0 ? "" : args[0]).forEach(commandLine::addSubcommand);
+    for (Object command : commands(console, plugins, args.length == 0 ? "" : args[0])) {
+      commandLine.addSubcommand(command);
+    }
     commandLine.setOut(console.out());
     commandLine.setErr(console.err());
-    commandLine.getSubcommands().values().forEach(command -> command.getCommandSpec().versionProvider(new Version()));
+    for (CommandLine command : commandLine.getSubcommands().values()) {
+      command.getCommandSpec().versionProvider(new Version());
+    }
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-    commandLine.setExecutionExceptionHandler((exception, cmd, parsed) -> failed(exception, console.err()));
-    commandLine.setParameterExceptionHandler((exception, given) -> wrongCommandLine(exception, console.err()));
+    var failures = new Failures(console.err());
+    commandLine.setExecutionExceptionHandler(failures).setParameterExceptionHandler(failures);
     int status = commandLine.execute(args);
     if (console.out().checkError()) {
       console.err().println("berth: the output could not be written");
@@ -94,6 +111,9 @@ public final class BerthCommand implements Runnable {
 
   /** Creates only the requested subcommand, because scanning annotations is slow; creates all if the name is missing or unknown. */
   private static List<Object> commands(Console console, PluginRegistry plugins, String asked) {
+    if (asked.equals("--version")) {
+      return List.of();
+    }
     var wanted = COMMANDS.containsKey(asked) ? List.of(COMMANDS.get(asked)) : COMMANDS.values();
     return wanted.stream().map(command -> command.apply(console, plugins)).toList();
   }

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /** The command behind {@code benchmarks/simulate}. */
 public final class SimulateBenchmark {
   private static final List<String> NAMES = List.of("apply", "dump", "place", "script", "claims");
-  private static final int ROUNDS = 3;
+  private static final int REPLAYS = 7;
+  private static final int STARTS = 31;
   private static final Pattern PEAK_KIB = Pattern.compile("VmHWM:\\s*(\\d+)");
 
   private final String berth;
@@ -34,8 +35,9 @@ public final class SimulateBenchmark {
   public static void main(String[] args) throws IOException, InterruptedException {
     List<String> names = args.length == 1 ? NAMES : List.of(args).subList(1, args.length);
     boolean replay = names.size() == 2 && names.get(0).equals("replay");
-    if (!replay && !NAMES.containsAll(names)) {
-      System.err.println("simulate: the measurements are " + String.join(", ", NAMES) + ", or replay with the folder of a trace");
+    boolean start = names.size() == 2 && names.get(0).equals("start");
+    if (!replay && !start && !NAMES.containsAll(names)) {
+      System.err.println("simulate: the measurements are " + String.join(", ", NAMES) + ", start, or replay with the folder of a trace");
       System.exit(2);
     }
     Path folder = Files.createTempDirectory("berth-simulate");
@@ -44,6 +46,8 @@ public final class SimulateBenchmark {
     try {
       if (replay) {
         benchmark.replay(names.get(1));
+      } else if (start) {
+        benchmark.start(names.get(1));
       } else {
         for (String name : names) {
           benchmark.measure(name);
@@ -73,8 +77,30 @@ public final class SimulateBenchmark {
     for (int i = 0; i < seconds.length; i++) {
       seconds[i] = run(input).seconds;
     }
-    Arrays.sort(seconds);
-    return seconds[seconds.length / 2];
+    return median(seconds);
+  }
+
+  private static double median(double[] values) {
+    Arrays.sort(values);
+    return values[values.length / 2];
+  }
+
+  /** Runs this launcher and a release's in turn, on the release's sample. */
+  private void start(String release) throws IOException, InterruptedException {
+    double[] ratios = new double[STARTS];
+    for (int i = 0; i < ratios.length; i++) {
+      ratios[i] = secondsForSample(berth, release) / secondsForSample(release + "/berth", release);
+    }
+    check("times the release's time", median(ratios), 1);
+  }
+
+  private static double secondsForSample(String launcher, String release) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    var command = new ProcessBuilder(launcher, "simulate", release + "/examples/manifests/shop");
+    if (command.inheritIO().redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() != 0) {
+      throw new IOException(launcher + " failed");
+    }
+    return (System.nanoTime() - start) / 1e9;
   }
 
   private void replay(String trace) throws IOException, InterruptedException {
@@ -84,13 +110,14 @@ public final class SimulateBenchmark {
       check("recordings of the trace", 0, 1);
       return;
     }
-    double simulation = 0;
-    double decide = 0;
-    double follow = 0;
-    for (int round = 0; round < ROUNDS; round++) {
-      decide += run(Inputs.replay(file, "decide")).seconds;
-      simulation += run(new Inputs.Case("simulation", List.of("--trace-format", "openb", trace), " failed\n")).seconds;
-      follow += run(Inputs.replay(file, "follow")).seconds;
+    var traced = new Inputs.Case("simulation", List.of("--trace-format", "openb", trace), " failed\n");
+    double simulation = Double.MAX_VALUE;
+    double decide = Double.MAX_VALUE;
+    double follow = Double.MAX_VALUE;
+    for (int round = 0; round < REPLAYS; round++) { // other work on the machine only adds time, so the fastest runs are compared
+      decide = Math.min(decide, run(Inputs.replay(file, "decide")).seconds);
+      simulation = Math.min(simulation, run(traced).seconds);
+      follow = Math.min(follow, run(Inputs.replay(file, "follow")).seconds);
     }
     check("times the simulation's time to decide", decide / simulation, 1);
     check("times the simulation's time to follow", follow / simulation, 1);
