@@ -1,6 +1,7 @@
 package io.berth.app.manifest;
 
 import io.berth.app.manifest.internal.ClearedFields;
+import io.berth.app.manifest.internal.NewerFields;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -91,7 +92,9 @@ final class Binder {
   void field(Object bean, Schema schema, BitSet seen, String name, Tokens tokens) {
     Schema.Property property = schema.property(name);
     path.enter(property == null ? name : property.name());
-    if (property == null) {
+    if (property == null && NewerFields.includes(bean, name)) {
+      untypedField(bean, name, tokens);
+    } else if (property == null) {
       if (!Schema.markUnsupported(bean, name)) {
         issues.unknownField(tokens.line(), path.toString(), path.withoutIndexes());
       }
@@ -109,6 +112,15 @@ final class Binder {
       }
     }
     path.leave();
+  }
+
+  private void untypedField(Object bean, String name, Tokens tokens) {
+    Object value = new DocumentTree(tokens, issues::duplicate).value(tokens.next());
+    if (value == null) {
+      cleared.add(path.steps());
+    } else {
+      NewerFields.of(bean).put(name, value);
+    }
   }
 
   private void duplicate(Tokens tokens) {

@@ -1,6 +1,8 @@
 package io.berth.app.manifest;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Namespace;
@@ -117,6 +119,9 @@ final class Kinds {
       return "the kustomization is not applied; run: kubectl kustomize FOLDER | berth simulate -";
     }
     String name = apiVersion + " " + kind;
+    if (Stream.of(KaiQueue.KIND, KaiPodGroup.KIND).anyMatch(kai -> name.equals(kai.apiVersion() + " " + kai.kind()))) {
+      return "kind " + name + " is left out, because no profile enables QueueCapacity; enable it with --config, or use berth queues";
+    }
     for (String known : Stream.concat(TYPES.keySet().stream(), ofPlugins.keySet().stream()).toList()) {
       if (known.endsWith(" " + kind) || known.equalsIgnoreCase(name)) {
         return "kind " + name + " is not known, and the object is left out; only " + known + " is read";

@@ -86,6 +86,14 @@ final class DumpCommandTest {
   }
 
   @Test
+  void customKindThatTheServerCannotListIsLeftOutWithAWarning() {
+    server.refuse("/apis/serving.knative.dev/.*", 500);
+
+    assertThat(berth(0, "dump", kubeconfig)).contains("kind: Pod");
+    assertThat(err.toString()).contains("warning: ", "serving.knative.dev", "that kind is left out");
+  }
+
+  @Test
   void dumpRemembersForbiddenKinds() {
     server.refuse(".*/(services|poddisruptionbudgets)", 403);
     String file = folder.resolve("cluster.yaml").toString();

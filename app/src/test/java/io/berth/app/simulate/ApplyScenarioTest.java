@@ -186,4 +186,61 @@ class ApplyScenarioTest {
     assertThat(run.apply(cluster, web.formatted("|\n      ")).out()).contains("unchanged: Deployment default/web");
     assertThat(run.apply(cluster, web.formatted("|\n        \n      text")).status()).isEqualTo(2);
   }
+
+  private static String web(String podFields, String containerFields) {
+    return WhatIf.workload("Deployment", "web", "").replace("containers: [{", podFields + "containers: [{" + containerFields);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      'podNetwork: Isolated, ' | ''
+      ''                       | 'hostCgroupNamespace: true, '
+      ''                       | 'securityContext: {cgroupOptions: {mountMode: ReadWrite}}, '
+      """)
+  void fieldThatTheModelLacksRollsOutWhenItIsAddedOrRemoved(String podFields, String containerFields) {
+    String features = "declaredFeatures: [CgroupNamespacesSupport, CgroupOptions, NetworkIsolatedPods], allocatable";
+    String node = WhatIf.node("n1", 4).replace("allocatable", features);
+    String with = web(podFields, containerFields);
+
+    assertThat(run.apply(node + web("", ""), with).out()).contains("Pods: 1 added, 1 removed\n");
+    assertThat(run.apply(node + with, web("", "")).out()).contains("Pods: 1 added, 1 removed\n");
+    assertThat(run.apply(node + with, with).out()).contains("No pod changes.\n");
+    assertThat(run.apply(node + with, with).err()).isEmpty();
+    assertThat(run.simulate(WhatIf.node("n1", 4) + with).out()).contains("required features").endsWith("0 placed, 1 pending\n");
+  }
+
+  @Test
+  void changeInsideAFieldThatTheModelLacksRollsOut() {
+    String node = WhatIf.node("n1", 4).replace("allocatable", "declaredFeatures: [SecurityProfileOCI], allocatable");
+    String first = web("securityContext: {seccompProfile: {type: OCI, oci: {ref: first}}}, ", "");
+
+    assertThat(run.apply(node + first, first.replace("first", "second")).out()).contains("Pods: 1 added, 1 removed\n");
+  }
+
+  @Test
+  void misplacedFieldStartsNoRollout() {
+    Ran ran = run.apply(WhatIf.node("n1", 4) + web("", ""), web("replicas: 2, ", ""));
+
+    assertThat(ran.out()).contains("No pod changes.\n");
+    assertThat(ran.err()).contains("spec.template.spec.replicas: unknown field");
+  }
+
+  @Test
+  void objectWithOnlyAPrefixIsCreatedWithAWarning() {
+    Ran ran = run.apply(WhatIf.node("n1", 4),
+        "{apiVersion: v1, kind: Pod, metadata: {generateName: a-}, spec: {containers: [{name: c, image: x}]}}");
+
+    assertThat(ran.out()).contains("Pods: 1 added\n");
+    assertThat(ran.err()).contains("metadata.generateName: kubectl apply would fail", "kubectl create");
+  }
+
+  @Test
+  void budgetThatKeepsItsOtherBoundIsRefusedUntilThatIsSetToNull() {
+    String dump = WhatIf.node("n1", 4) + WhatIf.budget("db", "db", "minAvailable: 1").replace("name: db", "name: db, uid: u");
+
+    assertThat(run.apply(dump, WhatIf.budget("db", "db", "maxUnavailable: 1")).err())
+        .contains("spec.minAvailable: is kept from the live object", "set it to null");
+    assertThat(run.apply(dump, WhatIf.budget("db", "db", "maxUnavailable: 1, minAvailable: null")).out())
+        .contains("configured: PodDisruptionBudget default/db");
+  }
 }

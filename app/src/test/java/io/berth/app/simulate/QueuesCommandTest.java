@@ -85,4 +85,10 @@ final class QueuesCommandTest {
     assertThat(ran.out() + ran.err()).containsPattern("default +detect +host")
         .contains("queue students uses 2, over its GPU share of 1", "1 preempted");
   }
+
+  @Test
+  void simulateWithoutTheQueuePluginsSaysHowToEnableThem() {
+    assertThat(Ran.berth("simulate", "../examples/manifests/fair-share").err())
+        .contains("Queue is left out, because no profile enables QueueCapacity; enable it with --config, or use berth queues");
+  }
 }

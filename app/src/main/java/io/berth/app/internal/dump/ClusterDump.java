@@ -95,7 +95,7 @@ public final class ClusterDump {
     }
     for (KindListing listing : listings) {
       objects.putAll(listing.objects());
-      listing.await().ifPresent(this::failed);
+      listing.await().ifPresent(failure -> failed(failure, problems));
     }
     errors.forEach(error -> problems.error(Problem.ofFile(server, error, "")));
   }
@@ -104,11 +104,12 @@ public final class ClusterDump {
     return listing.await().filter(failure -> failure.reason() == WatchFailure.Reason.NOT_SERVED).isPresent();
   }
 
-  private void failed(WatchFailure failure) {
-    if (failure.isKindUnavailable() && customWorkloads.contains(failure.kind())) {
-      return; // a server also forbids the kinds that it lacks, and the pods of these are listed anyway
-    }
-    if (!failure.isKindUnavailable() || (failure.kind().group().isEmpty() && REQUIRED.contains(failure.kind().kind()))) {
+  private void failed(WatchFailure failure, Problems problems) {
+    if (customWorkloads.contains(failure.kind())) { // their pods are listed anyway
+      if (!failure.isKindUnavailable()) { // a server also forbids the kinds that it lacks
+        problems.warning(failure.message(), Problem.ofFile(server, failure.message(), "that kind is left out; its pods are not"));
+      }
+    } else if (!failure.isKindUnavailable() || (failure.kind().group().isEmpty() && REQUIRED.contains(failure.kind().kind()))) {
       errors.add(failure.message());
     } else if (failure.reason() == WatchFailure.Reason.FORBIDDEN) {
       forbidden.add(failure.kind().plural());

@@ -1,5 +1,6 @@
 package io.berth.app.workload.internal;
 
+import io.berth.app.manifest.internal.NewerFields;
 import io.fabric8.kubernetes.api.model.AnyType;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -67,6 +68,7 @@ public final class Fields {
       for (Field field : fields.values()) {
         field.set(copy, field.get(bean));
       }
+      NewerFields.of(bean).forEach(NewerFields.of(copy)::put);
       if (steps.length == 1) {
         changed.set(copy, value);
       } else {
@@ -101,6 +103,7 @@ public final class Fields {
         tree.put(name, branch(value));
       }
     });
+    NewerFields.of(bean).forEach((name, value) -> tree.put(name, branch(value)));
     return tree;
   }
 

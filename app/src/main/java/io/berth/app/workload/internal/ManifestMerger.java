@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ManifestMerger {
   private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
   private static final String TEMPLATE = "spec.template";
+  private static final List<String> BUDGET_BOUNDS = List.of("spec.minAvailable", "spec.maxUnavailable");
   private static final Set<String> SET_BY_SERVER = Set.of("uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp");
 
   private final Problems problems;
@@ -63,6 +64,9 @@ final class ManifestMerger {
     if (Workloads.isWorkload(live)) {
       warnOfGuesses(manifest, live, original.isEmpty() && !(live instanceof Job) && differ(modified, after, TEMPLATE + ".spec"));
     }
+    if (live instanceof PodDisruptionBudget && keepsOtherBound(manifest, modified, after)) {
+      return null;
+    }
     HasMetadata merged = after.equals(before) ? live : reader.read(after, manifest.origin());
     if (merged == null || !builtIn) {
       return merged;
@@ -75,6 +79,17 @@ final class ManifestMerger {
       merged = Fields.with(merged, TEMPLATE, Fields.get(live, TEMPLATE));
     }
     return ServerDefaults.canonical("", before).equals(ServerDefaults.canonical("", Fields.tree(merged))) ? live : merged;
+  }
+
+  /** Reports a budget whose manifest has one bound, and that would keep the other one of the live object. */
+  private boolean keepsOtherBound(Manifest manifest, Map<?, ?> modified, Map<?, ?> after) {
+    List<String> kept = BUDGET_BOUNDS.stream().filter(bound -> Fields.get(modified, bound) == null).toList();
+    if (kept.size() != 1 || Fields.get(after, kept.get(0)) == null) {
+      return false;
+    }
+    String what = "is kept from the live object, so the budget would have both bounds and kubectl apply would fail";
+    problems.error(new Problem(manifest.origin(), manifest.subject(), kept.get(0), what, "set it to null in the manifest"));
+    return true;
   }
 
   /** Returns whether an API server would store different values at the path. */

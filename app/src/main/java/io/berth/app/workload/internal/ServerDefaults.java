@@ -32,6 +32,7 @@ final class ServerDefaults {
   static {
     define(Map.of("dnsPolicy", "ClusterFirst", "restartPolicy", "Always", "schedulerName", "default-scheduler"), "spec");
     define(Map.of("terminationGracePeriodSeconds", 30L, "securityContext", Map.of(), "volumeMode", "Filesystem"), "spec");
+    define(Map.of("podNetwork", "Default"), "spec");
     define(Map.of("replicas", 1, "podManagementPolicy", "OrderedReady"), "spec");
     define(Map.of("terminationMessagePath", "/dev/termination-log", "terminationMessagePolicy", "File"), "containers", "initContainers");
     define(Map.of("timeoutSeconds", 1, "periodSeconds", 10, "successThreshold", 1, "failureThreshold", 3),
