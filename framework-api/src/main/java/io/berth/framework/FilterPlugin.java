@@ -47,7 +47,8 @@ public interface FilterPlugin extends Plugin {
    * Returns whether {@link #filter} has no effect but its result. If so, and if there is a {@link #filterSignature}, the scheduler also caches
    * that a node has passed, and may choose the node without calling {@code filter} in that cycle.
    *
-   * @return {@code false} by default, which is right for a Filter that leaves data in the cycle state for Score or Reserve
+   * @return {@code false} by default, which is right for a Filter that leaves data in the cycle state for Score or Reserve, unless those
+   *     compute the data again where it is missing
    */
   default boolean isFilterPure() {
     return false;

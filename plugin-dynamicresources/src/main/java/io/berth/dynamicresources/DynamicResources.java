@@ -241,7 +241,7 @@ public final class DynamicResources
     return !gates.enabled(FeatureGates.DRA_PREEMPTION);
   }
 
-  /** Lets the state know the node's devices, also if Filter did not run there in this cycle. */
+  /** Runs Filter on a node that passed by a cached result, so that the state has the node's devices. */
   private Status findDevices(CycleState state, ClaimsState claims, PodInfo pod, @Nullable NodeInfo node) {
     boolean mayBeCached = node != null && isFilterPure() && !claims.wanting().isEmpty() && claims.specialIndex() < 0;
     return mayBeCached && claims.onNode(node.name()) == null ? filter.filter(state, claims, pod, node) : Status.SUCCESS;

@@ -5,11 +5,13 @@ import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.framework.CycleState;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.resource.v1.CapacityRequirements;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceSubRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FilterSignatures {
   private static final String ALL = "All";
+  private static final Pattern LONG_EXPONENT = Pattern.compile("[eE][+-]?\\d{3}");
   private static final Object NO_CLASS = new Object();
 
   private final DeviceManager manager;
@@ -40,14 +43,14 @@ final class FilterSignatures {
     for (int i = 0; i < state.size(); i++) {
       ClaimInfo claim = state.claim(i);
       ResourceClaimSpec spec = claim.claim().getSpec();
-      if (spec == null || spec.getDevices() == null) {
+      if (spec == null || spec.getDevices() == null || spec.getDevices().getRequests().stream().anyMatch(FilterSignatures::isHuge)) {
         return null;
       }
       parts.add(spec);
       for (DeviceRequest request : spec.getDevices().getRequests()) {
         addClasses(request, parts);
-        if (asksForAll(request)) {
-          parts.add(claim.key()); // the rejection for an incomplete pool names the claim
+        if (search.pools().mayHaveUnusablePool() && asksForAll(request)) {
+          parts.add(claim.key()); // the rejection for such a pool names the claim
         }
       }
     }
@@ -58,6 +61,17 @@ final class FilterSignatures {
     return search.pools() == manager.pools()
         && manager.preemption().allocated(cycle, state.demand()) == manager.allocated()
         && state.demand().booked() == manager.claims().booked();
+  }
+
+  /** fabric8 hashes a quantity by writing out all its digits. */
+  private static boolean isHuge(DeviceRequest request) {
+    return (request.getExactly() != null && isHuge(request.getExactly().getCapacity()))
+        || request.getFirstAvailable().stream().anyMatch(alternative -> isHuge(alternative.getCapacity()));
+  }
+
+  private static boolean isHuge(@Nullable CapacityRequirements capacity) {
+    return capacity != null && capacity.getRequests() != null
+        && capacity.getRequests().values().stream().anyMatch(amount -> LONG_EXPONENT.matcher(String.valueOf(amount)).find());
   }
 
   private static boolean asksForAll(DeviceRequest request) {

@@ -17,12 +17,14 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Claims that have no allocation, from Filter to the end of PreBind, and what may come in between. */
@@ -285,6 +287,32 @@ class ClaimAllocationTest {
     assertThat(bench.plugin.reserve(bench.state, pod, "n2")).isError().hasReasons("claim allocation not found for node");
     assertThat(bench.plugin.reserve(bench.state, pod, "n1")).isSuccess();
     assertThat(bench.tracker().pendingUids()).containsExactly("uid-c");
+  }
+
+  @Test
+  void replicasThatAskForAllDevicesShareASignatureWhileEveryPoolIsUsable() {
+    bench.devices("n1", "gpu-0").claims(asking("a", "All", "1"), asking("b", "All", "1"));
+
+    assertThat(signature("a")).isNotNull().isEqualTo(signature("b"));
+  }
+
+  @Test
+  void aCapacityWithAHugeExponentHasNoSignature() {
+    bench.devices("n1", "gpu-0").claims(asking("a", "ExactCount", "1e999999999"));
+
+    assertThat(signature("a")).isNull();
+  }
+
+  private @Nullable Object signature(String claim) {
+    PodInfo user = pod(claim, claim).info();
+    assertThat(bench.preFilter(user)).isAllNodes();
+    return bench.plugin.filterSignature(bench.state, user);
+  }
+
+  private static ResourceClaim asking(String name, String mode, String memory) {
+    return claim(name).obj().edit().editSpec().editDevices().editFirstRequest().editExactly().withAllocationMode(mode)
+        .withNewCapacity().addToRequests("memory", new Quantity(memory)).endCapacity()
+        .endExactly().endRequest().endDevices().endSpec().build();
   }
 
   @Test

@@ -26,6 +26,7 @@ public final class DevicePools {
   private final Reach reach;
   private final PersistentMap<PoolId, String> problems;
   private final long sequence;
+  private final int doubtfulPools;
   private final Object version = new Object();
 
   private DevicePools(Features features, PersistentMap<PoolId, PublishedPool> pools, PersistentMap<String, PoolId> poolOfSlice,
@@ -36,14 +37,15 @@ public final class DevicePools {
     this.reach = reach;
     this.problems = rest.problems;
     this.sequence = rest.sequence;
+    this.doubtfulPools = rest.doubtfulPools;
   }
 
-  private record Rest(PersistentMap<PoolId, String> problems, long sequence) {}
+  private record Rest(PersistentMap<PoolId, String> problems, long sequence, int doubtfulPools) {}
 
   /** No slices. */
   public static DevicePools empty(Features features) {
     return new DevicePools(features, PersistentMap.empty(), PersistentMap.empty(), Reach.EMPTY,
-        new Rest(PersistentMap.empty(), 0));
+        new Rest(PersistentMap.empty(), 0, 0));
   }
 
   /** These slices, added in their order. */
@@ -80,7 +82,8 @@ public final class DevicePools {
   private DevicePools replaced(
       PoolId id, @Nullable PublishedPool old, @Nullable PublishedPool changed, PersistentMap<String, PoolId> byName) {
     String problem = changed == null ? null : changed.problem();
-    Rest rest = new Rest(problem == null ? problems.without(id) : problems.with(id, problem), sequence + 1);
+    int doubtful = doubtfulPools - (old == null || old.isSurelyUsable() ? 0 : 1) + (changed == null || changed.isSurelyUsable() ? 0 : 1);
+    Rest rest = new Rest(problem == null ? problems.without(id) : problems.with(id, problem), sequence + 1, doubtful);
     PersistentMap<PoolId, PublishedPool> all = changed == null ? pools.without(id) : pools.with(id, changed);
     return new DevicePools(features, all, byName, reach.replaced(old, changed), rest);
   }
@@ -104,6 +107,11 @@ public final class DevicePools {
   public @Nullable Set<String> nodesOf(PoolId pool) {
     PublishedPool published = pools.get(pool);
     return published == null ? Set.of() : published.reach().isShared() ? null : published.reach().own();
+  }
+
+  /** Returns whether some node may see a pool that is incomplete or invalid. */
+  public boolean mayHaveUnusablePool() {
+    return doubtfulPools > 0;
   }
 
   /** The number of slices. */

@@ -163,6 +163,11 @@ final class PublishedPool {
     return model;
   }
 
+  /** Returns whether every node sees the same complete and valid pool. */
+  boolean isSurelyUsable() {
+    return uniform && whole().isUsable();
+  }
+
   /** What is wrong with the newest generation on no node in particular; {@code null} if nothing is, or it is incomplete. */
   @Nullable String problem() {
     if (uniform) {
