@@ -48,7 +48,7 @@ final class Reservations {
   /** The evicted victims, by UID, that the watch has yet to show as terminating. */
   private final Map<String, Unconfirmed> unconfirmed = new LinkedHashMap<>();
 
-  private record Unconfirmed(PodInfo pod, Instant deadline) {}
+  private record Unconfirmed(Reservation reservation, PodInfo pod, Instant deadline) {}
 
   private static final class Reservation {
     final Reclaim reclaim;
@@ -168,9 +168,7 @@ final class Reservations {
       if (retryAfter.isEmpty()) {
         evicted(reservation, victim);
       } else if (attempt == EVICTION_ATTEMPTS) {
-        failedVictims.put(victim.pod().uid(), victim.pod());
-        planned.setVictim(victim.pod(), false);
-        close(reservation, "");
+        evictionFailed(reservation, victim.pod());
       } else {
         Duration pause = Collections.max(List.of(retryAfter.get(), Duration.ofSeconds(1L << (attempt - 1))));
         handle.timers().schedule(pause, () -> handle.schedulingExecutor().execute(() -> evict(reservation, victim, attempt + 1)));
@@ -191,7 +189,7 @@ final class Reservations {
     if (stored == null || stored.nodeName().isEmpty()) {
       planned.setVictim(victim.pod(), false);
     } else {
-      unconfirmed.put(victim.pod().uid(), new Unconfirmed(victim.pod(), reservation.handle.timers().now().plus(PATIENCE)));
+      unconfirmed.put(victim.pod().uid(), new Unconfirmed(reservation, victim.pod(), reservation.handle.timers().now().plus(PATIENCE)));
     }
     ticker.request();
   }
@@ -206,12 +204,8 @@ final class Reservations {
   /** Stops counting on pods that do not begin or finish to terminate, and closes the reservations that have become useless. */
   void review(Instant now) {
     failedVictims.values().removeIf(pod -> queues.counted(pod) == null);
-    for (Unconfirmed victim : List.copyOf(unconfirmed.values())) {
-      if (!planned.isVictim(victim.pod.uid(), victim.pod.nodeName()) || hasPassed(victim.deadline, now)) {
-        planned.setVictim(victim.pod, false);
-        unconfirmed.remove(victim.pod.uid());
-      }
-    }
+    unconfirmed.values().removeIf(victim -> !planned.isVictim(victim.pod.uid(), victim.pod.nodeName()));
+    unconfirmed.values().stream().filter(victim -> hasPassed(victim.deadline, now)).toList().forEach(this::giveUp);
     for (PodInfo pod : planned.leaving()) {
       RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp())
           .filter(end -> hasPassed(end.plus(PATIENCE), now)).ifPresent(end -> planned.setInactive(pod, false));
@@ -228,6 +222,19 @@ final class Reservations {
         close(reservation, "");
       }
     }
+  }
+
+  private void giveUp(Unconfirmed victim) {
+    Reclaim reclaim = victim.reservation.reclaim;
+    unconfirmed.remove(victim.pod.uid());
+    victim.reservation.handle.runner().runNominationExtensionsVictimsSpared(reclaim.pod(), reclaim.node(), List.of(victim.pod));
+    evictionFailed(victim.reservation, victim.pod);
+  }
+
+  private void evictionFailed(Reservation reservation, PodInfo victim) {
+    failedVictims.put(victim.uid(), victim);
+    planned.setVictim(victim, false);
+    close(reservation, "");
   }
 
   private boolean hasExpired(Reservation reservation, Set<String> emptyingNodes, Instant now) {

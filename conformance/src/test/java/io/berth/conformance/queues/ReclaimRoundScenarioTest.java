@@ -64,8 +64,8 @@ final class ReclaimRoundScenarioTest {
   }
 
   @Test
-  void aVictimThatIsReportedGoneButKeepsRunningIsEvictedAgain() {
-    withTwoVictims(WriteFault.conflicting().atMost(1)).after(Duration.ofMinutes(1)).then(placed("b", 1)).then(placed("a", 1)).run();
+  void anotherVictimIsChosenIfOneIsReportedGoneButKeepsRunning() {
+    withTwoVictims(WriteFault.conflicting().when(request -> request.name().equals("b1"))).then(evicted("b0")).then(placed("a", 1)).run();
   }
 
   @Test
