@@ -181,6 +181,13 @@ class HeldPodsScenarioTest {
   }
 
   @Test
+  void anEarlierUnschedulableIsReplacedAtOnceWhenAQuotaRejectsThePod() {
+    start(new PodBuilder(pod("p").obj()).editOrNewStatus().addNewCondition().withType("PodScheduled").withStatus("False")
+        .withReason("Unschedulable").endCondition().endStatus().build(), new LateQuota("Quota", new AtomicReference<>(Status.SUCCESS)));
+    assertThat(conditions()).singleElement().asString().startsWith("SchedulingHeld: ");
+  }
+
+  @Test
   void shortHoldLeavesNoConditionAndNoTimer() {
     start(quota());
     harness.given(pod("q").obj()).advance(ofSeconds(4)).without(harness.cluster.pod("q"));

@@ -75,7 +75,9 @@ final class FailureHandler {
     context
         .cluster()
         .event(pod, null, EventNote.warning("FailedScheduling", "Scheduling", failure.message(), attempt.profile().name()));
-    if (held) {
+    if (held && PodStatusWriter.hasReason(pod, UNSCHEDULABLE)) { // an autoscaler would add nodes for the outdated reason
+      statuses.notScheduled(pod, PodStatusWriter.HELD, failure.message(), nominating);
+    } else if (held) {
       statuses.nominated(pod, nominating); // the condition follows if the hold lasts
     } else {
       statuses.notScheduled(pod, failure.unschedulable() ? UNSCHEDULABLE : SCHEDULER_ERROR, failure.message(), nominating);

@@ -40,13 +40,18 @@ final class PodStatusWriter {
   void notScheduled(PodInfo pod, String reason, String message, NominatingInfo nominating) {
     PodCondition old = condition(pod.pod());
     boolean sameStatus = old != null && "False".equals(old.getStatus());
-    String last = lastReasons.replace(pod.uid(), reason);
+    String last = reason.equals(HELD) ? lastReasons.put(pod.uid(), reason) : lastReasons.replace(pod.uid(), reason);
     boolean changed = HELD.equals(last) || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
     String nomination = nomination(pod, nominating);
     if (!changed && nomination == null) {
       return;
     }
     patches.write(pod, new PodStatusPatch(changed ? List.of(newCondition(pod, reason, message)) : List.of(), nomination));
+  }
+
+  static boolean hasReason(PodInfo pod, String reason) {
+    PodCondition condition = condition(pod.pod());
+    return condition != null && reason.equals(condition.getReason());
   }
 
   /** Writes that a plugin holds the pod. */
