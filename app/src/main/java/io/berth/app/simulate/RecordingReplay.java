@@ -61,6 +61,7 @@ final class RecordingReplay implements RecordingPlayer.Listener {
         while (parts.hasNext()) { // fails where the damage is, without the wait for a replay
           parts.next();
         }
+        throw new IOException("it changed while it was read");
       }
       return replay.play(parts, problems);
     } catch (UnreadableRecordingException e) {
@@ -80,7 +81,7 @@ final class RecordingReplay implements RecordingPlayer.Listener {
     for (boolean first = true; parts.hasNext(); first = false) {
       Recording part = parts.next();
       try {
-        player.append(part);
+        player.continueWith(part);
       } catch (IllegalArgumentException e) {
         problems.error(new Problem(null, "--replay", "", String.valueOf(e.getMessage()), "use the version of the plugin that recorded it"));
         return null;
@@ -90,7 +91,9 @@ final class RecordingReplay implements RecordingPlayer.Listener {
       if (first) {
         world.start();
       }
-      player.playSoFar(world.time(), this);
+      if (parts.hasNext()) {
+        player.playPart(world.time(), this);
+      }
     }
     player.play(world.time(), this);
     world.check();

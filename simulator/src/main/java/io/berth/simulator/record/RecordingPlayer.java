@@ -12,11 +12,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -40,15 +37,14 @@ public final class RecordingPlayer {
   private static final String SCHEDULED = "PodScheduled";
 
   private final List<ResourceKind<?>> pluginKinds;
-  private final Deque<HasMetadata> initial = new ArrayDeque<>();
-  private final Deque<Change> changes = new ArrayDeque<>();
   private final InMemoryCluster cluster;
   private final Mode mode;
   private final Predicate<Pod> served;
   private final ClaimReplay claims;
   private final Set<String> ours = new LinkedHashSet<>();
   private final Set<String> boundThen = new LinkedHashSet<>();
-  private Duration length = Duration.ZERO;
+  private Recording recording;
+  /** Set from the first part to the end of a replay. */
   private @Nullable Instant start;
 
   /** Who places the pods that the recorded scheduler placed. */
@@ -96,24 +92,22 @@ public final class RecordingPlayer {
     this.mode = mode;
     this.served = served;
     this.claims = new ClaimReplay(cluster);
-    append(recording);
+    this.recording = TypedObjects.of(recording, pluginKinds);
   }
 
   /**
-   * Adds the next part of a recording that is {@linkplain RecordingReader#inParts read in parts}.
+   * Replaces the recording by its next part, if it is {@linkplain RecordingReader#inParts read in parts}. Call {@link #playPart} for each
+   * part, and {@link #play} instead for the last.
    *
    * @throws IllegalArgumentException if a recorded object does not fit the class of its kind
    */
-  public void append(Recording part) {
-    Recording typed = TypedObjects.of(part, pluginKinds);
-    initial.addAll(typed.initial());
-    changes.addAll(typed.changes());
-    length = typed.length();
+  public void continueWith(Recording part) {
+    recording = TypedObjects.of(part, pluginKinds);
   }
 
   /** Creates what was there at the start. */
   public void prepare(Listener listener) {
-    for (HasMetadata object = initial.poll(); object != null; object = initial.poll()) {
+    for (HasMetadata object : recording.initial()) {
       add(object, listener);
       if (object instanceof ResourceClaim claim) {
         claims.known(claim);
@@ -121,12 +115,12 @@ public final class RecordingPlayer {
     }
   }
 
-  /** Plays the parts that have been appended, and leaves the replay open for more. {@link #play} ends it. */
-  public void playSoFar(VirtualTime time, Listener listener) {
+  /** Plays the changes of the current part, and leaves the replay open for the next. */
+  public void playPart(VirtualTime time, Listener listener) {
     playChanges(time, time::runUntil, listener);
   }
 
-  /** Plays the whole recording from now on, or the rest of it after {@link #playSoFar}. */
+  /** Plays the whole recording from now on, or the last part after {@link #playPart}. */
   public void play(VirtualTime time, Listener listener) {
     play(time, time::runUntil, listener);
   }
@@ -138,7 +132,8 @@ public final class RecordingPlayer {
    */
   public void play(Timers timers, Consumer<Instant> goTo, Listener listener) {
     playChanges(timers, goTo, listener);
-    goTo.accept(start(timers).plus(length));
+    goTo.accept(start(timers).plus(recording.length()));
+    start = null;
     for (String key : List.copyOf(ours)) {
       end(cluster.get(ResourceKind.PODS, key.substring(0, key.indexOf('/')), key.substring(key.indexOf('/') + 1)), listener);
     }
@@ -152,7 +147,7 @@ public final class RecordingPlayer {
   }
 
   private void playChanges(Timers timers, Consumer<Instant> goTo, Listener listener) {
-    for (Change change = changes.poll(); change != null; change = changes.poll()) {
+    for (Change change : recording.changes()) {
       Instant at = start(timers).plus(change.at());
       if (at.isAfter(timers.now())) {
         goTo.accept(at);
