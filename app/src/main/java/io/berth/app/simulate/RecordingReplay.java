@@ -6,6 +6,7 @@ import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.simulate.ReplayReport.ReplayedPod;
+import io.berth.framework.PodWait;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.Explanation.NodeExplanation;
 import io.berth.scheduler.NodeRanking;
@@ -159,7 +160,8 @@ final class RecordingReplay implements RecordingPlayer.Listener {
       comparison.why = explanation == null || explanation.message() == null ? "" : explanation.message();
     }
     if (comparison.now.isEmpty() && comparison.why.isEmpty()) {
-      comparison.why = PendingReasons.conditionMessage(pod);
+      String condition = PendingReasons.conditionMessage(pod); // a hold is written only after 5 s
+      comparison.why = condition.isEmpty() ? world.holdOf(key(pod)).map(PodWait::message).orElse("") : condition;
     }
   }
 

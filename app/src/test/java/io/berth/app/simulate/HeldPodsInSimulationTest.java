@@ -79,4 +79,19 @@ class HeldPodsInSimulationTest {
             "default/b\n  is held in Permit by Holder: ticket 7 is open",
             "default/c\n  is held in PreBind by Holder: its preBind call has not completed");
   }
+
+  @Test
+  void aReplayNamesAHoldThatIsTooYoungForACondition() throws IOException {
+    String node = "{apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {pods: 9}}}";
+    Path input = Files.writeString(folder.resolve("in.yaml"), node + POD.formatted("a"));
+    String recording = folder.resolve("r.berth").toString();
+    Berth berth = Berth.command().plugin("Holder", Holder::new);
+    var ignored = new PrintWriter(new StringWriter());
+    assertThat(berth.execute(ignored, ignored, "record", input.toString(), "--out", recording)).isZero();
+    var out = new StringWriter();
+
+    berth.execute(new PrintWriter(out), ignored, "simulate", "--replay", recording);
+
+    assertThat(out.toString()).contains("held in PreEnqueue by Holder: team web is full");
+  }
 }
