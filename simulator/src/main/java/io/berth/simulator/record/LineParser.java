@@ -1,27 +1,27 @@
 package io.berth.simulator.record;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.databind.DeserializationContext;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.deser.jdk.StringDeserializer;
-import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
-/** Parses the lines of one recording. Its objects share equal strings, since most of each is repeated from an earlier line. */
+/** Parses the lines of one recording. */
 final class LineParser {
-  private final ObjectMapper mapper =
-      RecordedKind.Json.MAPPER.rebuild().addModule(new SimpleModule().addDeserializer(String.class, new SharedStrings())).build();
+  private final JsonFactory json = new JsonFactory();
+  private final ModelReader values = new ModelReader();
 
   /**
-   * Returns the fields of a line, or {@code null} if it is not a JSON object. The field {@code object} is a model object if it is valid and
-   * follows the name of a built-in kind, as in every line that Berth writes. Otherwise it is a tree.
+   * Returns the fields of a line, or {@code null} if it is not a JSON object. The field {@code object} is a model object if it has the plain
+   * form and follows the name of a built-in kind, as in most lines that Berth writes. Otherwise it is a tree.
    */
   @Nullable Map<?, ?> parse(String line) {
-    try (JsonParser parser = mapper.createParser(line)) {
+    try (JsonParser parser = json.createParser(ObjectReadContext.empty(), line)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return null;
       }
@@ -29,9 +29,8 @@ final class LineParser {
       Object value = null;
       for (String name = parser.nextName(); name != null; name = parser.nextName()) {
         RecordedKind<?> recorded = name.equals("object") && value instanceof String kind ? RecordedKind.of(kind).orElse(null) : null;
-        Class<?> type = recorded == null ? Object.class : recorded.kind().type();
         parser.nextToken();
-        value = parser.readValueAs(type);
+        value = recorded == null ? plainValue(parser) : values.read(parser, recorded.kind().type());
         fields.put(name, value);
       }
       return parser.nextToken() == null ? fields : null;
@@ -40,20 +39,24 @@ final class LineParser {
     }
   }
 
-  private @Nullable Map<?, ?> tree(String line) {
-    try {
-      return mapper.readValue(line, Map.class);
-    } catch (JacksonException e) {
-      return null;
+  /** Reads a number, a truth value, a text or a list of texts. */
+  private Object plainValue(JsonParser parser) {
+    if (!parser.hasToken(JsonToken.START_ARRAY)) {
+      JsonToken token = parser.currentToken();
+      return values.read(parser, token.isNumeric() ? Long.class : token.isBoolean() ? Boolean.class : String.class);
     }
+    List<Object> texts = new ArrayList<>();
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      texts.add(values.read(parser, String.class));
+    }
+    return texts;
   }
 
-  private static final class SharedStrings extends StringDeserializer {
-    private final Map<String, String> known = new HashMap<>();
-
-    @Override
-    public String deserialize(JsonParser parser, DeserializationContext context) {
-      return known.computeIfAbsent(super.deserialize(parser, context), text -> text);
+  private static @Nullable Map<?, ?> tree(String line) {
+    try {
+      return RecordedKind.Json.MAPPER.readValue(line, Map.class);
+    } catch (JacksonException e) {
+      return null;
     }
   }
 }

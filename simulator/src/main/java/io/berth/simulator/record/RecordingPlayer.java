@@ -8,6 +8,7 @@ import io.berth.simulator.internal.Beans;
 import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -217,7 +218,17 @@ public final class RecordingPlayer {
     if (isFinished(recorded)) {
       end(there, listener);
     }
-    update(mode == Mode.DECIDE ? ours(recorded, there) : recorded, there, listener);
+    Pod next = mode == Mode.DECIDE ? ours(recorded, there) : recorded;
+    if (mode == Mode.FOLLOW || !isStored(next, there)) { // most recorded updates were the scheduler's, and leave nothing to do
+      update(next, there, listener);
+    }
+  }
+
+  private static boolean isStored(Pod pod, Pod there) {
+    ObjectMeta metadata = Beans.shallow(pod.getMetadata());
+    metadata.setResourceVersion(there.getMetadata().getResourceVersion());
+    metadata.setGeneration(there.getMetadata().getGeneration());
+    return pod.getStatus().equals(there.getStatus()) && metadata.equals(there.getMetadata()) && pod.getSpec().equals(there.getSpec());
   }
 
   private void update(HasMetadata object, HasMetadata there, Listener listener) {
