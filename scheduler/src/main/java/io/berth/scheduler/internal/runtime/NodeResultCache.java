@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeResultCache implements NodeChanges.Listener {
   /** A pod uses one table for Filter and one for each Score plugin. A table takes 20 bytes a node. */
-  private static final int MAX_TABLES = 64;
+  private static final int MAX_ENTRIES = 1_000_000;
+  private static final int FEWEST_TABLES = 64;
+  private static final int MOST_TABLES = 1024;
 
-  private final Map<Key, Table> tables = new LinkedHashMap<>(MAX_TABLES, 0.75f, true);
+  private final Map<Key, Table> tables = new LinkedHashMap<>(FEWEST_TABLES, 0.75f, true);
   private ClusterSnapshot snapshot = ClusterSnapshot.EMPTY;
   private NodeInfo[] observed = new NodeInfo[0];
   private long[] changedAt = new long[0];
@@ -39,6 +41,9 @@ public final class NodeResultCache implements NodeChanges.Listener {
     if (!current.hasOrderOf(snapshot)) {
       observed = new NodeInfo[current.nodes().size()];
       changedAt = new long[observed.length];
+      while (tables.size() > maxTables()) {
+        evictLeastRecentlyUsed();
+      }
     }
     snapshot = current;
   }
@@ -70,13 +75,17 @@ public final class NodeResultCache implements NodeChanges.Listener {
     Key key = new Key(owner, signature);
     Table table = tables.get(key);
     if (table == null) {
-      table = tables.size() < MAX_TABLES ? new Table() : evictLeastRecentlyUsed();
+      table = tables.size() < maxTables() ? new Table() : evictLeastRecentlyUsed();
       table.validFrom = ++clock;
       tables.put(key, table);
     }
     table.validFrom = Math.max(table.validFrom, allChangedAt);
     table.ensureCapacity(observed.length);
     return table;
+  }
+
+  private int maxTables() {
+    return Math.max(FEWEST_TABLES, Math.min(MOST_TABLES, MAX_ENTRIES / Math.max(1, observed.length)));
   }
 
   private Table evictLeastRecentlyUsed() {
