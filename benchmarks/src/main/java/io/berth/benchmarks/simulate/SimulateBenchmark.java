@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** The command behind {@code benchmarks/simulate}. */
 public final class SimulateBenchmark {
   private static final List<String> NAMES = List.of("apply", "dump", "place", "script", "claims");
-  private static final int REPLAYS = 7;
+  private static final int REPLAYS = 15;
   private static final int STARTS = 31;
   private static final Pattern PEAK_KIB = Pattern.compile("VmHWM:\\s*(\\d+)");
 
@@ -111,16 +111,16 @@ public final class SimulateBenchmark {
       return;
     }
     var traced = new Inputs.Case("simulation", List.of("--trace-format", "openb", trace), " failed\n");
-    double simulation = Double.MAX_VALUE;
-    double decide = Double.MAX_VALUE;
-    double follow = Double.MAX_VALUE;
-    for (int round = 0; round < REPLAYS; round++) { // other work on the machine only adds time, so the fastest runs are compared
-      decide = Math.min(decide, run(Inputs.replay(file, "decide")).seconds);
-      simulation = Math.min(simulation, run(traced).seconds);
-      follow = Math.min(follow, run(Inputs.replay(file, "follow")).seconds);
+    double[] decide = new double[REPLAYS];
+    double[] follow = new double[REPLAYS];
+    for (int round = 0; round < REPLAYS; round++) { // the machine's speed drifts, so each replay is compared with its neighbour
+      decide[round] = run(Inputs.replay(file, "decide")).seconds;
+      double simulation = run(traced).seconds;
+      decide[round] /= simulation;
+      follow[round] = run(Inputs.replay(file, "follow")).seconds / simulation;
     }
-    check("times the simulation's time to decide", decide / simulation, 1);
-    check("times the simulation's time to follow", follow / simulation, 1);
+    check("times the simulation's time to decide", median(decide), 1);
+    check("times the simulation's time to follow", median(follow), 1);
   }
 
   private void compare(Cost tenth, Cost whole) {

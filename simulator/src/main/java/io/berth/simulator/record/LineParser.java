@@ -1,5 +1,6 @@
 package io.berth.simulator.record;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ final class LineParser {
    * Returns the fields of a line, or {@code null} if it is not a JSON object. The field {@code object} is a model object if it has the plain
    * form and follows the name of a built-in kind, as in most lines that Berth writes. Otherwise it is a tree.
    */
-  @Nullable Map<?, ?> parse(String line) {
+  @Nullable Map<?, ?> parse(byte[] line) {
     try (JsonParser parser = json.createParser(ObjectReadContext.empty(), line)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return null;
@@ -52,9 +53,9 @@ final class LineParser {
     return texts;
   }
 
-  private static @Nullable Map<?, ?> tree(String line) {
+  private static @Nullable Map<?, ?> tree(byte[] line) {
     try {
-      return RecordedKind.Json.MAPPER.readValue(line, Map.class);
+      return RecordedKind.Json.MAPPER.readValue(new String(line, StandardCharsets.UTF_8), Map.class);
     } catch (JacksonException e) {
       return null;
     }

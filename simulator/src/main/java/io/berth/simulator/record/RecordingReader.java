@@ -4,13 +4,10 @@ import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -39,7 +36,7 @@ public final class RecordingReader {
   private final List<HasMetadata> initial = new ArrayList<>();
   private final List<Change> changes = new ArrayList<>();
   private List<?> declaredKinds = List.of();
-  private @Nullable BufferedReader text;
+  private @Nullable ByteLines text;
   private Instant start = Instant.EPOCH;
   private boolean anonymised;
   private boolean ended;
@@ -107,7 +104,7 @@ public final class RecordingReader {
     }
     try {
       if (text == null) {
-        text = new BufferedReader(new InputStreamReader(new UpToTheCut(new GZIPInputStream(source)), StandardCharsets.UTF_8));
+        text = new ByteLines(new UpToTheCut(new GZIPInputStream(source)));
         readHeader(text);
       }
       return readPart(text);
@@ -138,8 +135,8 @@ public final class RecordingReader {
     }
   }
 
-  private void readHeader(BufferedReader in) throws IOException, UnreadableRecordingException {
-    String first = in.readLine();
+  private void readHeader(ByteLines in) throws IOException, UnreadableRecordingException {
+    byte[] first = in.next();
     Map<?, ?> header = first == null ? null : parser.parse(first);
     if (header == null || !(header.get("berthRecording") instanceof Number version)) {
       throw new UnreadableRecordingException(NO_RECORDING + ": its first line is no header");
@@ -154,16 +151,16 @@ public final class RecordingReader {
     anonymised = Boolean.TRUE.equals(header.get("anonymised"));
   }
 
-  private Recording readPart(BufferedReader in) throws IOException, UnreadableRecordingException {
+  private Recording readPart(ByteLines in) throws IOException, UnreadableRecordingException {
     initial.clear();
     changes.clear();
     while (!ended && changes.size() < changesPerPart) {
-      String line = in.readLine();
+      byte[] line = in.next();
       if (line == null) {
         throw truncated();
       }
       ended = read(line);
-      if (ended && in.readLine() != null) {
+      if (ended && in.next() != null) {
         throw damaged("is the last one, and more follows");
       }
       if (ended && cut) {
@@ -188,7 +185,7 @@ public final class RecordingReader {
   }
 
   /** Reads a line, and returns whether it is the last one. */
-  private boolean read(String line) throws UnreadableRecordingException {
+  private boolean read(byte[] line) throws UnreadableRecordingException {
     Map<?, ?> tree = parser.parse(line);
     if (tree == null) {
       throw damaged("is no JSON object");

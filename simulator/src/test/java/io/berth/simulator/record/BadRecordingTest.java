@@ -83,6 +83,16 @@ class BadRecordingTest {
   }
 
   @Test
+  void longLinesCarriageReturnsAndALastLineWithoutItsEndAreRead() throws Exception {
+    String name = "\u00e4".repeat(100_000);
+    String text = HEADER + namespaces(3).replace("n1", name) + "{\"at\":900,\"end\":4}";
+
+    Recording recording = RecordingReader.read(new ByteArrayInputStream(zipped(text.replace("\n", "\r\n"))));
+
+    assertThat(recording.changes()).extracting(change -> change.object().getMetadata().getName()).containsExactly("n0", name, "n2");
+  }
+
+  @Test
   void damageIsFoundInThePartThatHasIt() throws Exception {
     RecordingReader reader = RecordingReader.inParts(new ByteArrayInputStream(zipped(HEADER + namespaces(200) + "x\n")));
 

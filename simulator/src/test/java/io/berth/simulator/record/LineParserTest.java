@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The parser's own reading of model objects equals that of the object mapper, to which it leaves everything unusual. */
 class LineParserTest {
   private final LineParser parser = new LineParser();
+
+  private @Nullable Map<?, ?> parse(String line) {
+    return parser.parse(line.getBytes(StandardCharsets.UTF_8));
+  }
 
   private static List<String> releasedLines() throws IOException {
     List<String> lines = new ArrayList<>();
@@ -37,7 +42,7 @@ class LineParserTest {
   void objectsOfReleasedRecordingsEqualThoseOfTheMapper() throws IOException {
     int compared = 0;
     for (String line : releasedLines()) {
-      Map<?, ?> fields = parser.parse(line);
+      Map<?, ?> fields = parse(line);
       assertThat(fields).as(line).isNotNull();
       if (fields.get("object") instanceof HasMetadata object) {
         Object tree = RecordedKind.Json.MAPPER.readValue(line, Map.class).get("object");
@@ -52,7 +57,7 @@ class LineParserTest {
   @ValueSource(strings = {"\"nodeName\":null", "\"podNetwork\":\"Isolated\"", "\"priority\":\"7\"", "\"priority\":4294967296",
       "\"overhead\":{\"cpu\":1}", "\"containers\":{}", "\"hostNetwork\":\"true\"", "\"additionalProperties\":{}"})
   void anObjectThatIsNotInPlainFormIsLeftAsATree(String field) {
-    Map<?, ?> fields = parser.parse("{\"initial\":\"pods.v1\",\"object\":{\"spec\":{" + field + "}}}");
+    Map<?, ?> fields = parse("{\"initial\":\"pods.v1\",\"object\":{\"spec\":{" + field + "}}}");
 
     assertThat(fields).isNotNull();
     assertThat(fields.get("object")).isInstanceOf(Map.class);
