@@ -9,12 +9,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** Parses the lines of one recording. */
 final class LineParser {
-  private final JsonFactory json = new JsonFactory();
   private final ModelReader values = new ModelReader();
 
   /**
@@ -22,7 +19,7 @@ final class LineParser {
    * form and follows the name of a built-in kind, as in most lines that Berth writes. Otherwise it is a tree.
    */
   @Nullable Map<?, ?> parse(byte[] line) {
-    try (JsonParser parser = json.createParser(ObjectReadContext.empty(), line)) {
+    try (JsonParser parser = values.open(line)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return null;
       }

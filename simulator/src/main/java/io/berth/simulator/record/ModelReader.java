@@ -9,28 +9,75 @@ import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Reads model objects in the plain form that Berth records. It looks only at the fields that occur, whereas an object mapper first
- * inspects every class that a pod could contain, which delays the start of a replay. Equal strings are shared. Not thread-safe.
+ * inspects every class that a pod could contain, which delays the start of a replay. Repeated values are shared. Not thread-safe.
  */
 final class ModelReader {
   private static final int REMEMBERED_STRINGS = 4096;
 
+  private final JsonFactory json = JsonFactory.builder().disable(JsonFactory.Feature.CHARSET_DETECTION).build();
   private final Map<Type, ValueReader> readers = new HashMap<>();
   private final Map<String, String> strings = new HashMap<>();
+  private byte[] line = new byte[0];
 
   private interface ValueReader {
     Object read(JsonParser parser) throws ReflectiveOperationException;
   }
 
   private record Property(Field field, ValueReader reader) {}
+
+  /** Returns the previous object or list for the same text. A line mostly repeats an earlier version of its object, or a sibling. */
+  private final class Repeating implements ValueReader {
+    private final ValueReader reader;
+    private byte[] source = new byte[0];
+    private int from;
+    private int to;
+    private @Nullable Object previous;
+
+    Repeating(ValueReader reader) {
+      this.reader = reader;
+    }
+
+    @Override
+    public Object read(JsonParser parser) throws ReflectiveOperationException {
+      if (!parser.currentToken().isStructStart()) {
+        return reader.read(parser);
+      }
+      int start = offset(parser);
+      if (previous != null && Arrays.equals(source, from, to, line, start, Math.min(line.length, start + to - from))) {
+        parser.skipChildren();
+        return previous;
+      }
+      Object value = reader.read(parser);
+      previous = value;
+      source = line;
+      from = start;
+      to = offset(parser) + 1;
+      return value;
+    }
+
+    private static int offset(JsonParser parser) {
+      return (int) parser.currentTokenLocation().getByteOffset();
+    }
+  }
+
+  /** Returns a parser of the next line, for {@link #read}. */
+  JsonParser open(byte[] text) {
+    line = text;
+    return json.createParser(ObjectReadContext.empty(), text);
+  }
 
   /**
    * Reads the value at the parser's current token.
@@ -118,7 +165,7 @@ final class ModelReader {
   private Property property(Class<?> type, String name) throws ReflectiveOperationException {
     Field field = type.getDeclaredField(name);
     field.setAccessible(true);
-    return new Property(field, readerOf(field.getGenericType()));
+    return new Property(field, new Repeating(readerOf(field.getGenericType())));
   }
 
   private String text(JsonParser parser) {

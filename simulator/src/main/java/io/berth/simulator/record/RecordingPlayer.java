@@ -8,15 +8,17 @@ import io.berth.simulator.internal.Beans;
 import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -42,7 +44,8 @@ public final class RecordingPlayer {
   private final Mode mode;
   private final Predicate<Pod> served;
   private final ClaimReplay claims;
-  private final Set<String> ours = new LinkedHashSet<>();
+  /** The pods that the scheduler places, each in its latest recorded version. */
+  private final Map<String, Pod> ours = new LinkedHashMap<>();
   private final Set<String> boundThen = new LinkedHashSet<>();
   private Recording recording;
   /** Set from the first part to the end of a replay. */
@@ -135,7 +138,7 @@ public final class RecordingPlayer {
     playChanges(timers, goTo, listener);
     goTo.accept(start(timers).plus(recording.length()));
     start = null;
-    for (String key : List.copyOf(ours)) {
+    for (String key : List.copyOf(ours.keySet())) {
       end(cluster.get(ResourceKind.PODS, key.substring(0, key.indexOf('/')), key.substring(key.indexOf('/') + 1)), listener);
     }
   }
@@ -175,7 +178,7 @@ public final class RecordingPlayer {
     } else if (!there.getMetadata().getUid().equals(object.getMetadata().getUid())) {
       remove(there, listener);
       add(object, listener);
-    } else if (object instanceof Pod pod && ours.contains(key(pod))) {
+    } else if (object instanceof Pod pod && ours.containsKey(key(pod))) {
       updateOurs(pod, settle, listener);
     } else {
       update(object, there, listener);
@@ -187,7 +190,7 @@ public final class RecordingPlayer {
       cluster.create(object);
       return;
     }
-    ours.add(key(pod));
+    ours.put(key(pod), pod);
     Pod created = cluster.create(mode == Mode.DECIDE ? ours(pod, null) : pod);
     if (pod.getMetadata().getDeletionTimestamp() == null) {
       listener.waits(created);
@@ -203,13 +206,14 @@ public final class RecordingPlayer {
   }
 
   private void end(@Nullable Pod pod, Listener listener) {
-    if (pod != null && ours.remove(key(pod))) {
+    if (pod != null && ours.remove(key(pod)) != null) {
       listener.ends(pod);
     }
   }
 
   private void updateOurs(Pod recorded, Runnable settle, Listener listener) {
     String key = key(recorded);
+    Pod previous = Objects.requireNonNull(ours.put(key, recorded));
     if (!nodeName(recorded).isEmpty() && boundThen.add(key)) {
       settle.run();
       listener.wasBound(Objects.requireNonNull(cluster.get(recorded)), nodeName(recorded));
@@ -218,17 +222,20 @@ public final class RecordingPlayer {
     if (isFinished(recorded)) {
       end(there, listener);
     }
-    Pod next = mode == Mode.DECIDE ? ours(recorded, there) : recorded;
-    if (mode == Mode.FOLLOW || !isStored(next, there)) { // most recorded updates were the scheduler's, and leave nothing to do
-      update(next, there, listener);
+    if (mode == Mode.FOLLOW) {
+      update(recorded, there, listener);
+    } else if (!isSameExceptNodeAndStatus(previous, recorded) || !status(recorded, there).equals(there.getStatus())) {
+      update(ours(recorded, there), there, listener); // most updates were the recorded scheduler's, and leave nothing to do
     }
   }
 
-  private static boolean isStored(Pod pod, Pod there) {
-    ObjectMeta metadata = Beans.shallow(pod.getMetadata());
-    metadata.setResourceVersion(there.getMetadata().getResourceVersion());
-    metadata.setGeneration(there.getMetadata().getGeneration());
-    return pod.getStatus().equals(there.getStatus()) && metadata.equals(there.getMetadata()) && pod.getSpec().equals(there.getSpec());
+  private static boolean isSameExceptNodeAndStatus(Pod previous, Pod pod) {
+    PodSpec spec = pod.getSpec();
+    if (!nodeName(pod).equals(nodeName(previous))) {
+      spec = Beans.shallow(spec);
+      spec.setNodeName(previous.getSpec().getNodeName());
+    }
+    return pod.getMetadata().equals(previous.getMetadata()) && spec.equals(previous.getSpec());
   }
 
   private void update(HasMetadata object, HasMetadata there, Listener listener) {
@@ -248,8 +255,12 @@ public final class RecordingPlayer {
     pod.setSpec(Beans.shallow(recorded.getSpec()));
     String node = there == null ? "" : nodeName(there);
     pod.getSpec().setNodeName(node.isEmpty() ? null : node);
-    PodStatus status = pod.getStatus() == null ? new PodStatus() : Beans.shallow(pod.getStatus());
-    pod.setStatus(status);
+    pod.setStatus(status(recorded, there));
+    return pod;
+  }
+
+  private static PodStatus status(Pod recorded, @Nullable Pod there) {
+    PodStatus status = recorded.getStatus() == null ? new PodStatus() : Beans.shallow(recorded.getStatus());
     List<PodCondition> conditions = new ArrayList<>(status.getConditions());
     conditions.removeIf(condition -> SCHEDULED.equals(condition.getType()));
     PodStatus known = there == null ? null : there.getStatus();
@@ -258,11 +269,11 @@ public final class RecordingPlayer {
     }
     status.setConditions(conditions);
     status.setNominatedNodeName(known == null ? null : known.getNominatedNodeName());
-    if (!isFinished(recorded) && (node.isEmpty() || nodeName(recorded).isEmpty())) {
+    if (!isFinished(recorded) && (there == null || nodeName(there).isEmpty() || nodeName(recorded).isEmpty())) {
       status.setPhase("Pending"); // nothing can have started it
       status.setStartTime(null);
     }
-    return pod;
+    return status;
   }
 
   private static String key(Pod pod) {

@@ -1,5 +1,6 @@
 package io.berth.simulator.record;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -51,6 +52,21 @@ class LineParserTest {
       }
     }
     assertThat(compared).isGreaterThan(100);
+  }
+
+  @Test
+  void aValueIsSharedOnlyIfItsTextIsTheSame() {
+    String line = "{\"initial\":\"pods.v1\",\"object\":{\"metadata\":{\"name\":\"%s\",\"labels\":{%s}}}}";
+    Map<String, String> first = labels(line.formatted("\u00e4", "\"a\":\"1\""));
+
+    assertThat(labels(line.formatted("longer", "\"a\":\"1\""))).isSameAs(first);
+    assertThat(labels(line.formatted("b", "\"a\":\"1\",\"b\":\"2\""))).isEqualTo(Map.of("a", "1", "b", "2"));
+    assertThat(labels(line.formatted("b", "\"a\":\"1\",\"b\":\"3\""))).isEqualTo(Map.of("a", "1", "b", "3"));
+    assertThat(labels(line.formatted("b", ""))).isEmpty();
+  }
+
+  private Map<String, String> labels(String line) {
+    return ((HasMetadata) requireNonNull(parse(line)).get("object")).getMetadata().getLabels();
   }
 
   @ParameterizedTest
