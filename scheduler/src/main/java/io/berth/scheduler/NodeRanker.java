@@ -5,6 +5,8 @@ import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
+import io.berth.scheduler.internal.runtime.FeasibleNodes;
+import io.berth.scheduler.internal.runtime.NodeResultCache;
 import io.berth.scheduler.internal.runtime.NodeScores;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import java.util.HashMap;
@@ -15,10 +17,12 @@ import java.util.Set;
 /** Filters and scores all nodes for a pending pod, without metrics or random numbers. Confined to the scheduling thread. */
 final class NodeRanker {
   private final EngineParts parts;
+  private final NodeResultCache cache;
   private final Map<String, ProfileRunner> quietRunners = new HashMap<>();
 
   NodeRanker(EngineParts parts) {
     this.parts = parts;
+    this.cache = new NodeResultCache(parts.nodeChanges());
   }
 
   NodeRanking rank(ProfileRunner runner, PodInfo pod, ClusterSnapshot snapshot) {
@@ -37,6 +41,16 @@ final class NodeRanker {
     }
     Set<String> only = preFilter.nodes();
     var filter = profile.nodeFilter(state, pod);
-    return snapshot.nodes().stream().filter(node -> (only == null || only.contains(node.name())) && filter.test(node).isSuccess()).toList();
+    cache.use(snapshot);
+    filter.cacheIn(cache);
+    var fitting = new FeasibleNodes(snapshot, cache, snapshot.nodes().size());
+    for (int index = 0; index < snapshot.nodes().size(); index++) {
+      NodeInfo node = snapshot.nodes().get(index);
+      cache.observe(index, node);
+      if ((only == null || only.contains(node.name())) && filter.test(index, node).isSuccess()) {
+        fitting.found(index);
+      }
+    }
+    return fitting;
   }
 }

@@ -107,6 +107,44 @@ class NodeResultCacheScenarioTest {
   }
 
   @Test
+  void aLaterRejectionLeavesThePureResultCachedAndAnEarlierOneDoesNot() {
+    for (boolean pureFirst : List.of(true, false)) {
+      FreeCpu pure = new FreeCpu(true);
+      FreeCpu impure = new FreeCpu(false);
+      impure.closed.add("n1");
+      (pureFirst ? scheduler(pure, impure) : scheduler(impure, pure)).given(pod("a").cpu("1").obj()).given(pod("b").cpu("1").obj());
+
+      assertThat(pure.filtered).filteredOn("n1"::equals).hasSize(pureFirst ? 1 : 0);
+      assertThat(impure.filtered).filteredOn("n1"::equals).hasSize(2);
+    }
+  }
+
+  @Test
+  void aNodeThatAnEarlierPluginRejectedIsNotTakenToHavePassed() {
+    FreeCpu pure = new FreeCpu(true);
+    FreeCpu impure = new FreeCpu(false);
+    pure.closed.add("n2");
+    impure.closed.add("n2");
+    SchedulerHarness harness = scheduler(impure, pure).given(pod("a").cpu("2").obj());
+    impure.closed.clear();
+
+    assertThat(harness.given(pod("b").cpu("2").obj()).nodeOf("b")).isEqualTo("n1");
+  }
+
+  @Test
+  void aRecycledTableKeepsNoResultOfItsEarlierSignature() {
+    FreeCpu plugin = new FreeCpu(true);
+    SchedulerHarness harness = scheduler(plugin).given(node("n3").cpu("1000").obj());
+    for (int millis = 1; millis <= 600; millis++) { // two tables each, so that more are needed than the cache has
+      harness.given(pod("p" + millis).cpu(millis + "m").obj());
+    }
+    plugin.filtered.clear();
+    harness.given(pod("again").cpu("1m").obj());
+
+    assertThat(plugin.filtered).containsExactlyInAnyOrder("n0", "n1", "n2", "n3");
+  }
+
+  @Test
   void randomHistoriesPlacePodsAsWithoutTheCache() {
     for (int seed = 0; seed < 10; seed++) {
       FreeCpu cached = new FreeCpu(true);
@@ -117,7 +155,7 @@ class NodeResultCacheScenarioTest {
     }
   }
 
-  /** Nodes come, change, close and go. Pods have a few common sizes and more rare ones than the cache has tables; some are nominated. */
+  /** Nodes come, change, close and go. Pods have a few common sizes and many rare ones; some are nominated. */
   private static List<String> placements(FreeCpu plugin, int seed) {
     Random random = new Random(seed);
     SchedulerHarness harness = scheduler(plugin);

@@ -5,6 +5,7 @@ import io.berth.framework.FilterPlugin;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The Filter plugins of one cycle of one pod, ready to be asked about node after node. */
@@ -16,6 +17,7 @@ public final class NodeFilter {
   private int measured;
   private NodeResultCache.@Nullable Table cached;
   private Active.Selection<FilterPlugin> uncached;
+  private List<String> last = List.of();
 
   NodeFilter(FilterRunner runner, CycleState state, PodInfo pod) {
     this.runner = runner;
@@ -42,9 +44,10 @@ public final class NodeFilter {
       return allCached ? known : runner.runWithNominatedPods(known.isSuccess() ? uncached : selection, state, pod, node, measured-- > 0);
     }
     Status status = test(node);
+    boolean passedCacheable = status.isSuccess() || (status.isRejected() && last.contains(status.plugin()));
     // Which nominated pods count depends on the pod's priority and UID, which are not in the signature.
-    if ((status.isSuccess() || (allCached && status.isRejected())) && !runner.hasNominatedPods(node)) {
-      cached.put(index, status);
+    if ((passedCacheable || (allCached && status.isRejected())) && !runner.hasNominatedPods(node)) {
+      cached.put(index, passedCacheable ? Status.SUCCESS : status);
     }
     return status;
   }
@@ -54,5 +57,6 @@ public final class NodeFilter {
     PureFilters pure = PureFilters.of(selection, state, pod);
     cached = pure.signature().isEmpty() ? null : cache.table(runner, pure.signature());
     uncached = pure.others();
+    last = pure.last();
   }
 }

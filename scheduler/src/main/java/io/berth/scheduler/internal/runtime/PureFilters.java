@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param signature the index and signature of each cacheable plugin; empty if there is none
  * @param others the plugins that must run on every node
+ * @param last the names of those others that run after all cacheable plugins
  */
-record PureFilters(List<Object> signature, Active.Selection<FilterPlugin> others) {
+record PureFilters(List<Object> signature, Active.Selection<FilterPlugin> others, List<String> last) {
   private static final Logger LOG = LoggerFactory.getLogger(PureFilters.class);
 
   static PureFilters of(Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod) {
@@ -24,18 +25,21 @@ record PureFilters(List<Object> signature, Active.Selection<FilterPlugin> others
     List<Object> signature = new ArrayList<>(2 * count);
     FilterPlugin[] plugins = new FilterPlugin[count];
     int[] indexes = new int[count];
+    List<String> last = new ArrayList<>(0);
     int others = 0;
     for (int i = 0; i < count; i++) {
       Object part = signatureOf(selection.plugins()[i], state, pod);
       if (part == null) {
         plugins[others] = selection.plugins()[i];
         indexes[others++] = selection.indexes()[i];
+        last.add(selection.plugins()[i].name());
       } else {
+        last.clear();
         signature.add(selection.indexes()[i]);
         signature.add(part);
       }
     }
-    return new PureFilters(signature, new Active.Selection<>(selection.skipped(), Arrays.copyOf(plugins, others), indexes));
+    return new PureFilters(signature, new Active.Selection<>(selection.skipped(), Arrays.copyOf(plugins, others), indexes), last);
   }
 
   private static @Nullable Object signatureOf(FilterPlugin plugin, CycleState state, PodInfo pod) {
