@@ -17,7 +17,7 @@ final class SchedulingBenchmark {
   private static final int WARM_AFTER_PODS = 5000;
   /** Workloads in one JVM undo each other's compiled code at first, so a ratio needs a longer warm-up and a median. */
   private static final int COMPARABLE_AFTER_PODS = 30_000;
-  private static final int RUNS_FOR_A_RATIO = 11;
+  private static final int RUNS_FOR_A_RATIO = 31;
   private static final int MOST_WARMUPS = 10;
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
