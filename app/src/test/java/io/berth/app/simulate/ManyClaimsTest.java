@@ -85,6 +85,7 @@ class ManyClaimsTest {
     Path input = Files.writeString(folder.resolve("in.yaml"), preferring + nodes);
 
     String uncached = Ran.berth("simulate", input.toString(), "--feature-gates", "DRAPreemption=true").out();
-    assertThat(Ran.berth("simulate", input.toString()).out()).isEqualTo(uncached).containsSubsequence("  fast1\n", "  fast2\n", "  fast1\n", "  slow\n");
+    assertThat(Ran.berth("simulate", input.toString()).out()).isEqualTo(uncached)
+        .containsSubsequence("  fast1\n", "  fast2\n", "  fast1\n", "  slow\n");
   }
 }

@@ -75,7 +75,8 @@ record QueuesTheme() implements Theme {
       if (contended && chance(90)) {
         PodSpec.Life life = pod.life();
         return pod.with(chance(85) ? PodSpec.Rules.NONE : pod.rules())
-            .with(new PodSpec.Size(random.nextInt(1, 7) * 250, pod.size().memoryMi() / 2, chance(boundsAll ? 40 : 10) ? 1 : 0, pod.size().port()))
+            .with(new PodSpec.Size(random.nextInt(1, 7) * 250, pod.size().memoryMi() / 2, chance(boundsAll ? 40 : 10) ? 1 : 0,
+                pod.size().port()))
             .with(new PodSpec.Life("default", life.priority(), life.gated(), life.scheduler(), life.graceSeconds(), 0, life.held()))
             .plus(new InGroup(pick(pods++ < 8 ? List.of("g0", "g3") : GROUPS)))
             .plus(new Workloads.Owner(chance(75) ? "ReplicaSet" : "StatefulSet", "w" + pods, random.nextInt(3) * 700));

@@ -15,8 +15,8 @@ final class LineParser {
   private final ModelReader values = new ModelReader();
 
   /**
-   * Returns the fields of a line, or {@code null} if it is not a JSON object. The field {@code object} is a model object if it has the plain
-   * form and follows the name of a built-in kind, as in most lines that Berth writes. Otherwise it is a tree.
+   * Returns the fields of a line, or {@code null} if it is not a JSON object. The field {@code object} is a model object if it has the
+   * plain form and follows the name of a built-in kind, as in most lines that Berth writes. Otherwise it is a tree.
    */
   @Nullable Map<?, ?> parse(byte[] line) {
     try (JsonParser parser = values.open(line)) {
