@@ -11,17 +11,23 @@ final class ByteLines {
   private byte[] buffer = new byte[1 << 16];
   private int start;
   private int end;
+  private boolean afterCarriageReturn;
 
   ByteLines(InputStream in) {
     this.in = in;
   }
 
-  /** Returns the next line without its line feed, or {@code null} at the end. */
+  /** Returns the next line, which ends with LF, CR or both, without that ending; {@code null} at the end of the stream. */
   byte @Nullable [] next() throws IOException {
+    if (afterCarriageReturn && (start < end || fill()) && buffer[start] == '\n') {
+      start++;
+    }
     int length = 0;
     do {
       for (; start + length < end; length++) {
-        if (buffer[start + length] == '\n') {
+        byte next = buffer[start + length];
+        if (next == '\n' || next == '\r') {
+          afterCarriageReturn = next == '\r';
           return take(length, 1);
         }
       }

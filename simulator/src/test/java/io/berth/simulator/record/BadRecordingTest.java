@@ -82,12 +82,13 @@ class BadRecordingTest {
     assertThatThrownBy(reader::nextPart).isInstanceOf(NoSuchElementException.class);
   }
 
-  @Test
-  void longLinesCarriageReturnsAndALastLineWithoutItsEndAreRead() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"\n", "\r\n", "\r"})
+  void longLinesCarriageReturnsAndALastLineWithoutItsEndAreRead(String lineEnd) throws Exception {
     String name = "\u00e4".repeat(100_000);
     String text = HEADER + namespaces(3).replace("n1", name) + "{\"at\":900,\"end\":4}";
 
-    Recording recording = RecordingReader.read(new ByteArrayInputStream(zipped(text.replace("\n", "\r\n"))));
+    Recording recording = RecordingReader.read(new ByteArrayInputStream(zipped(text.replace("\n", lineEnd))));
 
     assertThat(recording.changes()).extracting(change -> change.object().getMetadata().getName()).containsExactly("n0", name, "n2");
   }
