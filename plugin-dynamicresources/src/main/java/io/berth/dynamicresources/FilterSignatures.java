@@ -63,7 +63,7 @@ final class FilterSignatures {
         && state.demand().booked() == manager.claims().booked();
   }
 
-  /** fabric8 hashes a quantity by writing out all its digits. */
+  /** Returns whether a capacity is too large to hash: fabric8 computes all digits of a quantity such as 1e9999999. */
   private static boolean isHuge(DeviceRequest request) {
     return (request.getExactly() != null && isHuge(request.getExactly().getCapacity()))
         || request.getFirstAvailable().stream().anyMatch(alternative -> isHuge(alternative.getCapacity()));

@@ -201,7 +201,7 @@ final class Reservations {
     }
   }
 
-  /** Stops counting on pods that do not begin or finish to terminate, and closes the reservations that have become useless. */
+  /** Stops waiting for pods whose termination does not start or end, and closes the reservations that have become useless. */
   void review(Instant now) {
     failedVictims.values().removeIf(pod -> queues.counted(pod) == null);
     unconfirmed.values().removeIf(victim -> !planned.isVictim(victim.pod.uid(), victim.pod.nodeName()));

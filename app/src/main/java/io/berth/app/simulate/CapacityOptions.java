@@ -30,6 +30,7 @@ final class CapacityOptions {
 
   /** Refuses options that do not go with the question. */
   void check(SimulationOptions others) {
+    // A method reference would keep picocli's classes out of the launcher's class-data archive.
     Predicate<String> isGiven = option -> others.spec.commandLine().getParseResult().hasMatchedOption(option);
     List<String> given = Stream.concat(QUESTIONS.stream(), EXCLUDED.stream()).filter(isGiven).toList();
     if (given.size() > 1 && QUESTIONS.contains(given.get(0))) {

@@ -39,7 +39,7 @@ record QueuesTheme() implements Theme {
   private static final class Draft implements ThemeDraft {
     private final RandomGenerator random;
     private boolean contended;
-    /** Whether GPUs and memory have quotas and weights too, and GPUs limits. */
+    /** True if memory and GPUs also get quotas and weights, and GPUs get limits. */
     private boolean boundsAll;
     private int pods;
 

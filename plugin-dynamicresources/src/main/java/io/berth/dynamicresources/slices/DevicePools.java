@@ -109,7 +109,7 @@ public final class DevicePools {
     return published == null ? Set.of() : published.reach().isShared() ? null : published.reach().own();
   }
 
-  /** Returns whether some node may see a pool that is incomplete or invalid. */
+  /** Returns false only if no node sees an incomplete or invalid pool. It is also true for a sound pool that spans several nodes. */
   public boolean mayHaveUnusablePool() {
     return doubtfulPools > 0;
   }

@@ -100,8 +100,8 @@ public final class RecordingPlayer {
   }
 
   /**
-   * Replaces the recording by its next part, if it is {@linkplain RecordingReader#inParts read in parts}. Call {@link #playPart} for each
-   * part, and {@link #play} instead for the last.
+   * Loads the next part of a recording that is {@linkplain RecordingReader#inParts read in parts}, in place of the current one. It plays
+   * nothing: follow it with {@link #playPart}, or with {@link #play} if this is the last part.
    *
    * @throws IllegalArgumentException if a recorded object does not fit the class of its kind
    */
@@ -119,7 +119,7 @@ public final class RecordingPlayer {
     }
   }
 
-  /** Plays the changes of the current part, and leaves the replay open for the next. */
+  /** Plays the changes of the current part. Unlike {@link #play}, it does not report the remaining pods as ended. */
   public void playPart(VirtualTime time, Listener listener) {
     playChanges(time, time::runUntil, listener);
   }

@@ -93,7 +93,8 @@ public final class RecordingReader {
   }
 
   /**
-   * Reads the next changes, with the length of the recording so far. The first part also has the initial objects.
+   * Reads the next part: up to 128 changes, in the first part also the initial objects. Its {@link Recording#length} is the time from the
+   * start of the recording to the end of the part. {@link #hasNextPart} is false after the last part.
    *
    * @throws UnreadableRecordingException if the file is damaged within this part
    * @throws NoSuchElementException after the last part

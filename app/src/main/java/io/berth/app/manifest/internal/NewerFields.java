@@ -7,8 +7,8 @@ import io.fabric8.kubernetes.api.model.SecurityContext;
 import java.util.Map;
 
 /**
- * The fields of a pod's spec that Kubernetes has and fabric8's model lacks. They are kept as additional properties, as the client keeps
- * them. Other unknown fields are dropped, as an API server drops them, so that a misplaced field starts no rollout.
+ * The fields of a pod's spec that Kubernetes has and fabric8's model lacks. They are kept as additional properties, as fabric8's client
+ * does. Other unknown fields are dropped, as an API server drops them, so that a misplaced field starts no rollout.
  *
  * <p>Source: api/core/v1/types.go, v0.38.0-rc.0.
  */
