@@ -28,6 +28,14 @@ public final class SnapshotPod {
     return info;
   }
 
+  /**
+   * Returns the pending pod that arrives on a new node in this pod's place. For a movable pod it stands for the pod that the controller
+   * will create, and has this pod's name, UID and resource claims. For a pending pod it is {@link #info}.
+   */
+  public PodInfo replacement() {
+    return isPending() ? info : info.withNodeName("");
+  }
+
   /** Returns the pod's UID. */
   public String uid() {
     return info.uid();
