@@ -3,13 +3,13 @@ package io.berth.webhook;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.resize.admission.ResizeDecision;
+import io.berth.webhook.ReviewJson.Request;
+import io.berth.webhook.ReviewJson.Review;
 import io.berth.webhook.http.Reply;
 import io.fabric8.kubernetes.api.model.GroupVersionResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Status;
-import io.fabric8.kubernetes.api.model.admission.v1.AdmissionRequest;
 import io.fabric8.kubernetes.api.model.admission.v1.AdmissionResponse;
-import io.fabric8.kubernetes.api.model.admission.v1.AdmissionReview;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +26,6 @@ public final class ResizeReviewHandler {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResizeReviewHandler.class);
 
-  private final ReviewJson json = new ReviewJson();
   private final Reviewer reviewer;
   private final WebhookScope scope;
   private final FailurePolicy failurePolicy;
@@ -35,7 +34,7 @@ public final class ResizeReviewHandler {
   /** The decision behind the webhook. */
   @FunctionalInterface
   public interface Reviewer {
-    /** Decides without blocking. The pods have only their identity, labels, annotations, placement, and CPU and memory requests. */
+    /** Decides without blocking. The pods have only their metadata, placement, and CPU and memory requests. */
     ResizeDecision review(Pod old, Pod proposed, boolean dryRun);
   }
 
@@ -49,47 +48,44 @@ public final class ResizeReviewHandler {
 
   /** Returns the answered review, or status 400 if the body is not a review that can be answered. */
   public Reply handle(byte[] body) {
+    Review review;
     try {
-      return answer(json.read(body), null);
-    } catch (JacksonException unreadable) {
-      try {
-        return answer(json.readEnvelope(body), unreadable.getOriginalMessage());
-      } catch (JacksonException e) {
-        return malformed(e.getOriginalMessage());
-      }
+      review = ReviewJson.read(body);
+    } catch (JacksonException e) {
+      return malformed(e.getOriginalMessage());
     }
-  }
-
-  private Reply answer(AdmissionReview review, @Nullable String podError) {
-    if (!"admission.k8s.io/v1".equals(review.getApiVersion()) || !"AdmissionReview".equals(review.getKind())) {
+    if (review == null || !"admission.k8s.io/v1".equals(review.apiVersion()) || !"AdmissionReview".equals(review.kind())) {
       return malformed("it has another apiVersion or kind");
     }
-    AdmissionRequest request = review.getRequest();
-    if (request == null || isEmpty(request.getUid())) {
+    Request request = review.request();
+    if (request == null || isEmpty(request.uid())) {
       return malformed("request.uid is missing");
     }
-    AdmissionResponse response = respond(request, podError);
-    response.setUid(request.getUid());
-    return Reply.of(200, "application/json", json.write(response));
+    AdmissionResponse response = respond(request);
+    response.setUid(request.uid());
+    return Reply.of(200, "application/json", ReviewJson.write(response));
   }
 
-  private AdmissionResponse respond(AdmissionRequest request, @Nullable String podError) {
-    GroupVersionResource resource = request.getResource();
-    if (resource == null || isEmpty(resource.getResource()) || isEmpty(request.getOperation())) {
+  private AdmissionResponse respond(Request request) {
+    GroupVersionResource resource = request.resource();
+    if (resource == null || isEmpty(resource.getResource()) || isEmpty(request.operation())) {
       return invalid("request.resource or request.operation is missing");
     }
     if (!isEmpty(resource.getGroup()) || !resource.getResource().equals("pods")
-        || !"resize".equals(request.getSubResource()) || !request.getOperation().equals("UPDATE")) {
+        || !"resize".equals(request.subResource()) || !request.operation().equals("UPDATE")) {
       return allow("OtherResource");
     }
-    if (!isEmpty(request.getNamespace()) && !scope.coversNamespace(request.getNamespace())) {
+    if (!isEmpty(request.namespace()) && !scope.coversNamespace(request.namespace())) {
       return allow("OtherNamespace");
     }
-    if (podError != null) {
-      return invalid("a pod of the review cannot be read: " + podError);
+    Pod old;
+    Pod proposed;
+    try {
+      old = completePod(ReviewJson.pod(request.oldObject()));
+      proposed = completePod(ReviewJson.pod(request.object()));
+    } catch (JacksonException e) {
+      return invalid("a pod of the review cannot be read: " + e.getOriginalMessage());
     }
-    Pod old = completePod(request.getOldObject());
-    Pod proposed = completePod(request.getObject());
     if (old == null || proposed == null) {
       return invalid("the review lacks the " + (old == null ? "old pod (request.oldObject)" : "new pod (request.object)")
           + ", or that pod's name or containers");
@@ -98,9 +94,9 @@ public final class ResizeReviewHandler {
       return allow("OtherScheduler");
     }
     if (isEmpty(old.getMetadata().getNamespace())) {
-      old.getMetadata().setNamespace(request.getNamespace());
+      old.getMetadata().setNamespace(request.namespace());
     }
-    return decide(old, proposed, Boolean.TRUE.equals(request.getDryRun()));
+    return decide(old, proposed, Boolean.TRUE.equals(request.dryRun()));
   }
 
   private AdmissionResponse decide(Pod old, Pod proposed, boolean dryRun) {
@@ -116,8 +112,8 @@ public final class ResizeReviewHandler {
         decision.warnings());
   }
 
-  private static @Nullable Pod completePod(@Nullable Object object) {
-    return object instanceof Pod pod && "Pod".equals(pod.getKind())
+  private static @Nullable Pod completePod(@Nullable Pod pod) {
+    return pod != null && "Pod".equals(pod.getKind())
         && pod.getMetadata() != null && !isEmpty(pod.getMetadata().getName())
         && pod.getSpec() != null && pod.getSpec().getContainers() != null && !pod.getSpec().getContainers().isEmpty() ? pod : null;
   }

@@ -2,6 +2,7 @@ package io.berth.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.LiveResizeAdmission;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -82,9 +84,32 @@ final class ResizeReviewHandlerTest {
     assertThat(refusal(review("null", pod))).contains("lacks the old pod");
     assertThat(refusal(review(pod, "null"))).contains("lacks the new pod");
     assertThat(refusal(review(pod, "{}"))).contains("lacks the new pod");
+    assertThat(refusal(resizeTo("3").replace("\"containers\": [", "\"containers\": [null, "))).contains("cannot be read");
+    assertThat(refusal(resizeTo("3").replace("\"nodeName\"", "\"overhead\": {\"cpu\": {}}, \"nodeName\""))).contains("not a quantity");
     assertThat(refusal(review(pod, "[]"))).contains("cannot be read");
     assertThat(refusal(resizeTo("99").replace("\"kai\"", "5"))).contains("cannot be read");
     assertThat(List.of("-1", "lots", "1e999999999")).allSatisfy(cpu -> assertThat(refusal(resizeTo(cpu))).contains("not a quantity"));
+  }
+
+  @Test
+  void passesOnAllMetadataButOnlyCpuAndMemoryOfTheResources() {
+    respond(resizeTo("3").replace("\"name\": \"a\"", "\"name\": \"a\", \"ownerReferences\": [{\"kind\": \"Job\", \"name\": \"j\"}]")
+        .replace("{\"cpu\"", "{\"example.com/new\": \"lots\", \"cpu\"")
+        .replace("\"nodeName\"", "\"volumes\": 5, \"initContainers\": null, \"nodeName\""));
+
+    assertThat(reviewed).singleElement().satisfies(pod -> {
+      assertThat(pod.getMetadata().getOwnerReferences()).extracting("kind", "name").containsExactly(tuple("Job", "j"));
+      assertThat(pod.getSpec().getContainers().get(0).getResources().getRequests()).containsOnlyKeys("cpu");
+    });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"allocatedResources\": %s}", "{\"resources\": {\"requests\": %s}}",
+      "{\"containerStatuses\": [{\"allocatedResources\": %s}]}", "{\"initContainerStatuses\": [{\"resources\": {\"requests\": %s}}]}"})
+  void checksTheAmountsInThePodsStatus(String status) {
+    String withStatus = "\"status\": " + status.formatted("{\"memory\": \"1e999999999\"}") + ", \"spec\"";
+
+    assertThat(refusal(resizeTo("3").replace("\"spec\"", withStatus))).contains("memory is negative, too large");
   }
 
   @Test

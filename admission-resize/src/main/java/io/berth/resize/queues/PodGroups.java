@@ -27,7 +27,7 @@ final class PodGroups {
       KaiPodGroup.Status status = group.getStatus();
       KaiPodGroup.SchedulingState state = status == null ? null : status.schedulingState();
       List<String> core = state == null ? null : state.corePods();
-      String queue = requireNonNullElse(group.getSpec().queue(), "").intern();
+      String queue = requireNonNullElse(group.getSpec().queue(), "");
       return new Group(ObjectRef.of(KaiPodGroup.KIND, group), group.getSpec(), queue, core == null ? Set.of() : new HashSet<>(core));
     }
   }
@@ -45,7 +45,7 @@ final class PodGroups {
   /** Records a group, or its deletion, and returns whether anything has changed. */
   boolean set(String key, @Nullable KaiPodGroup object) {
     Group group = object == null ? null : Group.of(object);
-    return !Objects.equals(group, group == null ? groups.remove(key) : groups.put(key.intern(), group));
+    return !Objects.equals(group, group == null ? groups.remove(key) : groups.put(key, group));
   }
 
   /** Records a priority class, or its deletion, and returns whether anything has changed. */

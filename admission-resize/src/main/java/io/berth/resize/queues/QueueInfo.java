@@ -21,7 +21,6 @@ public final class QueueInfo {
   private static final BigDecimal UNLIMITED = BigDecimal.valueOf(KaiQueue.UNLIMITED);
 
   private final ObjectRef<KaiQueue> ref;
-  /** Interned, like the names in the tree and in pods, so that the many look-ups of a cycle compare no characters. */
   private final String name;
   private final boolean hasLimits;
   private final KaiQueue.Spec spec;
@@ -32,7 +31,7 @@ public final class QueueInfo {
 
   private QueueInfo(KaiQueue queue) {
     ref = ObjectRef.of(KaiQueue.KIND, queue);
-    name = requireNonNullElse(ref.name(), "").intern();
+    name = requireNonNullElse(ref.name(), "");
     spec = queue.getSpec();
     for (QueueResource resource : QueueResource.values()) {
       KaiQueue.Share share = spec.share(resource.key());

@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** The part of a pod that queue accounting needs. Immutable, and without a reference to the pod object. */
 public final class QueuePod {
   private static final String QUEUE_LABEL = "kai.scheduler/queue";
-  // Each cycle reads a pod's job and requests. Shared by the pods of a job, they stay in the processor's cache.
-  private static final Interner<Job> JOBS = new Interner<>();
-  private static final Interner<QueueAmounts> REQUESTS = new Interner<>();
 
   private final String key;
   private final String uid;
@@ -34,7 +31,7 @@ public final class QueuePod {
   /** The pod's own statements about its job. Each is empty if unset. */
   record Job(String namespace, String podGroup, String groupKey, String queue, String preemptibility, String priorityClass) {}
 
-  private QueuePod(Pod pod, String key, String node, PodResources resources, boolean intern) {
+  private QueuePod(Pod pod, String key, String node, PodResources resources) {
     ObjectMeta meta = pod.getMetadata();
     String namespace = requireNonNullElse(meta.getNamespace(), "");
     String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
@@ -46,14 +43,11 @@ public final class QueuePod {
     this.uid = meta.getUid() == null || meta.getUid().isEmpty() ? key : meta.getUid();
     this.node = node;
     this.ended = "Succeeded".equals(phase) || "Failed".equals(phase);
-    QueueAmounts amounts = QueueAmounts.of(resources.onNode());
-    this.requests = intern ? REQUESTS.intern(amounts) : amounts;
+    this.requests = QueueAmounts.of(resources.onNode());
     this.infeasibleTarget = PodRequests.isPodResizeInfeasible(pod) ? resources.incoming() : null;
     String podGroup = value(meta.getAnnotations(), KaiPodGroup.ANNOTATION);
-    String groupKey = namespace + "/" + podGroup;
-    var own = new Job(namespace, podGroup, intern ? groupKey.intern() : groupKey, value(meta.getLabels(), QUEUE_LABEL),
+    this.job = new Job(namespace, podGroup, namespace + "/" + podGroup, value(meta.getLabels(), QUEUE_LABEL),
         value(meta.getLabels(), "kai.scheduler/preemptibility"), priorityClass);
-    this.job = intern ? JOBS.intern(own) : own;
     this.gpus = GpuRequest.of(pod, namespace);
   }
 
@@ -75,7 +69,7 @@ public final class QueuePod {
 
   /** Reads a scheduler's pod, with the effective requests that the scheduler has computed. */
   public static QueuePod of(PodInfo pod) {
-    return new QueuePod(pod.pod(), pod.key(), pod.nodeName(), pod.resources(), true);
+    return new QueuePod(pod.pod(), pod.key(), pod.nodeName(), pod.resources());
   }
 
   /**
@@ -85,7 +79,7 @@ public final class QueuePod {
    */
   public static QueuePod of(Pod pod, EffectiveRequests rule) {
     String node = pod.getSpec() == null ? "" : requireNonNullElse(pod.getSpec().getNodeName(), "");
-    return new QueuePod(pod, keyOf(pod), node, rule.of(pod), false);
+    return new QueuePod(pod, keyOf(pod), node, rule.of(pod));
   }
 
   /** Returns whether the pod names a PodGroup or a queue. Other pods are neither counted nor checked. */
