@@ -4,7 +4,7 @@
 # The oldest commit whose API, options and files every later version supports.
 first_release=94424ff
 # The newest release that CI compares with. It was itself compared with the one before it.
-latest_release=8880220
+latest_release=4f5c3e76
 
 # Exits unless the repository has the commit. A shallow clone fetches its history first.
 require_commit() {

@@ -3,7 +3,6 @@ package io.berth.app.manifest;
 import io.berth.framework.cluster.ResourceKind;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 
@@ -69,10 +68,10 @@ public final class ManifestReader {
     long before = documents.objects();
     long errors = problems.errorCount();
     try (InputStream in = source.opener().open()) {
-      var tokens = new ReadAhead(source, in, bytes -> progress.read(source, bytes, documents.objects()));
+      var splitter = new DocumentSplitter(in, bytes -> progress.read(source, bytes, documents.objects()));
       int document = 0;
-      while (tokens.nextDocument()) {
-        document = read(source, tokens, document);
+      while (splitter.next()) {
+        document = read(source, splitter, document);
       }
     } catch (IOException e) {
       problems.error(Problem.ofFile(source.name(), "cannot be read (" + IoReason.of(e) + ")", "check the file"));
@@ -83,10 +82,11 @@ public final class ManifestReader {
   }
 
   /** Reads what stands between two markers; gives the number of the last document. */
-  private int read(Source source, Tokens tokens, int lastDocument) throws IOException {
+  private int read(Source source, DocumentSplitter splitter, int lastDocument) throws IOException {
     int document = lastDocument;
     documents.begin(source);
     try {
+      Tokens tokens = Syntax.tokens(source, splitter);
       for (Token token = tokens.next(); token != Token.END; token = tokens.next()) {
         document++;
         documents.document(tokens, token, new Origin(source.name(), document, 0, tokens.line()));
@@ -95,8 +95,6 @@ public final class ManifestReader {
       int broken = Math.max(document, lastDocument + 1);
       documents.abandon(new Origin(source.name(), broken, 0, e.line()), e);
       return broken;
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
     }
     return document;
   }

@@ -1,7 +1,5 @@
 package io.berth.app.simulate;
 
-import static java.util.Objects.requireNonNull;
-
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.cluster.ResourceKind;
@@ -17,32 +15,22 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import org.jspecify.annotations.Nullable;
 
-/** The recording that the user names, in parts. While the caller replays one part, another thread reads the next. */
+/** The recording that the user names, in parts. */
 final class RecordingParts implements AutoCloseable {
   private final InputStream in;
   private final RecordingReader reader;
   private final List<ResourceKind<?>> pluginKinds;
   private final Set<String> unreadKinds = new LinkedHashSet<>();
-  private @Nullable ForkJoinTask<Part> following;
   private boolean anonymised;
-
-  /** The outcome of a read, which throws its failure on the caller's thread. */
-  private interface Part {
-    Recording get() throws IOException, UnreadableRecordingException;
-  }
 
   RecordingParts(Path file, List<ResourceKind<?>> pluginKinds) throws IOException {
     this.pluginKinds = pluginKinds;
     in = Files.newInputStream(file);
     reader = RecordingReader.inParts(in);
-    following = ForkJoinPool.commonPool().submit(this::read);
   }
 
   /** Returns whether the file's compression is intact. It is quick, and finds a file that is cut off or garbled. */
@@ -55,24 +43,12 @@ final class RecordingParts implements AutoCloseable {
     }
   }
 
-  private Part read() {
-    try {
-      Recording part = reader.nextPart();
-      return () -> part;
-    } catch (IOException | UnreadableRecordingException e) {
-      return () -> {
-        throw e;
-      };
-    }
-  }
-
   boolean hasNext() {
-    return following != null;
+    return reader.hasNextPart();
   }
 
   Recording next() throws IOException, UnreadableRecordingException {
-    Recording part = requireNonNull(following).join().get();
-    following = reader.hasNextPart() ? ForkJoinPool.commonPool().submit(this::read) : null;
+    Recording part = reader.nextPart();
     anonymised = part.anonymised();
     Stream.concat(part.initial().stream(), part.changes().stream().map(Recording.Change::object))
         .filter(object -> object instanceof GenericKubernetesResource && pluginKinds.stream().noneMatch(kind -> kind.describes(object)))
@@ -92,9 +68,6 @@ final class RecordingParts implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    if (following != null) {
-      following.quietlyJoin();
-    }
     in.close();
   }
 }

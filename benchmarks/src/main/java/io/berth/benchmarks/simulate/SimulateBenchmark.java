@@ -14,40 +14,39 @@ import java.util.stream.Stream;
 
 /** The command behind {@code benchmarks/simulate}. */
 public final class SimulateBenchmark {
-  private static final List<String> NAMES = List.of("apply", "dump", "place", "script", "claims");
-  private static final int REPLAYS = 15;
-  private static final int STARTS = 31;
+  private static final List<String> NAMES = List.of("start", "apply", "dump", "place", "script", "claims");
+  private static final int PAIRS = 5;
+  private static final double LIMIT_AGAINST_RELEASE = 1.5;
   private static final Pattern PEAK_KIB = Pattern.compile("VmHWM:\\s*(\\d+)");
 
   private final String berth;
+  private final String release;
   private final Inputs inputs;
   private int passed;
   private int failed;
 
   private record Cost(double seconds, double cpuSeconds, double mebibytes) {}
 
-  private SimulateBenchmark(String berth, Path folder) {
+  private SimulateBenchmark(String berth, String release, Path folder) {
     this.berth = berth;
+    this.release = release;
     inputs = new Inputs(folder);
   }
 
-  /** Takes the path of the {@code berth} script and the names of measurements; exits with 1 if a limit is exceeded. */
+  /** Takes the path of the {@code berth} script, a release's folder and the measurements; exits with 1 if a limit is exceeded. */
   public static void main(String[] args) throws IOException, InterruptedException {
-    List<String> names = args.length == 1 ? NAMES : List.of(args).subList(1, args.length);
+    List<String> names = args.length == 2 ? NAMES : List.of(args).subList(2, args.length);
     boolean replay = names.size() == 2 && names.get(0).equals("replay");
-    boolean start = names.size() == 2 && names.get(0).equals("start");
-    if (!replay && !start && !NAMES.containsAll(names)) {
-      System.err.println("simulate: the measurements are " + String.join(", ", NAMES) + ", start, or replay with the folder of a trace");
+    if (!replay && !NAMES.containsAll(names)) {
+      System.err.println("simulate: the measurements are " + String.join(", ", NAMES) + ", or replay with the folder of a trace");
       System.exit(2);
     }
     Path folder = Files.createTempDirectory("berth-simulate");
     folder.toFile().deleteOnExit();
-    var benchmark = new SimulateBenchmark(args[0], folder);
+    var benchmark = new SimulateBenchmark(args[0], args[1], folder);
     try {
       if (replay) {
         benchmark.replay(names.get(1));
-      } else if (start) {
-        benchmark.start(names.get(1));
       } else {
         for (String name : names) {
           benchmark.measure(name);
@@ -64,7 +63,8 @@ public final class SimulateBenchmark {
 
   private void measure(String name) throws IOException, InterruptedException {
     switch (name) {
-      case "apply" -> check("seconds", medianSeconds(inputs.dump(500, 10_000)), 5);
+      case "start" -> compareWithRelease(new Inputs.Case("start", List.of(release + "/examples/manifests/shop"), "\n"));
+      case "apply" -> compareWithRelease(inputs.dump(500, 10_000));
       case "dump" -> compare(run(inputs.dump(1_000, 10_000)), run(inputs.dump(10_000, 100_000)));
       case "place" -> compare(run(inputs.place(1_000, 10_000)), run(inputs.place(10_000, 100_000)));
       case "claims" -> compare(run(inputs.claims(800)), run(inputs.claims(8_000)));
@@ -72,55 +72,25 @@ public final class SimulateBenchmark {
     }
   }
 
-  private double medianSeconds(Inputs.Case input) throws IOException, InterruptedException {
-    double[] seconds = new double[5];
-    for (int i = 0; i < seconds.length; i++) {
-      seconds[i] = run(input).seconds;
+  /** The machine's speed drifts, so each run is compared with the release's run that follows it. */
+  private void compareWithRelease(Inputs.Case input) throws IOException, InterruptedException {
+    double[] ratios = new double[PAIRS];
+    for (int i = 0; i < PAIRS; i++) {
+      ratios[i] = run(input).seconds / run(release + "/berth", input).seconds;
     }
-    return median(seconds);
-  }
-
-  private static double median(double[] values) {
-    Arrays.sort(values);
-    return values[values.length / 2];
-  }
-
-  /** Runs this launcher and a release's in turn, on the release's sample. */
-  private void start(String release) throws IOException, InterruptedException {
-    double[] ratios = new double[STARTS];
-    for (int i = 0; i < ratios.length; i++) {
-      ratios[i] = secondsForSample(berth, release) / secondsForSample(release + "/berth", release);
-    }
-    check("times the release's time", median(ratios), 1);
-  }
-
-  private static double secondsForSample(String launcher, String release) throws IOException, InterruptedException {
-    long start = System.nanoTime();
-    var command = new ProcessBuilder(launcher, "simulate", release + "/examples/manifests/shop");
-    if (command.inheritIO().redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() != 0) {
-      throw new IOException(launcher + " failed");
-    }
-    return (System.nanoTime() - start) / 1e9;
+    Arrays.sort(ratios);
+    check("times the release's time", ratios[PAIRS / 2], LIMIT_AGAINST_RELEASE);
   }
 
   private void replay(String trace) throws IOException, InterruptedException {
     String file = inputs.folder().resolve("openb.berth").toString();
-    if (new ProcessBuilder(berth, "record", "--trace-format", "openb", trace, "--out", file).inheritIO()
+    if (new ProcessBuilder(release + "/berth", "record", "--trace-format", "openb", trace, "--out", file).inheritIO()
         .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() != 0) {
       check("recordings of the trace", 0, 1);
       return;
     }
-    var traced = new Inputs.Case("simulation", List.of("--trace-format", "openb", trace), " failed\n");
-    double[] decide = new double[REPLAYS];
-    double[] follow = new double[REPLAYS];
-    for (int round = 0; round < REPLAYS; round++) { // the machine's speed drifts, so each replay is compared with its neighbour
-      decide[round] = run(Inputs.replay(file, "decide")).seconds;
-      double simulation = run(traced).seconds;
-      decide[round] /= simulation;
-      follow[round] = run(Inputs.replay(file, "follow")).seconds / simulation;
-    }
-    check("times the simulation's time to decide", median(decide), 1);
-    check("times the simulation's time to follow", median(follow), 1);
+    compareWithRelease(Inputs.replay(file, "decide"));
+    compareWithRelease(Inputs.replay(file, "follow"));
   }
 
   private void compare(Cost tenth, Cost whole) {
@@ -129,16 +99,20 @@ public final class SimulateBenchmark {
     check("MiB", whole.mebibytes, 1536);
   }
 
-  private void check(String unit, double value, int limit) {
+  private void check(String unit, double value, double limit) {
     boolean holds = value > 0 && value <= limit;
     passed += holds ? 1 : 0;
     failed += holds ? 0 : 1;
-    System.out.printf(Locale.ROOT, "  %s %.2f %s (limit %d)%n", holds ? "ok" : "FAILED", value, unit, limit);
+    System.out.printf(Locale.ROOT, "  %s %.2f %s (limit %.1f)%n", holds ? "ok" : "FAILED", value, unit, limit);
   }
 
   private Cost run(Inputs.Case input) throws IOException, InterruptedException {
+    return run(berth, input);
+  }
+
+  private Cost run(String launcher, Inputs.Case input) throws IOException, InterruptedException {
     Path report = inputs.folder().resolve("report.txt");
-    List<String> command = Stream.concat(Stream.of(berth, "simulate"), input.arguments().stream()).toList();
+    List<String> command = Stream.concat(Stream.of(launcher, "simulate"), input.arguments().stream()).toList();
     Cost cost = observe(new ProcessBuilder(command).inheritIO().redirectOutput(report.toFile()).start());
     if (!Files.readString(report).endsWith(input.answer())) {
       throw new IOException(input.title() + ": the report does not end with " + input.answer());

@@ -303,7 +303,7 @@ public final class PodInfo {
       return null;
     }
     try {
-      return Timestamps.parse(time);
+      return Instant.parse(time);
     } catch (DateTimeParseException e) {
       throw new IllegalArgumentException("status.startTime \"" + time + "\" is not a time", e);
     }

@@ -2,8 +2,6 @@ package io.berth.simulator.internal;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -37,8 +35,8 @@ public final class Beans {
   private Beans() {}
 
   /** How objects of a class are copied. */
-  private record Shape(@Nullable Constructor<?> constructor, Field[] fields, Slot[] slots) {
-    static final Shape VALUE = new Shape(null, new Field[0], new Slot[0]);
+  private record Shape(@Nullable Constructor<?> constructor, Field[] fields) {
+    static final Shape VALUE = new Shape(null, new Field[0]);
 
     static Shape of(Class<?> type) {
       if (type.isEnum() || type.isRecord() || type.isArray() || type.getName().startsWith("java.")) {
@@ -52,16 +50,9 @@ public final class Beans {
         }
         constructor.setAccessible(true);
         Arrays.stream(fields).forEach(field -> field.setAccessible(true));
-        Object blank = constructor.newInstance();
-        Slot[] slots = new Slot[fields.length];
-        for (int i = 0; i < fields.length; i++) {
-          slots[i] = Slot.of(fields[i], blank);
-        }
-        return new Shape(constructor, fields, slots);
-      } catch (NoSuchMethodException | InstantiationException noDefaultConstructor) {
+        return new Shape(constructor, fields);
+      } catch (NoSuchMethodException noDefaultConstructor) {
         return VALUE;
-      } catch (ReflectiveOperationException e) {
-        throw new IllegalArgumentException("cannot copy " + type.getName(), e);
       }
     }
 
@@ -75,30 +66,6 @@ public final class Beans {
         }
       }
       return fields.toArray(Field[]::new);
-    }
-  }
-
-  /** One field of a shape. Without the optimising compiler, a handle is faster than reflection. */
-  private record Slot(Field field, VarHandle handle, boolean startsNull) {
-    static Slot of(Field field, Object blank) throws IllegalAccessException {
-      VarHandle handle = MethodHandles.privateLookupIn(field.getDeclaringClass(), MethodHandles.lookup()).unreflectVarHandle(field);
-      return new Slot(field, handle, field.get(blank) == null);
-    }
-
-    void copy(Object from, Object to, boolean freeze) throws IllegalAccessException {
-      Object value = handle.get(from);
-      if (value == null && startsNull) {
-        return;
-      }
-      Object frozen = value == null || !freeze ? value : frozenValue(value);
-      // A field declared as, say, a TreeMap cannot hold an unmodifiable map.
-      Class<?> type = field.getType();
-      Object copy = frozen == value || type == List.class || type == Map.class || type.isInstance(frozen) ? frozen : value;
-      if (Modifier.isFinal(field.getModifiers())) {
-        field.set(to, copy);
-      } else {
-        handle.set(to, copy);
-      }
     }
   }
 
@@ -124,8 +91,12 @@ public final class Beans {
       return generic.getAdditionalProperties().get(fieldName);
     }
     Field field = field(bean, fieldName);
+    return field == null ? null : read(field, bean);
+  }
+
+  private static @Nullable Object read(Field field, Object bean) {
     try {
-      return field == null ? null : field.get(bean);
+      return field.get(bean);
     } catch (IllegalAccessException e) {
       throw new IllegalArgumentException("cannot read " + field, e);
     }
@@ -170,8 +141,8 @@ public final class Beans {
     } else if (value == null || SHAPES.get(value.getClass()).constructor == null) {
       return value instanceof String text ? text.length() + ":" + text : String.valueOf(value);
     } else {
-      for (Slot slot : SHAPES.get(value.getClass()).slots) {
-        parts.put(slot.field.getName(), canonicalText(slot.handle.get(value)));
+      for (Field field : SHAPES.get(value.getClass()).fields) {
+        parts.put(field.getName(), canonicalText(read(field, value)));
       }
     }
     return parts.toString();
@@ -189,9 +160,6 @@ public final class Beans {
   private static Object frozenValue(Object value) {
     if (value instanceof String || value instanceof Number || value instanceof Boolean) {
       return value;
-    }
-    if (value instanceof ArrayList<?> list) { // most are, and a class is tested faster than an interface
-      return frozenList(list);
     }
     if (value instanceof Map<?, ?> map) {
       return frozenMap(map);
@@ -232,8 +200,11 @@ public final class Beans {
   private static Object copy(Object original, Shape shape, boolean freeze) {
     try {
       Object copy = shape.constructor.newInstance();
-      for (Slot slot : shape.slots) {
-        slot.copy(original, copy, freeze);
+      for (Field field : shape.fields) {
+        Object value = field.get(original);
+        Object frozen = value == null || !freeze ? value : frozenValue(value);
+        // A field declared as, say, a TreeMap cannot hold an unmodifiable map.
+        field.set(copy, frozen == value || field.getType().isInstance(frozen) ? frozen : value);
       }
       return copy;
     } catch (ReflectiveOperationException e) {

@@ -4,10 +4,13 @@ import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -32,11 +35,10 @@ public final class RecordingReader {
 
   private final InputStream source;
   private final int changesPerPart;
-  private final LineParser parser = new LineParser();
   private final List<HasMetadata> initial = new ArrayList<>();
   private final List<Change> changes = new ArrayList<>();
   private List<?> declaredKinds = List.of();
-  private @Nullable ByteLines text;
+  private @Nullable BufferedReader text;
   private Instant start = Instant.EPOCH;
   private boolean anonymised;
   private boolean ended;
@@ -105,7 +107,7 @@ public final class RecordingReader {
     }
     try {
       if (text == null) {
-        text = new ByteLines(new UpToTheCut(new GZIPInputStream(source)));
+        text = new BufferedReader(new InputStreamReader(new UpToTheCut(new GZIPInputStream(source)), StandardCharsets.UTF_8));
         readHeader(text);
       }
       return readPart(text);
@@ -136,9 +138,9 @@ public final class RecordingReader {
     }
   }
 
-  private void readHeader(ByteLines in) throws IOException, UnreadableRecordingException {
-    byte[] first = in.next();
-    Map<?, ?> header = first == null ? null : parser.parse(first);
+  private void readHeader(BufferedReader in) throws IOException, UnreadableRecordingException {
+    String first = in.readLine();
+    Map<?, ?> header = first == null ? null : parse(first);
     if (header == null || !(header.get("berthRecording") instanceof Number version)) {
       throw new UnreadableRecordingException(NO_RECORDING + ": its first line is no header");
     }
@@ -152,16 +154,16 @@ public final class RecordingReader {
     anonymised = Boolean.TRUE.equals(header.get("anonymised"));
   }
 
-  private Recording readPart(ByteLines in) throws IOException, UnreadableRecordingException {
+  private Recording readPart(BufferedReader in) throws IOException, UnreadableRecordingException {
     initial.clear();
     changes.clear();
     while (!ended && changes.size() < changesPerPart) {
-      byte[] line = in.next();
+      String line = in.readLine();
       if (line == null) {
         throw truncated();
       }
       ended = read(line);
-      if (ended && in.next() != null) {
+      if (ended && in.readLine() != null) {
         throw damaged("is the last one, and more follows");
       }
       if (ended && cut) {
@@ -186,8 +188,8 @@ public final class RecordingReader {
   }
 
   /** Reads a line, and returns whether it is the last one. */
-  private boolean read(byte[] line) throws UnreadableRecordingException {
-    Map<?, ?> tree = parser.parse(line);
+  private boolean read(String line) throws UnreadableRecordingException {
+    Map<?, ?> tree = parse(line);
     if (tree == null) {
       throw damaged("is no JSON object");
     }
@@ -214,6 +216,15 @@ public final class RecordingReader {
     throw damaged("is no change");
   }
 
+  /** Returns the fields of a line, or {@code null} if it is not a JSON object. */
+  private static @Nullable Map<?, ?> parse(String line) {
+    try {
+      return RecordedKind.Json.MAPPER.readValue(line, Map.class);
+    } catch (JacksonException e) {
+      return null;
+    }
+  }
+
   private HasMetadata object(String kind, Map<?, ?> line) throws UnreadableRecordingException {
     RecordedKind<?> recorded = RecordedKind.of(kind).orElse(null);
     if (recorded == null && !declaredKinds.contains(kind)) {
@@ -221,8 +232,8 @@ public final class RecordingReader {
     }
     Class<? extends HasMetadata> type = recorded == null ? GenericKubernetesResource.class : recorded.kind().type();
     try {
-      Object value = line.get("object") instanceof Map<?, ?> tree ? RecordedKind.Json.MAPPER.convertValue(tree, type) : line.get("object");
-      if (!(value instanceof HasMetadata object) || object.getMetadata() == null || object.getMetadata().getName() == null) {
+      HasMetadata object = line.get("object") instanceof Map<?, ?> tree ? RecordedKind.Json.MAPPER.convertValue(tree, type) : null;
+      if (object == null || object.getMetadata() == null || object.getMetadata().getName() == null) {
         throw damaged("has no object with a name");
       }
       return object;

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The active queue of a {@link GroupSortPlugin}: a tree with ordered pods and a heap of subgroups in each group.
+ * The active queue of a {@link GroupSortPlugin}: a tree with a heap of pods and a heap of subgroups in each group.
  *
  * <p>A group is either ranked in its parent's heap or stale, and the ancestors of a stale group are stale. Stale groups get new keys just
  * before the next pop, or are dropped if empty. A plugin that throws loses the order, but no pod.
@@ -43,7 +43,7 @@ final class GroupedQueue<K> implements ActiveQueue {
     final String name;
     final @Nullable Group parent;
     final int depth;
-    final GroupPods pods = new GroupPods(podOrder);
+    final PodHeap pods = new PodHeap(podOrder);
     final Map<String, Group> children = new HashMap<>();
     final PriorityQueue<Group> ranked = new PriorityQueue<>(GroupedQueue.this::compare);
     long lastTurn = turns++;
@@ -160,7 +160,8 @@ final class GroupedQueue<K> implements ActiveQueue {
 
   @Override
   public void repositionAll(Collection<QueuedPod> pods) {
-    pods.stream().collect(Collectors.groupingBy(this::groupOf)).forEach((group, members) -> group.pods.keysChanged(members));
+    // Removing a pod compares others, so each heap is repaired before any pod changes its group.
+    pods.stream().collect(Collectors.groupingBy(this::groupOf)).forEach((group, members) -> group.pods.repositionAll(members));
     pods.forEach(this::remove);
     pods.forEach(this::add);
   }
@@ -251,7 +252,7 @@ final class GroupedQueue<K> implements ActiveQueue {
 
   @Override
   public List<QueuedPod> unsorted() {
-    return groups().flatMap(group -> group.pods.sorted().stream()).sorted(Comparator.comparingLong(pod -> pod.sequence))
+    return groups().flatMap(group -> group.pods.unsorted().stream()).sorted(Comparator.comparingLong(pod -> pod.sequence))
         .collect(Collectors.toCollection(ArrayList::new));
   }
 

@@ -144,7 +144,7 @@ final class PodHeap implements ActiveQueue {
     }
   }
 
-  int compare(QueuedPod a, QueuedPod b) {
+  private int compare(QueuedPod a, QueuedPod b) {
     if (a.moving != b.moving) {
       return a.moving ? -1 : 1;
     }

@@ -43,11 +43,6 @@ public final class QueuedPod implements QueuedPodInfo {
   /** The pod's group while it is in a {@link GroupedQueue}. */
   GroupedQueue<?>.@Nullable Group group;
 
-  /** The neighbours in the list of a {@link GroupPods}. */
-  @Nullable QueuedPod earlier;
-
-  @Nullable QueuedPod later;
-
   /** When the pod came to the place where it is, as a running number: breaks ties. */
   long sequence;
 
