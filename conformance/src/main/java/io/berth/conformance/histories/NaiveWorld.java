@@ -115,9 +115,12 @@ record NaiveWorld(
     return null;
   }
 
-  /** Returns whether the pod is on its node here, so that a question about it concerns its deferred resize. */
+  /** Returns whether a question about the pod concerns its deferred resize: it is on its node here, or that node was removed. */
   boolean isResizing(NaivePod pod) {
-    return pod.isDeferred() && podsOn(pod.bean().getSpec().getNodeName()).stream().anyMatch(other -> other.uid().equals(pod.uid()));
+    String own = pod.bean().getSpec().getNodeName();
+    return pod.isDeferred()
+        && (nodes.stream().noneMatch(node -> node.name().equals(own))
+            || podsOn(own).stream().anyMatch(other -> other.uid().equals(pod.uid())));
   }
 
   /** Returns why the pod cannot have its new size on the node, or {@code null}. Other deferred pods count with what they have. */

@@ -23,6 +23,12 @@ class MainTest {
   }
 
   @Test
+  void aDeferredResizeOnARemovedNodeIsNotJudgedAsAPendingPod() {
+    assertThat(run("--print", "--seed", "990111")).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("[DeferredPodScheduling NodeName]", "everything held");
+  }
+
+  @Test
   void aHistoryIsPrintedWithWhatHappensInIt() {
     assertThat(run("--print", "--seed", "4")).isZero();
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("history of seed 4", "scheduler starts", "everything held");
