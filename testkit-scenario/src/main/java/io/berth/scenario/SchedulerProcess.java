@@ -1,7 +1,6 @@
 package io.berth.scenario;
 
 import io.berth.framework.Handle;
-import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.scheduler.Scheduler;
@@ -33,11 +32,11 @@ final class SchedulerProcess implements Executor, Timers {
     this.time = world.time();
     this.known = new KnownCluster(world.time(), world.borrowed());
     this.executor = world.time().executor();
-    Profile.Builder profile = settings.profile().toBuilder().enable(Witness.NAME, this::witness);
+    var builder = Scheduler.builder();
+    world.profiles().forEach(profile -> builder.profile(profile.toBuilder().enable(Witness.NAME, this::witness).build()));
     this.scheduler =
-        Scheduler.builder()
+        builder
             .cluster(new ObservedCluster(this, world.cluster()))
-            .profile(profile.build())
             .timers(this)
             .schedulingExecutor(this)
             .workExecutor(this)

@@ -1,6 +1,7 @@
 package io.berth.scenario;
 
 import io.berth.framework.PodNominator;
+import io.berth.framework.Profile;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
@@ -51,6 +52,7 @@ public final class World implements AutoCloseable {
   private final Faults faults = new Faults(faultLog);
   private final InMemoryCluster cluster;
   private final SimulatedKubelet kubelets;
+  private final List<Profile> profiles = new ArrayList<>();
   private final List<WorldObserver> observers = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
   private final List<String> removed = new ArrayList<>();
@@ -76,6 +78,7 @@ public final class World implements AutoCloseable {
   private World(WorldSettings settings, LongFunction<RandomGenerator> chance) {
     this.settings = settings;
     this.chance = chance;
+    profiles.add(settings.profile());
     this.cluster =
         InMemoryCluster.builder(time, time.executor()).writeInterceptor(faults).watchInterceptor(faults).build();
     this.kubelets =
@@ -136,6 +139,16 @@ public final class World implements AutoCloseable {
   /** Adds somebody who looks on. */
   public void observe(WorldObserver observer) {
     observers.add(observer);
+  }
+
+  /** Adds a profile beside that of the settings, for the schedulers that are started from now on. */
+  public void addProfile(Profile profile) {
+    profiles.add(profile);
+  }
+
+  /** Returns the scheduler's profiles, beginning with that of the settings. */
+  public List<Profile> profiles() {
+    return List.copyOf(profiles);
   }
 
   /** The scheduler that runs, or {@code null}. */
@@ -277,7 +290,7 @@ public final class World implements AutoCloseable {
 
   /** Whether the pod asks for the scheduler of this world. */
   public boolean isOurs(Pod pod) {
-    return settings.profile().schedulerName().equals(pod.getSpec().getSchedulerName());
+    return profiles.stream().anyMatch(profile -> profile.schedulerName().equals(pod.getSpec().getSchedulerName()));
   }
 
   /** The pods that the scheduler has nominated, each with the node that it is nominated to. */
