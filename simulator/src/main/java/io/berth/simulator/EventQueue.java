@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventQueue {
   private final ArrayDeque<Event> ready = new ArrayDeque<>();
+  private final ArrayDeque<Event> idle = new ArrayDeque<>();
   private Event[] heap = new Event[64];
   private int heapSize;
   private int cancelledInHeap;
@@ -65,15 +66,20 @@ final class EventQueue {
     ready.add(new Event(this, nanos, sequence++, false, Objects.requireNonNull(task, "task")));
   }
 
+  /** Adds an event that is due now, after all others of this instant, including those that are added later. */
+  void addWhenIdle(long nanos, Runnable task) {
+    idle.add(new Event(this, nanos, sequence++, false, Objects.requireNonNull(task, "task")));
+  }
+
   /** How many events wait. */
   int size() {
-    return ready.size() + heapSize - cancelledInHeap;
+    return ready.size() + idle.size() + heapSize - cancelledInHeap;
   }
 
   /** When the next event is due; {@link Long#MAX_VALUE} when there is none. */
   long nextNanos() {
     dropCancelledHead();
-    Event first = ready.peek();
+    Event first = ready.isEmpty() ? idle.peek() : ready.peek();
     if (first != null) {
       return heapSize > 0 && heap[0].before(first) ? heap[0].nanos : first.nanos;
     }
@@ -85,7 +91,9 @@ final class EventQueue {
     dropCancelledHead();
     Event first = ready.peek();
     Event next;
-    if (first == null || (heapSize > 0 && heap[0].before(first))) {
+    if (first == null && !idle.isEmpty() && (heapSize == 0 || heap[0].nanos > idle.element().nanos)) {
+      next = idle.remove();
+    } else if (first == null || (heapSize > 0 && heap[0].before(first))) {
       next = heap[0];
       removeHead();
     } else {

@@ -69,6 +69,15 @@ public final class VirtualTime implements Timers {
     return executor;
   }
 
+  /**
+   * Runs the task at this instant, once no other event is due. Several such tasks run in the order of the calls, each after the events
+   * that the previous one has caused.
+   */
+  public void whenIdle(Runnable task) {
+    checkThread();
+    queue.addWhenIdle(nowNanos, task);
+  }
+
   @Override
   public Timer schedule(Duration delay, Runnable task) {
     checkThread();

@@ -201,4 +201,18 @@ class VirtualTimeTest {
     assertThat(time.runUntilIdle(Duration.ofSeconds(1))).isTrue();
     assertThat(ran).hasSize((int) (20_000 - cancelled)).isSorted();
   }
+
+  @Test
+  void idleTasksRunInOrderAfterAllOtherEventsOfTheInstant() {
+    VirtualTime clock = VirtualTime.create();
+    List<String> order = new ArrayList<>();
+    clock.schedule(Duration.ofSeconds(1), () -> order.add("later"));
+    clock.whenIdle(() -> clock.executor().execute(() -> order.add("caused by the first")));
+    clock.whenIdle(() -> order.add("second"));
+    clock.executor().execute(() -> clock.schedule(Duration.ZERO, () -> order.add("timer")));
+
+    assertThat(clock.runUntilIdle(Duration.ofMinutes(1))).isTrue();
+
+    assertThat(order).containsExactly("timer", "caused by the first", "second", "later");
+  }
 }

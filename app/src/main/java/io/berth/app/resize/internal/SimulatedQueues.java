@@ -67,20 +67,9 @@ final class SimulatedQueues implements QueueListener {
   @Override
   public void usageChanged(String queue, boolean released) {
     if (notes != null && changed.add(queue) && changed.size() == 1) {
-      flushWhenIdle(notes);
+      Consumer<Note> sink = notes;
+      time.whenIdle(() -> flush(sink)); // a burst of pods gives one note for each queue
     }
-  }
-
-  /** Waits until nothing else is due at this instant, so that a burst of pods gives one note for each queue. */
-  private void flushWhenIdle(Consumer<Note> sink) {
-    time.executor().execute(
-        () -> {
-          if (time.nextEvent().filter(next -> !next.isAfter(time.now())).isPresent()) {
-            flushWhenIdle(sink);
-          } else {
-            flush(sink);
-          }
-        });
   }
 
   private void flush(Consumer<Note> sink) {

@@ -44,15 +44,11 @@ final class ControllerLoop implements Executor, Timers {
     tasks.add(task);
     if (!posted) {
       posted = true;
-      time.executor().execute(this::runWhenIdle);
+      time.whenIdle(this::runTasks);
     }
   }
 
-  private void runWhenIdle() {
-    if (time.nextEvent().filter(time.now()::equals).isPresent()) {
-      time.executor().execute(this::runWhenIdle);
-      return;
-    }
+  private void runTasks() {
     while (!tasks.isEmpty()) {
       tasks.remove().run();
     }
