@@ -14,12 +14,12 @@ record Headline(Measurements berth) {
   Report claims() {
     var table = new Table("mean over six settings", "paper", "Berth", "accepted", "verdict");
     for (Claim claim : Claim.ALL) {
-      Measurements judged = judged(claim);
-      table.add(text(claim), claim.figure(Paper.PUBLISHED), claim.figure(judged), claim.range(),
-          claim.verdict(claim.value().applyAsDouble(judged)));
-      if (!judged.equals(berth)) {
-        table.add("the same with release=converged, as in the product", "", claim.figure(berth), "",
-            "(" + claim.verdict(claim.value().applyAsDouble(berth)) + ")");
+      String verdict = isKnownMiss(claim) ? "known miss" : claim.verdict(claim.value().applyAsDouble(berth));
+      table.add(claim.text(), claim.figure(Paper.PUBLISHED), claim.figure(berth), claim.range(), verdict);
+      Measurements late = berth.with("release=timeout");
+      if (claim.needsLateRelease() && !late.equals(berth)) {
+        table.add("the same with release=timeout, which the product lacks", "", claim.figure(late), "",
+            "(" + claim.verdict(claim.value().applyAsDouble(late)) + ")");
       }
     }
     return new Report("headline", "The headline claims: OPSche minus the default profile", table);
@@ -46,18 +46,21 @@ record Headline(Measurements berth) {
       Baseline.checkGates(Series.settings(priorities).stream().map(this::baseline).toList(), gates);
     }
     for (Claim claim : Claim.ALL) {
-      double result = claim.value().applyAsDouble(judged(claim));
-      gates.check(
-          claim.accepts(result), "%s: %s; %s, %s", text(claim), claim.range(), claim.metric().formatMean(result), claim.verdict(result));
+      double result = claim.value().applyAsDouble(berth);
+      String line = claim.text() + ": " + claim.range() + "; " + claim.metric().formatMean(result) + ", " + claim.verdict(result);
+      if (isKnownMiss(claim)) {
+        gates.knownMiss("%s", line);
+      } else {
+        gates.check(claim.accepts(result), "%s", line);
+      }
     }
   }
 
-  private Measurements judged(Claim claim) {
-    return claim.needsLateRelease() ? berth.with("release=timeout") : berth;
-  }
-
-  private String text(Claim claim) {
-    return claim.text() + (judged(claim).equals(berth) ? "" : ", release=timeout");
+  /** The miss is known only while its explanation holds: with the paper's long hold, the result is in range. */
+  private boolean isKnownMiss(Claim claim) {
+    return claim.equals(Claim.DELETION_GAP)
+        && !claim.accepts(claim.value().applyAsDouble(berth))
+        && claim.accepts(claim.value().applyAsDouble(berth.with("release=timeout")));
   }
 
   private SettingResult baseline(Setting setting) {

@@ -8,6 +8,7 @@ public final class Gates {
   private final PrintStream out;
   private int passed;
   private int failed;
+  private int knownMisses;
 
   /** Creates an empty list. */
   public Gates(PrintStream out) {
@@ -24,6 +25,12 @@ public final class Gates {
     }
   }
 
+  /** Prints KNOWN MISS and the formatted text, for a documented result outside its range. It counts neither as passed nor as failed. */
+  public void knownMiss(String what, Object... figures) {
+    out.println("KNOWN MISS " + String.format(Locale.ROOT, what, figures));
+    knownMisses++;
+  }
+
   /** Returns the number of failed checks. */
   public int failed() {
     return failed;
@@ -31,6 +38,7 @@ public final class Gates {
 
   /** Prints the totals. */
   public void close() {
-    out.println(passed + " passed, " + failed + " failed");
+    String misses = knownMisses == 0 ? "" : ", " + knownMisses + (knownMisses == 1 ? " known miss" : " known misses");
+    out.println(passed + " passed, " + failed + " failed" + misses);
   }
 }
