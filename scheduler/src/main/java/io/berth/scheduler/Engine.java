@@ -120,6 +120,7 @@ final class Engine {
     ProfilePlugins plugins = ProfilePlugins.load(profile, handles::get);
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
+    plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices(parts.metrics())));
     requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), plugins.preEnqueue()));
     return handles.values();

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -56,6 +57,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private final HandleGuard guard;
   private final PodNominator nominator;
   private final List<WatchScope<?>> asked = new ArrayList<>();
+  private Set<WatchScope<?>> watched = Set.of();
   private @Nullable ProfileRunner runner;
   private @Nullable SchedulingQueue queue;
   private @Nullable PlanningService planning;
@@ -83,6 +85,11 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   /** Returns the scopes that the factory asked for. */
   List<WatchScope<?>> asked() {
     return asked;
+  }
+
+  /** Sets the scopes that are watched for the plugin. Their listers may be requested at any time. */
+  void watched(Set<WatchScope<?>> scopes) {
+    watched = scopes;
   }
 
   private static <T> T there(@Nullable T part, String what) {
@@ -253,7 +260,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   public <T extends HasMetadata> Informer<T> informer(WatchScope<T> scope) {
     if (runner == null) {
       asked.add(scope);
-    } else {
+    } else if (!watched.contains(scope)) {
       guard.lateLister(scope.kind());
     }
     return guard.guard(parts.stores().informer(scope));

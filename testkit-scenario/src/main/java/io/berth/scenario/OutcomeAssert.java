@@ -43,11 +43,12 @@ public final class OutcomeAssert extends AbstractAssert<OutcomeAssert, Outcome> 
     return holds("not to be bound", sight -> sight.object() != null && sight.node().isEmpty());
   }
 
-  /** The pod waits, and its condition says so in words that contain each of these. */
+  /** The pod waits, and the message of its condition contains each of these. For a held pod, that of its last attempt will do. */
   public OutcomeAssert isPendingBecause(String... words) {
     isPending();
     return holds(
-        "to wait because of " + List.of(words), sight -> List.of(words).stream().allMatch(word -> sight.message().contains(word)));
+        "to wait because of " + List.of(words),
+        sight -> Stream.of(sight.message(), sight.lastAttempt()).anyMatch(message -> Stream.of(words).allMatch(message::contains)));
   }
 
   /** The pod waits in this place. */

@@ -21,6 +21,7 @@ final class SchedulerProcess implements Executor, Timers {
   final World world;
   final KnownCluster known;
   final Scheduler scheduler;
+  final Retries retries = new Retries(this);
   private final Timers time;
   private final Executor executor;
   private final List<Watch> watches = new ArrayList<>();
@@ -40,6 +41,7 @@ final class SchedulerProcess implements Executor, Timers {
             .timers(this)
             .schedulingExecutor(this)
             .workExecutor(this)
+            .observer(retries)
             .strict()
             .random(chance)
             .options(settings.options())

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param object the pod, or {@code null} when the cluster does not have it
  * @param waiting how it waits, or {@code null} when it does not
  * @param removed the names of the pods that the scheduler has evicted or deleted so far, in order
- * @param verdicts why it is held, if it is; then what the plugins say of it on each node, for people
+ * @param verdicts why it is held and why its last attempt failed, if it is held; then what the plugins say of it on each node, for people
  * @param story what has happened so far
  */
 public record Sight(
@@ -29,6 +29,8 @@ public record Sight(
     List<String> removed,
     List<String> verdicts,
     String story) {
+  private static final String LAST_ATTEMPT = "last attempt: ";
+
   /** Copies the lists. */
   public Sight {
     removed = List.copyOf(removed);
@@ -47,6 +49,9 @@ public record Sight(
     List<String> verdicts = new ArrayList<>();
     if (scheduler != null) {
       scheduler.queue().waitOf(key).filter(PodWait::isHeld).ifPresent(wait -> verdicts.add(wait.message()));
+    }
+    if (pod != null && !verdicts.isEmpty()) {
+      world.lastFailure(pod).ifPresent(message -> verdicts.add(LAST_ATTEMPT + message));
     }
     if (waiting.isPresent() && waiting.get().place() != PendingPod.Place.IN_FLIGHT) {
       verdicts.addAll(verdicts(scheduler, key));
@@ -92,7 +97,10 @@ public record Sight(
     return node == null ? "" : node;
   }
 
-  /** Why the pod is not scheduled, in the words of its condition; empty when there are none. */
+  /**
+   * Returns why the pod is not scheduled: the message of its condition, or of its last attempt while a hold delays the condition. Empty if
+   * there is neither.
+   */
   public String message() {
     if (object != null) {
       for (PodCondition condition : object.getStatus().getConditions()) {
@@ -101,7 +109,13 @@ public record Sight(
         }
       }
     }
-    return "";
+    return lastAttempt();
+  }
+
+  /** Returns why the last attempt of a held pod failed; empty for other pods. */
+  String lastAttempt() {
+    return verdicts.stream().filter(line -> line.startsWith(LAST_ATTEMPT)).findFirst()
+        .map(line -> line.substring(LAST_ATTEMPT.length())).orElse("");
   }
 
   /** Returns why plugins hold the pod; empty if none does. */

@@ -212,8 +212,13 @@ public final class World implements AutoCloseable {
 
   /** Runs one event that is due until the instant; false when there is none. */
   public boolean step(Instant limit) {
-    if (!time.stepUntil(limit)) {
-      return false;
+    long before = time.eventsRun();
+    try {
+      if (!time.stepUntil(limit)) {
+        return false;
+      }
+    } catch (IllegalStateException e) {
+      throw time.eventsRun() > before ? e : new IllegalStateException(e.getMessage() + retries(), e); // no event ran: the limit is reached
     }
     afterEvent();
     return true;
@@ -251,7 +256,7 @@ public final class World implements AutoCloseable {
     while (!isQuiet() && step(limit)) {
       // until it is quiet
     }
-    check("rest", isQuiet(), () -> "the world does not come to rest; pods wait as " + waiting());
+    check("rest", isQuiet(), () -> "the world does not come to rest; pods wait as " + waiting() + retries());
     checkBorrowed();
     observe(observer -> observer.atRest(this));
     raise();
@@ -267,6 +272,15 @@ public final class World implements AutoCloseable {
         && scheduler.queue().count(PendingPod.Place.ACTIVE) == 0
         && scheduler.queue().count(PendingPod.Place.IN_FLIGHT) == 0
         && (retries || scheduler.queue().count(PendingPod.Place.BACKOFF) == 0);
+  }
+
+  /** Returns the message of the pod's last failed attempt under the running scheduler. */
+  Optional<String> lastFailure(Pod pod) {
+    return process == null ? Optional.empty() : process.retries.lastMessage(pod.getMetadata().getUid());
+  }
+
+  private String retries() {
+    return process == null ? "" : process.retries.describe();
   }
 
   private List<String> waiting() {

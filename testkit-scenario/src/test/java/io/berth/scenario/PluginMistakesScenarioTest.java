@@ -8,12 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
+import io.berth.framework.PermitDecision;
+import io.berth.framework.PermitPlugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -85,5 +90,58 @@ class PluginMistakesScenarioTest {
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("no token")
         .hasStackTraceContaining("the factory of plugin Approval failed");
+  }
+
+  private record Declaring(Handle handle) implements FilterPlugin {
+    @Override
+    public String name() {
+      return "Declaring";
+    }
+
+    @Override
+    public Set<ResourceKind<?>> reads() {
+      return Set.of(ResourceKind.NAMESPACES);
+    }
+
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      return handle.lister(ResourceKind.NAMESPACES).list().isEmpty() ? Status.unschedulable("no namespaces") : Status.SUCCESS;
+    }
+  }
+
+  @Test
+  void lateListerOfADeclaredKindIsComplete() {
+    var shop = new NamespaceBuilder().withNewMetadata().withName("shop").endMetadata().build();
+    assertThat(Scenario.withNodes(node("n1").cpu("1")).with(shop).using("Declaring", Declaring::new).schedule(pod("p"))).isOn("n1");
+  }
+
+  @Test
+  void lateListerThatTheFactoryHasAskedForIsNoMistake() {
+    PluginFactory factory = handle -> {
+      handle.lister(ResourceKind.PODS);
+      return new Careless(handle, (same, pod) -> same.lister(ResourceKind.PODS));
+    };
+    assertThat(Scenario.withNodes(node("n1").cpu("1")).using("Careless", factory).schedule(pod("p"))).isOn("n1");
+  }
+
+  /** Wakes the pod that it rejects, as a gang plugin does with the siblings of a member. */
+  private record Restless(Handle handle) implements PermitPlugin {
+    @Override
+    public String name() {
+      return "Restless";
+    }
+
+    @Override
+    public PermitDecision permit(CycleState state, PodInfo pod, String nodeName) {
+      handle.activator().activate(List.of(pod));
+      return new PermitDecision.Reject(Status.unschedulable("not yet"));
+    }
+  }
+
+  @Test
+  void endlessRetriesFailWithPodAndPlugin() {
+    assertThatThrownBy(() -> Scenario.withNodes(node("n1").cpu("1")).using("Restless", Restless::new).schedule(pod("p")))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageMatching("(?s).*and no end.*pod default/p was tried \\d+ times; rejected by Restless: .*not yet.*");
   }
 }

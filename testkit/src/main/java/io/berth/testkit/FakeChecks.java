@@ -19,8 +19,10 @@ import java.lang.StackWalker.StackFrame;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The misuse checks of a {@link FakeHandle}. The thread that created the handle, or last ran its tasks, is the scheduler's thread. */
 final class FakeChecks {
@@ -45,6 +47,7 @@ final class FakeChecks {
           .toList();
 
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
+  private final Set<ResourceKind<?>> requestedByConstructors = ConcurrentHashMap.newKeySet();
   final ThreadConfinement thread = new ThreadConfinement();
   final HandleGuard guard = HandleGuard.failing("a plugin", thread, failure -> failures.add(String.valueOf(failure.getMessage())));
   final BorrowedObjects borrowed = new BorrowedObjects();
@@ -55,9 +58,25 @@ final class FakeChecks {
 
   /** A unit test calls its plugin directly and has no start, so the call stack shows whether the plugin is already at work. */
   void listerRequested(ResourceKind<?> kind) {
-    if (STACK.walk(frames -> frames.takeWhile(frame -> !createsPlugin(frame)).anyMatch(FakeChecks::runsAfterStart))) {
+    List<StackFrame> stack = STACK.walk(Stream::toList);
+    List<StackFrame> calls = stack.stream().takeWhile(frame -> !createsPlugin(frame)).toList();
+    if (calls.stream().noneMatch(FakeChecks::runsAfterStart)) {
+      if (calls.size() < stack.size()) {
+        requestedByConstructors.add(kind);
+      }
+    } else if (!requestedByConstructors.contains(kind) && calls.stream().noneMatch(frame -> declaresKinds(frame.getDeclaringClass()))) {
       guard.lateLister(kind);
     }
+  }
+
+  /** Returns whether the code is part of a plugin that overrides {@link Plugin#reads}. Only a scheduler can tell which kinds it returns. */
+  private static boolean declaresKinds(@Nullable Class<?> type) {
+    if (type == null) {
+      return false;
+    }
+    boolean overrides = Plugin.class.isAssignableFrom(type) && Stream.of(type.getMethods())
+        .anyMatch(method -> method.getName().equals("reads") && method.getDeclaringClass() != Plugin.class);
+    return overrides || declaresKinds(type.getEnclosingClass());
   }
 
   private static boolean createsPlugin(StackFrame frame) {

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -147,5 +148,27 @@ class FakeHandleChecksTest {
     assertThat(handle.lister(kind).list().get(0).seats++).isZero();
     handle.objects(kind).update(new Licence());
     assertThatThrownBy(handle::verify).hasMessageContaining("Licence default/l was changed at .seats");
+  }
+
+  private record Declaring(FakeHandle handle) implements FilterPlugin {
+    @Override
+    public String name() {
+      return "Declaring";
+    }
+
+    @Override
+    public Set<ResourceKind<?>> reads() {
+      return Set.of(ResourceKind.PODS);
+    }
+
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      return handle.lister(ResourceKind.PODS).list().isEmpty() ? Status.SUCCESS : Status.unschedulable("pods exist");
+    }
+  }
+
+  @Test
+  void lateListerOfAPluginThatDeclaresKindsPasses() {
+    assertThat(new Declaring(handle).filter(new CycleState(), pod, handle.cache().node("n1")).isSuccess()).isTrue();
   }
 }
