@@ -12,8 +12,10 @@ import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.OwnerWatches;
 import io.berth.resize.queues.QueueAccounting;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,7 +24,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The watches that keep a {@link LiveResizeAdmission} current: queues, PodGroups, priority classes, pods and KAI's Config. Thread-safe. */
+/**
+ * The watches that keep a {@link LiveResizeAdmission} current: queues, PodGroups, priority classes, pods, their owners and
+ * KAI's Config. Thread-safe.
+ */
 public final class ResizeInformers implements AutoCloseable {
   private final LiveResizeAdmission admission;
   private final Consumer<String> warnings;
@@ -32,6 +37,9 @@ public final class ResizeInformers implements AutoCloseable {
   private final List<Feed<?>> accounted;
   /** An outage interrupts all watches with the same message, which is reported once. */
   private final AtomicReference<String> lastFailure = new AtomicReference<>("");
+  private volatile @Nullable OwnerWatches owners;
+  private volatile boolean accountingComplete;
+  private volatile boolean closed;
   private volatile @Nullable String problem;
 
   /** Creates informers that are not started yet. {@code warnings} is called on the threads of the watches. */
@@ -54,12 +62,15 @@ public final class ResizeInformers implements AutoCloseable {
       feeds.add(new Feed<>(
           KaiConfig.KIND.named(KaiConfig.NAME), config -> admission.setPolicy(base.with(config)), deleted -> admission.setPolicy(base)));
     }
+    owners = admission.read(accounting -> new OwnerWatches(accounting,
+        (scope, sink) -> closed ? () -> {} : cluster.watch(scope, new OwnerFeed(sink)), warnings));
     feeds.forEach(feed -> watches.add(feed.start(cluster)));
   }
 
   /** Returns why the first lists are incomplete, if they are. A later interruption leaves the webhook ready, with its last figures. */
   public Optional<String> notReadyReason() {
-    return feeds.stream().map(feed -> feed.waitingFor).filter(Objects::nonNull).distinct().reduce((a, b) -> a + "; " + b);
+    return feeds.stream().map(feed -> feed.waitingFor).filter(Objects::nonNull).distinct().reduce((a, b) -> a + "; " + b)
+        .or(() -> accountingComplete ? Optional.empty() : Optional.of("waiting for the owners of pods"));
   }
 
   /** Returns why a watch has ended for good, if one has. */
@@ -69,19 +80,76 @@ public final class ResizeInformers implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     watches.forEach(ClusterEvents.Watch::close);
+    OwnerWatches started = owners;
+    if (started != null) {
+      admission.read(accounting -> started.watches()).forEach(ClusterEvents.Watch::close);
+    }
   }
 
   private <T extends HasMetadata> Feed<T> feed(ResourceKind<T> kind) {
     return new Feed<>(kind.all(), admission::put, admission::remove);
   }
 
-  /** Switches to the live accounting before the last feed is reported as ready. */
-  private synchronized void markSynced(Feed<?> synced) {
-    if (accounted.stream().allMatch(feed -> feed.equals(synced) || feed.waitingFor == null)) {
-      admission.podsSynced();
-    }
+  private void markSynced(Feed<?> synced) {
     synced.waitingFor = null;
+    checkComplete();
+  }
+
+  private void checkComplete() {
+    OwnerWatches started = owners;
+    if (!accountingComplete && started != null && accounted.stream().allMatch(feed -> feed.waitingFor == null)
+        && !admission.read(accounting -> started.isBusy())) {
+      admission.podsSynced();
+      accountingComplete = true;
+    }
+  }
+
+  /** Passes the events of a watch of owners on under the accounting's lock. */
+  private final class OwnerFeed implements EventSink<PartialObjectMetadata> {
+    private final EventSink<PartialObjectMetadata> sink;
+
+    OwnerFeed(EventSink<PartialObjectMetadata> sink) {
+      this.sink = sink;
+    }
+
+    private void locked(Runnable call) {
+      admission.write(accounting -> call.run());
+      checkComplete();
+    }
+
+    @Override
+    public void added(PartialObjectMetadata object) {
+      locked(() -> sink.added(object));
+    }
+
+    @Override
+    public void updated(PartialObjectMetadata oldObject, PartialObjectMetadata newObject) {
+      locked(() -> sink.updated(oldObject, newObject));
+    }
+
+    @Override
+    public void deleted(PartialObjectMetadata last, boolean finalStateUnknown) {
+      locked(() -> sink.deleted(last, finalStateUnknown));
+    }
+
+    @Override
+    public void synced() {
+      locked(sink::synced);
+    }
+
+    @Override
+    public void interrupted(WatchFailure failure) {
+      locked(() -> sink.interrupted(failure));
+    }
+
+    @Override
+    public void stopped(@Nullable Throwable cause) {
+      if (cause != null) {
+        problem = "a watch of the owners of pods has ended: " + cause;
+      }
+    }
   }
 
   private final class Feed<T extends HasMetadata> implements EventSink<T> {

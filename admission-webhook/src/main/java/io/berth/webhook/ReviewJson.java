@@ -75,7 +75,8 @@ final class ReviewJson {
     return MAPPER.writeValueAsString(review);
   }
 
-  @JsonIncludeProperties({"schedulerName", "nodeName", "priorityClassName", "containers", "initContainers", "resources", "overhead"})
+  @JsonIncludeProperties({"schedulerName", "nodeName", "priorityClassName", "priority", "containers", "initContainers", "resources",
+      "overhead"})
   private interface SpecFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setOverhead(Map<String, Quantity> amounts);

@@ -31,6 +31,13 @@ final class KindResources {
         .toString();
   }
 
+  /** Returns the media types that make a server send only metadata for such a kind, or {@code null} for other kinds. */
+  static @Nullable String accept(ResourceKind<?> kind, boolean list) {
+    return kind.isMetadataOnly()
+        ? "application/json;as=PartialObjectMetadata" + (list ? "List" : "") + ";g=meta.k8s.io;v=v1,application/json"
+        : null;
+  }
+
   private static StringJoiner select(WatchScope<?> scope) {
     var path = new StringJoiner("&", collection(scope.kind(), scope.namespace()) + "?", "");
     String name = scope.name();
@@ -57,7 +64,7 @@ final class KindResources {
 
   /** Throws an {@link IllegalArgumentException} if the annotations of the kind's class name another kind. */
   static void requireSameKind(ResourceKind<?> kind) {
-    if (kind.type() == GenericKubernetesResource.class || HasMetadata.getVersion(kind.type()) == null) {
+    if (kind.type() == GenericKubernetesResource.class || kind.isMetadataOnly() || HasMetadata.getVersion(kind.type()) == null) {
       return;
     }
     ResourceDefinitionContext said = ResourceDefinitionContext.fromResourceType(kind.type());

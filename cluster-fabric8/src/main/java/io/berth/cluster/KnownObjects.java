@@ -91,6 +91,10 @@ final class KnownObjects<T extends HasMetadata> {
       if (tree instanceof ObjectNode item && !item.has("kind")) { // lists of built-in kinds name the kind only once
         item.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
       }
+      if (kind.isMetadataOnly() && tree instanceof ObjectNode item) { // a server may send whole objects all the same
+        item.retain("metadata").put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
+        item.withObjectProperty("metadata").remove("managedFields");
+      }
       T object = transform.apply(Beans.read(json, mapper -> mapper.convertValue(tree, kind.type())));
       unreadable.remove(key);
       return object;

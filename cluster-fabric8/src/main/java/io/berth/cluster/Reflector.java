@@ -102,7 +102,7 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
 
   private void list(int limit, String token, Set<String> listed) {
     transport
-        .send(transport.request(KindResources.list(scope, limit, token)), Transport.REQUEST_LIMIT)
+        .send(transport.request(KindResources.list(scope, limit, token), KindResources.accept(scope.kind(), true)), Transport.REQUEST_LIMIT)
         .thenAccept(answer -> post(() -> onPage(answer, !token.isEmpty(), listed)));
   }
 
@@ -279,7 +279,7 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
     private final long startNanos = System.nanoTime();
 
     Session(String from) {
-      connection = new WatchConnection(transport, KindResources.watch(scope, from), this);
+      connection = new WatchConnection(transport, KindResources.watch(scope, from), KindResources.accept(scope.kind(), false), this);
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * HTTP requests that always end. Nothing is retried here. Thread-safe.
@@ -53,8 +54,13 @@ final class Transport {
     return http.newHttpRequestBuilder().uri(URI.create(server + path));
   }
 
-  WebSocket.Builder webSocket(String path) {
-    return http.newWebSocketBuilder().uri(URI.create(server + path));
+  HttpRequest.Builder request(String path, @Nullable String accept) {
+    return accept == null ? request(path) : request(path).header("Accept", accept);
+  }
+
+  WebSocket.Builder webSocket(String path, @Nullable String accept) {
+    WebSocket.Builder socket = http.newWebSocketBuilder().uri(URI.create(server + path));
+    return accept == null ? socket : socket.header("Accept", accept);
   }
 
   Watchdog watchdog() {

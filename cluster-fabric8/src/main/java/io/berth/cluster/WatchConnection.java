@@ -44,6 +44,7 @@ final class WatchConnection implements WebSocket.Listener {
 
   private final Transport transport;
   private final String path;
+  private final @Nullable String accept;
   private final Listener listener;
   private final Watchdog watchdog;
   private final CompletableFuture<HttpResponse<?>> end = new CompletableFuture<>();
@@ -53,7 +54,8 @@ final class WatchConnection implements WebSocket.Listener {
 
   private volatile boolean open;
 
-  WatchConnection(Transport transport, String path, Listener listener) {
+  WatchConnection(Transport transport, String path, @Nullable String accept, Listener listener) {
+    this.accept = accept;
     this.transport = transport;
     this.path = path;
     this.listener = listener;
@@ -66,7 +68,7 @@ final class WatchConnection implements WebSocket.Listener {
     if (onlyHttp) {
       openHttp();
     } else {
-      WebSocket.Builder socket = transport.webSocket(path).connectTimeout(OPEN_LIMIT.toSeconds(), TimeUnit.SECONDS);
+      WebSocket.Builder socket = transport.webSocket(path, accept).connectTimeout(OPEN_LIMIT.toSeconds(), TimeUnit.SECONDS);
       Transport.onFailure(Transport.attempt(() -> socket.buildAsync(this)), failure -> openHttp());
     }
   }
@@ -77,7 +79,7 @@ final class WatchConnection implements WebSocket.Listener {
 
   private void openHttp() {
     if (!end.isDone()) {
-      HttpRequest request = transport.request(path).forStreaming().timeout(OPEN_LIMIT.toSeconds(), TimeUnit.SECONDS).build();
+      HttpRequest request = transport.request(path, accept).forStreaming().timeout(OPEN_LIMIT.toSeconds(), TimeUnit.SECONDS).build();
       transport.stream(request, this::onHead, this::onChunk, end);
     }
   }

@@ -1,7 +1,9 @@
 package io.berth.framework;
 
+import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ClusterWrites;
 import io.berth.framework.cluster.EventRecorder;
+import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
@@ -141,6 +143,17 @@ public interface Handle {
   /** Returns an informer for some objects of a kind; see {@link #lister(WatchScope)}. */
   default <T extends HasMetadata> Informer<T> informer(WatchScope<T> scope) {
     return scope.view(informer(scope.kind()));
+  }
+
+  /**
+   * Opens a watch while the scheduler runs, for a kind that only its objects reveal, such as the owners of pods. The sink is called on the
+   * scheduler's thread, and the watch ends with the scheduler. If the first lists are not complete yet, cycles wait for this one too.
+   * Unlike an {@linkplain #informer(ResourceKind) informer}, it raises no cluster events, and its failures are left to the sink. The
+   * default reports an empty list.
+   */
+  default <T extends HasMetadata> ClusterEvents.Watch watch(WatchScope<T> scope, EventSink<T> sink) {
+    schedulingExecutor().execute(sink::synced);
+    return () -> {};
   }
 
   /**

@@ -91,6 +91,7 @@ final class Engine {
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
     podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, resizes, parts.stores(), meter);
     watches = new Watches(parts.cluster(), parts.thread(), parts.timers(), parts.health(), requiredKinds.values(), this::retryAll);
+    handles.forEach(handle -> handle.watchWith(watches));
     watches.onSettled(this::firstListsComplete);
     snapshots = new SnapshotFeed(parts.cache(), profiles.values());
     cycle =

@@ -13,8 +13,10 @@ import io.berth.framework.QueueOrder;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Timers;
 import io.berth.framework.WaitingPod;
+import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ClusterWrites;
 import io.berth.framework.cluster.EventRecorder;
+import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
@@ -28,6 +30,7 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
 import io.berth.framework.usage.UsageBooks;
+import io.berth.scheduler.internal.events.Watches;
 import io.berth.scheduler.internal.planning.PlanningService;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
@@ -62,6 +65,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private @Nullable SchedulingQueue queue;
   private @Nullable PlanningService planning;
   private @Nullable PodWaits waits;
+  private @Nullable Watches watches;
   private int usageCalls;
 
   /** An object that plugins share, and the scopes that it reads on behalf of each of them. */
@@ -264,6 +268,16 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
       guard.lateLister(scope.kind());
     }
     return guard.guard(parts.stores().informer(scope));
+  }
+
+  void watchWith(Watches open) {
+    watches = open;
+  }
+
+  @Override
+  public <T extends HasMetadata> ClusterEvents.Watch watch(WatchScope<T> scope, EventSink<T> sink) {
+    guard.checkThread("Handle.watch");
+    return there(watches, "a connection to the cluster").openExtra(scope, sink);
   }
 
   @Override

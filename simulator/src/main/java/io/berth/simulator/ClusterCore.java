@@ -28,6 +28,7 @@ final class ClusterCore {
 
   // guarded by the lock
   private final Map<ResourceKind<?>, Table<?>> tables = new LinkedHashMap<>();
+  private final List<MetadataWatch> metadataWatches = new ArrayList<>();
   private List<WatchStream<?>> woken = new ArrayList<>();
   private long version;
   private long uids;
@@ -93,7 +94,26 @@ final class ClusterCore {
   /** Under the lock. */
   @SuppressWarnings("unchecked") // a table is stored under the kind that it was made for
   <T extends HasMetadata> Table<T> table(ResourceKind<T> kind) {
-    return (Table<T>) tables.computeIfAbsent(kind, k -> new Table<>(kind, historySize));
+    Table<T> table = (Table<T>) tables.get(kind);
+    if (table == null) {
+      table = new Table<>(kind, historySize);
+      tables.put(kind, table);
+      for (MetadataWatch watch : metadataWatches) {
+        watch.follow(kind, table);
+      }
+    }
+    return table;
+  }
+
+  /** Under the lock: offers the watch every table, present and future, until it is removed. */
+  void add(MetadataWatch watch) {
+    metadataWatches.add(watch);
+    tables.forEach(watch::follow);
+  }
+
+  /** Under the lock. */
+  void remove(MetadataWatch watch) {
+    metadataWatches.remove(watch);
   }
 
   /** Under the lock: all tables, in the order in which their kinds were first used. */

@@ -17,6 +17,7 @@ import io.berth.simulator.internal.ObjectKey;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -200,7 +201,11 @@ public final class InMemoryCluster implements Cluster {
   // The ports.
 
   @Override
+  @SuppressWarnings("unchecked") // a kind determines the class of its objects
   public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
+    if (kind.isMetadataOnly()) {
+      return MetadataWatch.open(core, kind, (EventSink<PartialObjectMetadata>) sink);
+    }
     return core.call(
         () -> {
           WatchStream<T> stream = new WatchStream<>(core, core.table(kind), sink, core.nextStream());

@@ -2,6 +2,7 @@ package io.berth.resize.admission;
 
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.PodResources;
+import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
@@ -10,6 +11,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ public final class LiveResizeAdmission {
   private final EffectiveRequests requests;
   private final @Nullable GrowthLedger ledger;
   private volatile ResizeAdmission admission;
+  private volatile JobRules rules = JobRules.defaults();
   private volatile boolean podsSynced;
 
   private LiveResizeAdmission(QueueAccounting accounting, EffectiveRequests requests, @Nullable GrowthLedger ledger) {
@@ -58,6 +61,22 @@ public final class LiveResizeAdmission {
     admission = new ResizeAdmission(accounting, requests, policy);
   }
 
+  /** Sets the rules by which pods are assigned to queues, which must be the scheduler's. Call it before pods are put. */
+  public void setRules(JobRules newRules) {
+    rules = newRules;
+    write(changed -> changed.setRules(newRules));
+  }
+
+  /** Changes the accounting under the lock, for objects other than pods. Reviews wait meanwhile. */
+  public void write(Consumer<QueueAccounting> writer) {
+    synchronized (lock) {
+      writer.accept(accounting);
+      if (ledger != null) {
+        ledger.invalidatePaths();
+      }
+    }
+  }
+
   /** Decides as {@link ResizeAdmission#review} does, counting reserved growth as allocated. A dry run reserves nothing. */
   public ResizeDecision review(Pod old, Pod proposed, boolean dryRun) {
     ResizeAdmission current = admission;
@@ -75,9 +94,9 @@ public final class LiveResizeAdmission {
     }
   }
 
-  /** Adds or replaces a pod, queue, PodGroup or priority class. The object is not kept. */
+  /** Adds or replaces a pod, owner, queue, PodGroup or priority class. The object is not kept. */
   public void put(HasMetadata object) {
-    if (object instanceof Pod pod && QueuePod.usesQueues(pod)) {
+    if (object instanceof Pod pod && rules.reads(pod)) {
       putPod(pod, QueuePod.of(pod, requests));
     } else {
       change(object, () -> accounting.put(object, requests));

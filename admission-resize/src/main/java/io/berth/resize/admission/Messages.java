@@ -18,7 +18,7 @@ final class Messages {
   private Messages() {}
 
   static String refusal(Resize resize, Membership member, List<Breach> breaches, boolean strict) {
-    return "resize refused for pod " + resize.pod().key() + " (PodGroup " + member.podGroup() + "): "
+    return "resize refused for pod " + resize.pod().key() + (member.podGroup().isEmpty() ? ": " : " (PodGroup " + member.podGroup() + "): ")
         + breaches.stream().map(breach -> strict ? bounded(breach) : exceeded(breach)).collect(joining("; "))
         + (strict ? ". blockUpsizeOnBoundedQueues is on" : "")
         + (resize.wasInfeasible() ? ". The previous resize was infeasible, so all that the pod does not hold yet counts as growth" : "")

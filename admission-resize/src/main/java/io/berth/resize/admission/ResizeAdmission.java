@@ -1,10 +1,10 @@
 package io.berth.resize.admission;
 
 import io.berth.framework.resource.EffectiveRequests;
-import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.Breach;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
@@ -55,9 +55,12 @@ public final class ResizeAdmission {
     if (!resize.pod().placed()) {
       return unchecked("NotScheduled", resize, "it is not scheduled yet, or has ended; the scheduler checks a pod when it places it");
     }
-    Membership member = accounting.membership(resize.pod());
-    if (member.podGroup().isEmpty()) {
-      return unchecked("NoPodGroup", resize, "it has no PodGroup; name one in the annotation " + KaiPodGroup.ANNOTATION);
+    PodJob job = accounting.job(resize.pod());
+    Membership member = job.membership();
+    if (member.podGroup().isEmpty() && member.queue().isEmpty()) {
+      return job.awaitsOwner()
+          ? unchecked("OwnerUnknown", resize, "its owner, " + job.topOwner() + ", has not been read yet")
+          : unchecked("NoPodGroup", resize, "it has no PodGroup and no queue; add the label " + accounting.rules().queueLabel());
     }
     if (member.podGroupMissing()) {
       return unchecked("PodGroupUnknown", resize, "its PodGroup " + member.podGroup() + " was not found; create it in the pod's namespace");

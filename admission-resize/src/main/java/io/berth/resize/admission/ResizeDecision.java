@@ -40,8 +40,8 @@ public final class ResizeDecision {
 
   /**
    * Returns the cause in one word, for metrics. Allowed: {@code Fits}, {@code NoGrowth}, {@code ValidationOff}, {@code NotScheduled},
-   * {@code NoPodGroup}, {@code PodGroupUnknown}, {@code QueueUnknown}. Denied: {@code OverLimit}, {@code NonPreemptibleOverQuota},
-   * {@code BoundedQueue}.
+   * {@code NoPodGroup} (nor a queue), {@code PodGroupUnknown}, {@code OwnerUnknown}, {@code QueueUnknown}. Denied: {@code OverLimit},
+   * {@code NonPreemptibleOverQuota}, {@code BoundedQueue}.
    */
   public String reason() {
     return reason;

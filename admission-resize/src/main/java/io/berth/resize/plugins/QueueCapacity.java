@@ -1,5 +1,7 @@
 package io.berth.resize.plugins;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FilterPlugin;
@@ -12,6 +14,7 @@ import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.Profile;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
@@ -28,6 +31,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
+import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
@@ -39,8 +43,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places a pod only while its queue and all ancestors stay within their limits and, for a non-preemptible pod, their quotas. Pods that
- * name neither a PodGroup nor a queue are not checked.
+ * Places a pod only while its queue and all ancestors stay within their limits and, for a non-preemptible pod, their quotas. Pods
+ * without a queue (see {@link JobRules}) are not checked.
  *
  * <p>A pod without room is held before the active queue, so a full queue never causes a preemption. When a pod has room in its queue
  * but not on a node, preemption may evict only preemptible pods of the same queue.
@@ -59,10 +63,10 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   private final HeldPods held;
   private boolean preEnqueueEnabled;
 
-  private record Factory(boolean writeQueueStatus) implements PluginFactory {
+  private record Factory(boolean writeQueueStatus, JobRules rules) implements PluginFactory {
     @Override
     public Plugin create(Handle handle) {
-      return new QueueCapacity(handle, writeQueueStatus);
+      return new QueueCapacity(handle, this);
     }
 
     @Override
@@ -71,10 +75,10 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     }
   }
 
-  private QueueCapacity(Handle handle, boolean writeQueueStatus) {
+  private QueueCapacity(Handle handle, Factory args) {
     queues = SchedulerQueues.of(handle);
-    queues.checkedProfiles().add(handle.profileName());
-    if (writeQueueStatus) {
+    queues.addProfile(handle.profileName(), args.rules);
+    if (args.writeQueueStatus) {
       queues.writeStatus();
     }
     this.handle = handle;
@@ -89,16 +93,45 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   }
 
   /**
-   * Returns the plugin's factory. The only argument is {@code writeQueueStatus}, false by default because KAI's own controller writes
-   * the same fields.
+   * Returns the plugin's factory. The arguments are {@code queueLabel}, {@code defaultQueue} and {@code requireQueue} (see
+   * {@link JobRules#of}), and {@code writeQueueStatus}, false by default because KAI's own controller writes the same fields.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or has the wrong type
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
-    var factory = new Factory(reader.bool("writeQueueStatus", false));
+    var factory = new Factory(reader.bool("writeQueueStatus", false), rules(reader));
     reader.finish();
     return factory;
+  }
+
+  private static JobRules rules(ArgsReader reader) {
+    String label = requireNonNullElse(reader.string("queueLabel"), JobRules.DEFAULT_QUEUE_LABEL);
+    String defaultQueue = requireNonNullElse(reader.string("defaultQueue"), "");
+    boolean requireQueue = reader.bool("requireQueue", false);
+    String field = "queueLabel";
+    try {
+      JobRules.of(label, "", false);
+      field = "defaultQueue";
+      return JobRules.of(label, defaultQueue, requireQueue);
+    } catch (IllegalArgumentException e) {
+      reader.problems().add(reader.path(field), String.valueOf(e.getMessage()));
+      return JobRules.defaults();
+    }
+  }
+
+  /**
+   * Returns the rules by which a scheduler with these profiles assigns pods to queues, for an accounting outside of it. They cover the
+   * profiles that enable a {@linkplain #factory factory} of this plugin.
+   *
+   * @throws IllegalArgumentException if the profiles have different queue labels
+   */
+  public static JobRules jobRules(List<Profile> profiles) {
+    return profiles.stream()
+        .flatMap(profile -> profile.plugins().stream().filter(plugin -> plugin.name().equals(NAME))
+            .map(plugin -> plugin.factory() instanceof Factory args ? args.rules : JobRules.defaults())
+            .map(rules -> rules.onlyFor(List.of(profile.schedulerName()))))
+        .reduce(JobRules::and).orElse(JobRules.defaults().onlyFor(List.of()));
   }
 
   @Override
@@ -167,7 +200,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     if (known != null && known.uid().equals(pod.uid())) {
       return known.placed() ? null : known;
     }
-    return QueuePod.usesQueues(pod.pod()) ? QueuePod.of(pod) : null;
+    return accounting.rules().reads(pod.pod()) && queues.job(pod).usesQueues() ? QueuePod.of(pod) : null;
   }
 
   private static Status status(@Nullable Hold hold) {

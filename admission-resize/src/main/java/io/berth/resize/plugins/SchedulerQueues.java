@@ -13,6 +13,9 @@ import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.JobRules;
+import io.berth.resize.queues.OwnerWatches;
+import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
@@ -21,12 +24,16 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The queue accounting of one scheduler: fed by its usage books and informers, and shared by the queue plugins of all profiles. */
 final class SchedulerQueues implements QueueListener {
+  private static final Logger LOG = LoggerFactory.getLogger(SchedulerQueues.class);
   private static final Duration PUBLISH_DELAY = Duration.ofSeconds(1);
 
   private final Handle handle;
@@ -36,8 +43,10 @@ final class SchedulerQueues implements QueueListener {
   private final Usage<QueuePod> books;
   private final Informer<KaiQueue> queues;
   private final HeldPods held;
+  private final UnqueuedWorkloads unqueued;
   private final QueueMetrics metrics;
   private final Batch unpublished;
+  private final Batch retried;
   private final FindingReporter queueFindings;
   private final FindingReporter groupFindings;
   private @Nullable QueueStatusWriter statusWriter;
@@ -50,8 +59,11 @@ final class SchedulerQueues implements QueueListener {
     held = new HeldPods(handle, accounting, planned);
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
+    retried = new Batch(handle, Duration.ZERO, this::retry);
     queueFindings = new FindingReporter(handle, this::queueNames, accounting::queueFindings);
     groupFindings = new FindingReporter(handle, accounting::podGroups, accounting::groupFindings);
+    unqueued = new UnqueuedWorkloads(handle, accounting);
+    new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
     follow(queues);
     follow(handle.informer(KaiPodGroup.KIND));
     follow(handle.informer(QueueAccounting.PRIORITY_CLASSES));
@@ -88,9 +100,23 @@ final class SchedulerQueues implements QueueListener {
     return requireNonNull(books.charge(pod.uid())).pod();
   }
 
-  /** Returns whether the latest version of a pod names a queue or a PodGroup. */
+  /** Adds a profile that enables {@link QueueCapacity}, with its arguments. */
+  void addProfile(String name, JobRules rules) {
+    JobRules own = rules.onlyFor(List.of(name));
+    accounting.setRules(checkedProfiles.isEmpty() ? own : accounting.rules().and(own));
+    checkedProfiles.add(name);
+  }
+
+  /** Returns the job of any pod, in constant time for the pods of the cluster that can have a queue. */
+  PodJob job(PodInfo pod) {
+    Charge<QueuePod> known = books.charge(pod.uid());
+    return accounting.job(known == null ? QueuePod.of(pod) : known.key());
+  }
+
+  /** Returns whether queues charge or hold the latest version of a pod. */
   boolean usesQueues(PodInfo pod) {
-    return books.charge(pod.uid()) != null;
+    Charge<QueuePod> known = books.charge(pod.uid());
+    return known != null && accounting.job(known.key()).usesQueues();
   }
 
   /** Returns the accounting's entry for this very pod, or {@code null}. */
@@ -131,7 +157,7 @@ final class SchedulerQueues implements QueueListener {
     if (known != null && known.pod().pod() == pod.pod() && known.pod().resources() == pod.resources()) {
       return known.key().withNode(pod.nodeName());
     }
-    return QueuePod.usesQueues(pod.pod()) ? QueuePod.of(pod) : null;
+    return accounting.rules().reads(pod.pod()) ? QueuePod.of(pod) : null;
   }
 
   private void charged(@Nullable Charge<QueuePod> before, @Nullable Charge<QueuePod> after) {
@@ -140,8 +166,8 @@ final class SchedulerQueues implements QueueListener {
     }
     if (after != null) {
       accounting.putPod(after.key());
-    } else if (before != null && before.key().equals(accounting.pod(before.key().key()))) {
-      accounting.removePod(before.key().key()); // unless a new pod of the same name has replaced it
+    } else if (before != null) {
+      accounting.removePod(before.key());
     }
   }
 
@@ -193,6 +219,24 @@ final class SchedulerQueues implements QueueListener {
     listener.podChanged(pod);
     planned.podChanged(pod);
     held.podChanged(pod);
+    unqueued.podChanged(pod);
+  }
+
+  /** A pending pod has another place in the order now, and may have other victims. */
+  @Override
+  public void jobChanged(QueuePod pod) {
+    listener.jobChanged(pod);
+    Charge<QueuePod> known = books == null ? null : books.charge(pod.uid());
+    if (known != null && !pod.placed()) {
+      handle.queueOrder().keysChanged(List.of(pod.uid()));
+      if (!held.contains(known.pod())) {
+        retried.add(pod.uid());
+      }
+    }
+  }
+
+  private void retry(Set<String> uids) {
+    handle.activator().activate(uids.stream().map(books::charge).filter(Objects::nonNull).map(Charge::pod).toList());
   }
 
   @Override

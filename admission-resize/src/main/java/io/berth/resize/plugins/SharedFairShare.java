@@ -9,6 +9,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.Usage;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -43,6 +44,7 @@ final class SharedFairShare implements QueueListener {
   private final ClusterTotal total = new ClusterTotal();
   /** The demands of the pending pods that have led a queue, by key. Each is read again for every level of the tree. */
   private final Map<String, ShareAmounts> demands = new HashMap<>();
+  private final Usage<PodState> states;
   private boolean divided;
   private boolean pathsChanged;
 
@@ -72,7 +74,8 @@ final class SharedFairShare implements QueueListener {
     follow(KaiPodGroup.KIND, this::podGroupChanged);
     follow(KaiQueue.KIND, (before, after) ->
         pathsChanged |= before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue()));
-    handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod))).addListener(this::charged);
+    states = handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod)));
+    states.addListener(this::charged);
   }
 
   private interface Change<T> {
@@ -163,6 +166,13 @@ final class SharedFairShare implements QueueListener {
   @Override
   public void podChanged(String pod) {
     demands.remove(pod);
+  }
+
+  @Override
+  public void jobChanged(QueuePod pod) {
+    states.recomputePod(pod.uid());
+    replaced.demandChanged();
+    ticker.request();
   }
 
   /** Returns what the pod would add to its queues. */

@@ -37,11 +37,12 @@ public final class CapacityCheck {
 
   /** Returns why a pending pod cannot be placed on one node, or {@code null}. See {@link QueuePod#demandDependsOnNode}. */
   public @Nullable Hold hold(QueuePod pod, String node) {
-    if (!pod.counts()) {
+    PodJob job = accounting.job(pod);
+    if (pod.ended() || !job.usesQueues()) {
       return null;
     }
-    Membership member = accounting.membership(pod);
-    String mistake = mistake(pod, member);
+    Membership member = job.membership();
+    String mistake = mistake(pod, job);
     if (mistake != null) {
       return Hold.of(member.queue(), mistake);
     }
@@ -70,7 +71,15 @@ public final class CapacityCheck {
     tree.path(member.queue()).forEach(queue -> assumed.merge(queue.name(), usage, QueueUsage::plus));
   }
 
-  private @Nullable String mistake(QueuePod pod, Membership member) {
+  private @Nullable String mistake(QueuePod pod, PodJob job) {
+    Membership member = job.membership();
+    if (job.awaitsOwner()) {
+      return "waiting for the labels of the pod's owner, " + job.topOwner();
+    }
+    if (member.queue().isEmpty() && member.podGroup().isEmpty()) {
+      return "the pod has no queue, and requireQueue is on; add the label " + accounting.rules().queueLabel() + " to "
+          + requireNonNullElse(job.topOwner(), "the pod");
+    }
     if (member.podGroupMissing()) {
       return "PodGroup " + Finding.quote(pod.job().groupKey()) + " does not exist; create it or correct the annotation "
           + KaiPodGroup.ANNOTATION;

@@ -13,9 +13,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The PodGroups and priority classes, which together give each pod its {@link Membership}. */
+/** The PodGroups and priority classes. */
 final class PodGroups {
-  private static final int NON_PREEMPTIBLE_PRIORITY = 100;
   private static final int FALLBACK_PRIORITY = 50;
 
   private final Map<String, Group> groups = new HashMap<>();
@@ -58,48 +57,14 @@ final class PodGroups {
     return !Objects.equals(old, priority);
   }
 
-  /** The PodGroup decides. The pod's labels stand in where KAI would have copied them into a PodGroup. */
-  Membership membership(QueuePod pod) {
-    QueuePod.Job job = pod.job();
-    if (job.podGroup().isEmpty()) {
-      return resolve(job, false);
-    }
-    Group group = groups.get(job.groupKey());
-    if (group == null) {
-      return new Membership(job.podGroup(), true, "", true, null);
-    }
-    String mode = orElse(group.spec().preemptibility(), job.preemptibility());
-    String priorityClass = orElse(group.spec().priorityClassName(), job.priorityClass());
-    boolean core = !group.corePods().isEmpty() && group.corePods().contains(pod.name());
-    return resolve(new QueuePod.Job(job.namespace(), job.podGroup(), job.groupKey(), group.queue(), mode, priorityClass), core);
+  /** Returns the value of a priority class, or {@code null} if it does not exist. */
+  @Nullable Integer priority(String name) {
+    Priority priority = priorities.get(name);
+    return priority == null ? null : priority.value();
   }
 
-  private Membership resolve(QueuePod.Job job, boolean corePod) {
-    return switch (job.preemptibility()) {
-      case "preemptible" -> member(job, true, null);
-      case "non-preemptible" -> member(job, false, null);
-      case "semi-preemptible" -> member(job, !corePod, null);
-      case "" -> byPriority(job);
-      default -> member(job, true, "unknown preemptibility " + Finding.quote(job.preemptibility())
-          + " is treated as preemptible; use preemptible, non-preemptible or semi-preemptible");
-    };
-  }
-
-  private Membership byPriority(QueuePod.Job job) {
-    Priority priority = priorities.get(job.priorityClass());
-    boolean preemptible = (priority == null ? defaultPriority : priority.value()) < NON_PREEMPTIBLE_PRIORITY;
-    if (priority != null || job.priorityClass().isEmpty()) {
-      return member(job, preemptible, null);
-    }
-    return member(job, preemptible, "priority class " + Finding.quote(job.priorityClass()) + " does not exist, so the job is treated as "
-        + (preemptible ? "preemptible" : "non-preemptible") + "; create the class or set spec.preemptibility of the PodGroup");
-  }
-
-  private static Membership member(QueuePod.Job job, boolean preemptible, @Nullable String warning) {
-    return new Membership(job.podGroup(), false, job.queue(), preemptible, warning);
-  }
-
-  private static String orElse(@Nullable String value, String fallback) {
-    return value == null || value.isEmpty() ? fallback : value;
+  /** Returns the priority that KAI gives a job without a class. */
+  int defaultPriority() {
+    return defaultPriority;
   }
 }

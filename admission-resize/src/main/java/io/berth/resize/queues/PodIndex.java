@@ -5,33 +5,47 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
-/** An index of pods by the objects that their charges depend on. */
+/** An index of pods' keys by the objects of one kind that their charges depend on. */
 final class PodIndex {
-  private final Function<QueuePod, List<String>> keysOf;
-  private final Function<String, QueuePod> latest;
   private final Map<String, Set<String>> pods = new HashMap<>();
+  private final Consumer<String> onLastPod;
 
-  PodIndex(Function<QueuePod, List<String>> keysOf, Function<String, QueuePod> latest) {
-    this.latest = latest;
-    this.keysOf = keysOf;
+  PodIndex() {
+    this(key -> {});
   }
 
-  void add(QueuePod pod) {
-    for (String key : keysOf.apply(pod)) {
-      pods.computeIfAbsent(key, unused -> new LinkedHashSet<>(2)).add(pod.key());
+  /** Creates an index that calls back with an object's key when its last pod is removed. */
+  PodIndex(Consumer<String> onLastPod) {
+    this.onLastPod = onLastPod;
+  }
+
+  /** Records that a pod depends on other objects than before. It keeps its position under those that remain. */
+  void move(String pod, List<String> before, List<String> after) {
+    if (before.equals(after)) {
+      return;
+    }
+    after.forEach(key -> pods.computeIfAbsent(key, unused -> new LinkedHashSet<>(2)).add(pod));
+    for (String key : before) {
+      Set<String> members = pods.get(key);
+      if (members != null && !after.contains(key) && members.remove(pod) && members.isEmpty()) {
+        pods.remove(key);
+        onLastPod.accept(key);
+      }
     }
   }
 
-  void remove(QueuePod pod) {
-    for (String key : keysOf.apply(pod)) {
-      pods.computeIfPresent(key, (unused, members) -> members.remove(pod.key()) && members.isEmpty() ? null : members);
-    }
+  boolean contains(String key) {
+    return pods.containsKey(key);
+  }
+
+  Set<String> keys() {
+    return pods.keySet();
   }
 
   /** Returns a copy, so that the caller may change the index while iterating. */
-  List<QueuePod> get(String key) {
-    return pods.getOrDefault(key, Set.of()).stream().map(latest).toList();
+  List<String> get(String key) {
+    return List.copyOf(pods.getOrDefault(key, Set.of()));
   }
 }

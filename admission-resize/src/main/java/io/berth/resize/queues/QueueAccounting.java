@@ -3,6 +3,7 @@ package io.berth.resize.queues;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.kai.KaiPodGroup;
@@ -17,13 +18,14 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live usage of all queues, kept from events of pods, PodGroups, queues and priority classes. Nodes and resource claims are needed
- * only to count GPU memory and claimed GPUs.
+ * The live usage of all queues, kept from events of pods, their owners, PodGroups, queues and priority classes. Nodes, resource
+ * claims and slices are needed only to count GPU memory and claimed GPUs.
  *
  * <p>Events may arrive in any order and more than once. Each pod's charge is stored, and exactly that charge is taken back when the
  * pod or one of its inputs changes. A change of a pod or queue costs O(depth); a change of another object costs that for each pod
@@ -40,12 +42,26 @@ public final class QueueAccounting {
   private final QueueTree tree;
   private final PodGroups groups = new PodGroups();
   private final GpuCatalog gpus = new GpuCatalog();
+  private final Owners owners = new Owners();
+  /** Also has the pods without a queue, which can get one from an owner or a new queue. */
   private final Map<String, Charge> charges = new LinkedHashMap<>();
-  private final PodIndex byGroup = newIndex(pod -> pod.job().podGroup().isEmpty() ? List.of() : List.of(pod.job().groupKey()));
-  private final PodIndex byClaim = newIndex(pod -> pod.gpus().claims());
-  private final PodIndex byGpuNode = newIndex(pod -> pod.demandDependsOnNode() ? List.of(pod.node()) : List.of());
+  private final PodIndex byGroup = new PodIndex();
+  private final PodIndex byOwner = new PodIndex(owners::lastPodRemoved);
+  private final PodIndex byProject = new PodIndex();
+  private final PodIndex byClaim = new PodIndex();
+  private final PodIndex byGpuNode = new PodIndex();
+  private JobRules rules = JobRules.defaults();
 
-  private record Charge(QueuePod pod, String queue, QueueUsage usage) {}
+  private record Charge(QueuePod pod, PodJob job, QueueUsage usage, Inputs inputs) {
+    String queue() {
+      return job.membership().queue();
+    }
+  }
+
+  /** The keys of the objects that a charge depends on. */
+  private record Inputs(List<String> group, List<String> owners, List<String> project, List<String> claims, List<String> node) {
+    static final Inputs NONE = new Inputs(List.of(), List.of(), List.of(), List.of(), List.of());
+  }
 
   /** Creates an empty accounting. */
   public QueueAccounting() {
@@ -66,12 +82,45 @@ public final class QueueAccounting {
   /** Returns the pod with this {@code namespace/name}, or {@code null} if it is unknown, has ended or does not use queues. */
   public @Nullable QueuePod pod(String key) {
     Charge charge = charges.get(key);
-    return charge == null ? null : charge.pod();
+    return charge == null || !charge.job().usesQueues() ? null : charge.pod();
   }
 
   /** Returns the queue and preemptibility of a pod, which need not be counted here. */
   public Membership membership(QueuePod pod) {
-    return groups.membership(pod);
+    return job(pod).membership();
+  }
+
+  /** Returns the job of a pod, which need not be counted here. For a counted pod this is one look-up. */
+  public PodJob job(QueuePod pod) {
+    Charge known = charges.get(pod.key());
+    return known != null && known.pod().job().equals(pod.job()) ? known.job() : resolve(pod);
+  }
+
+  private PodJob resolve(QueuePod pod) {
+    return new JobResolution(pod, groups, owners).resolve(rules, tree);
+  }
+
+  /** Returns the rules by which pods are assigned to queues, at first {@link JobRules#defaults}. */
+  public JobRules rules() {
+    return rules;
+  }
+
+  /** Sets the rules. Call it before pods are added, since those that the old rules do not read are not kept. */
+  public void setRules(JobRules rules) {
+    this.rules = rules;
+    recharge(List.copyOf(charges.keySet()));
+  }
+
+  Owners owners() {
+    return owners;
+  }
+
+  /** Records that an owner does not exist or cannot be read, unless it has been added meanwhile. */
+  void ownerNotFound(OwnerRef owner) {
+    if (byOwner.contains(owner.key()) && owners.find(owner) == null) {
+      owners.setAbsent(Owners.Owner.withoutLabels(owner));
+      recharge(byOwner.get(owner.key()));
+    }
   }
 
   /** Returns the amounts that a pod is charged on a node. For the empty name, assumes the node with the largest GPUs. */
@@ -81,7 +130,7 @@ public final class QueueAccounting {
 
   /** Returns the counted pods of this pod's PodGroup, or just the pod if it names none. */
   public List<QueuePod> members(QueuePod pod) {
-    return pod.job().podGroup().isEmpty() ? List.of(pod) : byGroup.get(pod.job().groupKey());
+    return pod.job().podGroup().isEmpty() ? List.of(pod) : pods(byGroup.get(pod.job().groupKey()));
   }
 
   /** Returns {@code minMember} of the pod's PodGroup, and at least 1. */
@@ -98,6 +147,30 @@ public final class QueueAccounting {
     return findings;
   }
 
+  /**
+   * Returns a warning if the pod with this {@code namespace/name} is of a scheduler that the rules cover and has no queue. The pods of one
+   * workload have the same message.
+   */
+  public @Nullable Finding withoutQueue(String key) {
+    Charge charge = charges.get(key);
+    if (charge == null || charge.job().usesQueues()) {
+      return null;
+    }
+    QueuePod pod = charge.pod();
+    OwnerRef owner = charge.job().topOwner();
+    String namespace = pod.job().namespace();
+    String subject = owner == null ? "pod " + key + " is" : "the pods of " + owner.kind() + " " + namespace + "/" + owner.name() + " are";
+    return new Finding(new ObjectRef<>(ResourceKind.PODS, namespace, pod.name(), pod.uid()), "NoQueue", subject
+        + " charged to no queue, so no limit applies; add the label " + rules.queueLabel() + ", or set defaultQueue or requireQueue");
+  }
+
+  /** Returns the result of {@link #withoutQueue} for one pod of each workload, sorted by message. */
+  public List<Finding> workloadsWithoutQueue() {
+    Map<String, Finding> byMessage = new TreeMap<>();
+    charges.keySet().stream().map(this::withoutQueue).filter(Objects::nonNull).forEach(it -> byMessage.putIfAbsent(it.message(), it));
+    return List.copyOf(byMessage.values());
+  }
+
   /** Returns the problems of one queue. */
   public List<Finding> queueFindings(String name) {
     return queueFindings(name, EnumSet.allOf(QueueResource.class));
@@ -112,7 +185,7 @@ public final class QueueAccounting {
   /** Returns the problems of the PodGroup with this {@code namespace/name}. */
   public List<Finding> groupFindings(String key) {
     PodGroups.Group group = groups.get(key);
-    return group == null ? List.of() : GroupFindings.of(group, byGroup.get(key), this);
+    return group == null ? List.of() : GroupFindings.of(group, pods(byGroup.get(key)), this);
   }
 
   /** Returns {@code namespace/name} of all PodGroups, sorted. */
@@ -120,10 +193,10 @@ public final class QueueAccounting {
     return groups.keys().stream().sorted().toList();
   }
 
-  /** Adds or replaces an object. Kinds that play no part in the accounting are ignored. */
+  /** Adds or replaces an object. An object of another kind than those named above is kept as a possible owner of pods. */
   public void put(HasMetadata object, EffectiveRequests rule) {
     if (object instanceof Pod pod) {
-      setPod(QueuePod.keyOf(pod), QueuePod.usesQueues(pod) ? QueuePod.of(pod, rule) : null);
+      setPod(QueuePod.keyOf(pod), rules.reads(pod) ? QueuePod.of(pod, rule) : null);
     } else {
       set(object, true);
     }
@@ -142,16 +215,38 @@ public final class QueueAccounting {
     String name = requireNonNullElse(object.getMetadata().getName(), "");
     String key = QueuePod.keyOf(object);
     if (object instanceof KaiQueue queue) {
-      tree.set(name, exists ? QueueInfo.of(queue) : null);
+      setQueue(name, exists ? QueueInfo.of(queue) : null);
     } else if (object instanceof KaiPodGroup group) {
       setPodGroup(key, exists ? group : null);
     } else if (object instanceof PriorityClass priority) {
       setPriorityClass(name, exists ? priority : null);
-    } else if (object instanceof ResourceClaim claim && gpus.setClaim(key, exists ? claim : null)) {
-      byClaim.get(key).forEach(this::putPod);
-    } else if (object instanceof Node node && gpus.setNode(name, exists ? node : null)) {
-      byGpuNode.get(name).forEach(this::putPod);
-      byGpuNode.get("").forEach(this::putPod);
+    } else if (object instanceof ResourceClaim claim) {
+      recharge(gpus.setClaim(key, exists ? claim : null) ? byClaim.get(key) : List.of());
+    } else if (object instanceof Node node) {
+      if (gpus.setNode(name, exists ? node : null)) {
+        recharge(byGpuNode.get(name));
+        recharge(byGpuNode.get(""));
+      }
+    } else {
+      setOwner(object, exists);
+    }
+  }
+
+  void setOwner(HasMetadata object, boolean exists) {
+    OwnerRef ref = OwnerRef.to(object);
+    if (owners.set(object, exists, byOwner.contains(ref.key()))) {
+      // The pods of a cluster-scoped owner may have referred to it from any namespace.
+      List<String> keys = !ref.namespace().isEmpty() ? List.of(ref.key())
+          : byOwner.keys().stream().filter(key -> key.startsWith(ref.groupKind() + "/") && key.endsWith("/" + ref.name())).sorted().toList();
+      keys.forEach(key -> recharge(byOwner.get(key)));
+    }
+  }
+
+  private void setQueue(String name, @Nullable QueueInfo queue) {
+    boolean existed = tree.queue(name) != null;
+    tree.set(name, queue);
+    if (existed != (queue != null)) {
+      recharge(byProject.get(name));
     }
   }
 
@@ -162,7 +257,7 @@ public final class QueueAccounting {
 
   /** Removes a queue. Its children become orphans. */
   public void removeQueue(String name) {
-    tree.set(name, null);
+    setQueue(name, null);
   }
 
   /** Adds or replaces a PodGroup. */
@@ -195,23 +290,56 @@ public final class QueueAccounting {
     setPod(key, null);
   }
 
+  /** Removes a pod, unless a new pod of the same name has replaced it. */
+  public void removePod(QueuePod pod) {
+    Charge known = charges.get(pod.key());
+    if (known != null && known.pod().uid().equals(pod.uid())) {
+      setPod(pod.key(), null);
+    }
+  }
+
   private void setPodGroup(String key, @Nullable KaiPodGroup group) {
     if (groups.set(key, group)) {
-      byGroup.get(key).forEach(this::putPod);
+      recharge(byGroup.get(key));
       listener.groupChanged(key);
     }
   }
 
   private void setPriorityClass(String name, @Nullable PriorityClass priorityClass) {
     if (groups.setPriority(name, priorityClass)) {
-      List.copyOf(charges.values()).forEach(charge -> putPod(charge.pod()));
+      recharge(List.copyOf(charges.keySet()));
+    }
+  }
+
+  private List<QueuePod> pods(List<String> keys) {
+    return keys.stream().map(key -> requireNonNull(charges.get(key)).pod()).toList();
+  }
+
+  /** Charges pods anew after one of their inputs has changed. */
+  private void recharge(List<String> keys) {
+    for (String key : keys) {
+      Charge before = requireNonNull(charges.get(key));
+      PodJob job = resolve(before.pod());
+      book(key, charge(before.pod(), job));
+      if (!job.isScheduledLike(before.job())) {
+        listener.jobChanged(before.pod());
+      }
     }
   }
 
   private void setPod(String key, @Nullable QueuePod pod) {
-    Charge after = pod != null && pod.counts() ? charge(pod) : null;
+    book(key, pod == null || pod.ended() ? null : charge(pod, job(pod)));
+  }
+
+  private void book(String key, @Nullable Charge after) {
     Charge before = after == null ? charges.remove(key) : charges.put(key, after);
-    reindex(before == null ? null : before.pod(), after == null ? null : after.pod());
+    Inputs old = before == null ? Inputs.NONE : before.inputs();
+    Inputs now = after == null ? Inputs.NONE : after.inputs();
+    byGroup.move(key, old.group, now.group);
+    byOwner.move(key, old.owners, now.owners);
+    byProject.move(key, old.project, now.project);
+    byClaim.move(key, old.claims, now.claims);
+    byGpuNode.move(key, old.node, now.node);
     // Within one queue only the difference is applied, so that growth is never reported as a release.
     boolean sameQueue = before != null && after != null && before.queue().equals(after.queue());
     if (before != null && !sameQueue) {
@@ -219,43 +347,25 @@ public final class QueueAccounting {
     }
     if (after != null) {
       tree.add(after.queue(), before != null && sameQueue ? after.usage().minus(before.usage()) : after.usage());
+      owners.request(after.job().owners());
     }
-    if (before != null && (after == null || !after.pod().isIndexedLike(before.pod()))) {
-      groupChanged(before.pod());
+    if (!old.group.equals(now.group)) {
+      old.group.forEach(listener::groupChanged);
     }
-    if (after != null) {
-      groupChanged(after.pod());
-    }
+    now.group.forEach(listener::groupChanged);
     listener.podChanged(key);
   }
 
-  private Charge charge(QueuePod pod) {
-    Membership member = membership(pod);
+  private Charge charge(QueuePod pod, PodJob job) {
     QueueAmounts demand = demand(pod, pod.node());
-    return new Charge(pod, member.queue(), pod.placed() ? QueueUsage.placed(demand, member.preemptible()) : QueueUsage.pending(demand));
-  }
-
-  private PodIndex newIndex(Function<QueuePod, List<String>> keysOf) {
-    return new PodIndex(keysOf, key -> requireNonNull(pod(key)));
-  }
-
-  private void reindex(@Nullable QueuePod before, @Nullable QueuePod after) {
-    if (before != null && after != null && after.isIndexedLike(before)) {
-      return;
-    }
-    for (PodIndex index : List.of(byGroup, byClaim, byGpuNode)) {
-      if (before != null) {
-        index.remove(before);
-      }
-      if (after != null) {
-        index.add(after);
-      }
-    }
-  }
-
-  private void groupChanged(QueuePod pod) {
-    if (!pod.job().podGroup().isEmpty()) {
-      listener.groupChanged(pod.job().groupKey());
-    }
+    List<Owners.Owner> chain = job.owners().owners();
+    var inputs = new Inputs(
+        pod.job().podGroup().isEmpty() ? List.of() : List.of(pod.job().groupKey()),
+        chain.isEmpty() ? List.of() : chain.stream().map(owner -> owner.ref().key()).toList(),
+        job.project().isEmpty() ? List.of() : List.of(job.project()),
+        pod.gpus().claims(),
+        pod.demandDependsOnNode() ? List.of(pod.node()) : List.of());
+    return new Charge(
+        pod, job, pod.placed() ? QueueUsage.placed(demand, job.membership().preemptible()) : QueueUsage.pending(demand), inputs);
   }
 }

@@ -15,6 +15,12 @@ public interface QueueListener {
   /** Called with {@code namespace/name} when a pod is added, removed or charged anew. */
   default void podChanged(String pod) {}
 
+  /**
+   * Called when a pod's job changes although the pod does not, because of an owner, PodGroup, priority class or queue. The accounting is
+   * consistent for this pod by then.
+   */
+  default void jobChanged(QueuePod pod) {}
+
   /** Called with {@code namespace/name} when a PodGroup or one of its pods changes. */
   default void groupChanged(String group) {}
 }

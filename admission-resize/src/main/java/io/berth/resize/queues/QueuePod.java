@@ -2,6 +2,7 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.Profile;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.PodRequests;
@@ -11,14 +12,15 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a pod that queue accounting needs. Immutable, and without a reference to the pod object. */
 public final class QueuePod {
-  private static final String QUEUE_LABEL = "kai.scheduler/queue";
-
   private final String key;
   private final String uid;
   private final String node;
@@ -28,17 +30,19 @@ public final class QueuePod {
   private final Job job;
   private final GpuRequest gpus;
 
-  /** The pod's own statements about its job. Each is empty if unset. */
-  record Job(String namespace, String podGroup, String groupKey, String queue, String preemptibility, String priorityClass) {}
+  /** The pod's own statements about its job. Each text is empty if unset. */
+  record Job(String namespace, String podGroup, String groupKey, Map<String, String> labels, String priorityClass, int priority,
+      String scheduler, @Nullable OwnerRef owner) {
+    String label(String key) {
+      return labels.getOrDefault(key, "");
+    }
+  }
 
   private QueuePod(Pod pod, String key, String node, PodResources resources) {
     ObjectMeta meta = pod.getMetadata();
     String namespace = requireNonNullElse(meta.getNamespace(), "");
     String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-    String priorityClass = value(meta.getLabels(), "priorityClassName");
-    if (priorityClass.isEmpty() && pod.getSpec() != null) {
-      priorityClass = requireNonNullElse(pod.getSpec().getPriorityClassName(), "");
-    }
+    PodSpec spec = pod.getSpec();
     this.key = key;
     this.uid = meta.getUid() == null || meta.getUid().isEmpty() ? key : meta.getUid();
     this.node = node;
@@ -46,8 +50,9 @@ public final class QueuePod {
     this.requests = QueueAmounts.of(resources.onNode());
     this.infeasibleTarget = PodRequests.isPodResizeInfeasible(pod) ? resources.incoming() : null;
     String podGroup = value(meta.getAnnotations(), KaiPodGroup.ANNOTATION);
-    this.job = new Job(namespace, podGroup, namespace + "/" + podGroup, value(meta.getLabels(), QUEUE_LABEL),
-        value(meta.getLabels(), "kai.scheduler/preemptibility"), priorityClass);
+    this.job = new Job(namespace, podGroup, namespace + "/" + podGroup, copy(meta.getLabels()),
+        spec == null ? "" : requireNonNullElse(spec.getPriorityClassName(), ""),
+        spec == null ? 0 : requireNonNullElse(spec.getPriority(), 0), schedulerOf(pod), OwnerRef.ownerOf(meta));
     this.gpus = GpuRequest.of(pod, namespace);
   }
 
@@ -82,10 +87,29 @@ public final class QueuePod {
     return new QueuePod(pod, keyOf(pod), node, rule.of(pod));
   }
 
-  /** Returns whether the pod names a PodGroup or a queue. Other pods are neither counted nor checked. */
+  /**
+   * Returns whether the pod itself names a PodGroup, or a queue by KAI's label.
+   *
+   * @deprecated other pods can have a queue too; use {@link JobRules#reads} and {@link PodJob#usesQueues}
+   */
+  @Deprecated
   public static boolean usesQueues(Pod pod) {
-    ObjectMeta meta = pod.getMetadata();
-    return !value(meta.getAnnotations(), KaiPodGroup.ANNOTATION).isEmpty() || !value(meta.getLabels(), QUEUE_LABEL).isEmpty();
+    return JobRules.defaults().onlyFor(List.of()).reads(pod);
+  }
+
+  static String schedulerOf(Pod pod) {
+    String name = pod.getSpec() == null ? null : pod.getSpec().getSchedulerName();
+    return name == null || name.isEmpty() ? Profile.DEFAULT_SCHEDULER_NAME : name;
+  }
+
+  /** Returns an immutable copy of labels or annotations, without those that have no value. */
+  static Map<String, String> copy(@Nullable Map<String, String> map) {
+    if (map == null || map.isEmpty()) {
+      return Map.of();
+    }
+    Map<String, String> present = new HashMap<>(map);
+    present.values().removeIf(Objects::isNull);
+    return Map.copyOf(present);
   }
 
   static String keyOf(HasMetadata object) {
@@ -126,13 +150,8 @@ public final class QueuePod {
     return infeasibleTarget;
   }
 
-  /** Returns whether both pods' charges depend on the same PodGroup and claims, and on no node. */
-  boolean isIndexedLike(QueuePod other) {
-    return job.groupKey().equals(other.job.groupKey()) && Objects.equals(gpus, other.gpus) && !demandDependsOnNode();
-  }
-
-  boolean counts() {
-    return !ended && !(job.podGroup().isEmpty() && job.queue().isEmpty());
+  boolean ended() {
+    return ended;
   }
 
   String name() {

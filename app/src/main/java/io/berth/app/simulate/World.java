@@ -279,7 +279,7 @@ final class World {
   /** Starts the scheduler on what is there; nothing runs yet. */
   void start() {
     beforeStart.run();
-    resizes.watch(kinds());
+    resizes.watch(kinds(), configuration.profiles());
     plans.start(controlPlane == null);
     scheduler.start();
   }

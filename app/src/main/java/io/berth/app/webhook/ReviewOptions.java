@@ -10,6 +10,8 @@ import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.admission.ResizePolicy;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.JobRules;
 import io.berth.webhook.FailurePolicy;
 import io.berth.webhook.WebhookScope;
 import java.net.URI;
@@ -30,8 +32,8 @@ final class ReviewOptions {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The KubeSchedulerConfiguration of berth run. It gives the scheduler names and the rule for effective requests; "
-          + "without it the rule is perContainer.")
+      description = "The KubeSchedulerConfiguration of berth run. It gives the scheduler names, queueLabel, defaultQueue and the rule for "
+          + "effective requests; without it the rule is perContainer.")
   private @Nullable Path config;
 
   @Option(
@@ -85,8 +87,22 @@ final class ReviewOptions {
       return null;
     }
     RequestRule rule = scheduler == null ? RequestRule.PER_CONTAINER : scheduler.requestRule();
-    return new WebhookSettings(scope(command, scheduler), rule.requests(featureGates.gates()), policy, !policyOptions.hasFile(),
-        failurePolicy, ledger ? Duration.ofSeconds(ledgerSeconds) : null, schedulerMetrics);
+    WebhookScope scope = scope(command, scheduler);
+    return new WebhookSettings(scope, rule.requests(featureGates.gates()), jobRules(command, scope, scheduler), policy,
+        !policyOptions.hasFile(), failurePolicy, ledger ? Duration.ofSeconds(ledgerSeconds) : null, schedulerMetrics);
+  }
+
+  /** Returns the rules of the configuration's profiles. A checked scheduler that is not among them has the default rules. */
+  private static JobRules jobRules(CommandSpec command, WebhookScope scope, @Nullable SchedulerConfiguration scheduler) {
+    List<Profile> profiles = scheduler == null ? List.of() : scheduler.profiles();
+    List<String> others = new ArrayList<>(scope.schedulerNames());
+    profiles.forEach(profile -> others.remove(profile.schedulerName()));
+    try {
+      JobRules configured = QueueCapacity.jobRules(profiles);
+      return JobRules.of(configured.queueLabel(), "", false).onlyFor(others).and(configured);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(command.commandLine(), "--config: " + Printable.line(e.getMessage() + "."), e);
+    }
   }
 
   private void check(CommandSpec command) {

@@ -61,6 +61,7 @@ final class RunningWebhook implements AutoCloseable {
     this.admission = ledgerTimeout == null
         ? LiveResizeAdmission.bestEffort(settings.requests())
         : LiveResizeAdmission.withLedger(settings.requests(), ledgerTimeout, () -> Instant.EPOCH.plusNanos(System.nanoTime()));
+    admission.setRules(settings.jobRules());
     admission.setPolicy(settings.policy());
     this.informers = new ResizeInformers(admission, metrics, warning -> log.accept("warning: " + warning));
     this.queueProblems = new QueueProblems(admission, metrics, log);

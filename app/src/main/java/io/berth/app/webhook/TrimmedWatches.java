@@ -5,7 +5,7 @@ import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.JobRules;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -25,8 +25,10 @@ final class TrimmedWatches implements ClusterEvents {
   private static final int MAX_ANNOTATION_LENGTH = 253;
 
   private final Fabric8Cluster cluster;
+  private final JobRules rules;
 
-  TrimmedWatches(Fabric8Cluster cluster) {
+  TrimmedWatches(Fabric8Cluster cluster, JobRules rules) {
+    this.rules = rules;
     this.cluster = cluster;
   }
 
@@ -37,29 +39,38 @@ final class TrimmedWatches implements ClusterEvents {
 
   @Override
   public <T extends HasMetadata> Watch watch(WatchScope<T> scope, EventSink<T> sink) {
-    return cluster.watch(scope, TrimmedWatches::trim, sink);
+    return cluster.watch(scope, object -> trim(object, rules), sink);
   }
 
   /** Trims an object in place and returns it. */
-  static <T extends HasMetadata> T trim(T object) {
+  static <T extends HasMetadata> T trim(T object, JobRules rules) {
     ObjectMeta metadata = object.getMetadata();
     metadata.setManagedFields(List.of());
-    metadata.setOwnerReferences(List.of());
     if (metadata.getAnnotations() != null) {
       metadata.getAnnotations().values().removeIf(value -> value == null || value.length() > MAX_ANNOTATION_LENGTH);
     }
     if (object instanceof Pod pod) {
-      boolean counted = QueuePod.usesQueues(pod);
-      pod.setSpec(counted && pod.getSpec() != null ? spec(pod.getSpec()) : null);
+      boolean counted = rules.reads(pod);
+      if (!counted) {
+        metadata.setOwnerReferences(List.of());
+      }
+      pod.setSpec(pod.getSpec() == null ? null : counted ? spec(pod.getSpec()) : schedulerOnly(pod.getSpec()));
       pod.setStatus(counted && pod.getStatus() != null ? status(pod.getStatus()) : null);
     }
     return object;
   }
 
-  private static PodSpec spec(PodSpec whole) {
+  private static PodSpec schedulerOnly(PodSpec whole) {
     var spec = new PodSpec();
+    spec.setSchedulerName(whole.getSchedulerName());
+    return spec;
+  }
+
+  private static PodSpec spec(PodSpec whole) {
+    PodSpec spec = schedulerOnly(whole);
     spec.setNodeName(whole.getNodeName());
     spec.setPriorityClassName(whole.getPriorityClassName());
+    spec.setPriority(whole.getPriority());
     spec.setOverhead(whole.getOverhead());
     spec.setResources(requests(whole.getResources()));
     spec.setContainers(stream(whole.getContainers()).map(TrimmedWatches::container).toList());

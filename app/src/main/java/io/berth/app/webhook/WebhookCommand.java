@@ -91,7 +91,8 @@ public final class WebhookCommand implements Callable<Integer> {
       CertificateFiles files = serverOptions.certificateFiles();
       try (KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv());
           var webhook = new RunningWebhook(settings, files, this::log)) {
-        webhook.start(new TrimmedWatches(Fabric8Cluster.of(client)), serverOptions, files == null ? selfSigned() : files.current());
+        var watches = new TrimmedWatches(Fabric8Cluster.of(client), settings.jobRules());
+        webhook.start(watches, serverOptions, files == null ? selfSigned() : files.current());
         return serve(webhook, termination);
       }
     } catch (UnusableException | IOException e) {

@@ -2,6 +2,7 @@ package io.berth.app.webhook;
 
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.ResizePolicy;
+import io.berth.resize.queues.JobRules;
 import io.berth.webhook.FailurePolicy;
 import io.berth.webhook.WebhookScope;
 import java.net.URI;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 record WebhookSettings(
     WebhookScope scope,
     EffectiveRequests requests,
+    JobRules jobRules,
     ResizePolicy policy,
     boolean followKaiConfig,
     FailurePolicy failurePolicy,

@@ -7,6 +7,7 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.JobRules;
 import io.berth.testkit.FakeClusterEvents;
 import io.berth.testkit.Fixtures;
 import io.berth.webhook.FailurePolicy;
@@ -69,8 +70,9 @@ final class RunningWebhookTest {
   }
 
   private static WebhookSettings settings(WebServer scheduler) {
-    return new WebhookSettings(WebhookScope.ofSchedulers(List.of("kai")), EffectiveRequests.perContainer(), ResizePolicy.defaults(), true,
-        FailurePolicy.IGNORE, null, List.of(URI.create("http://127.0.0.1:" + scheduler.port() + "/metrics")));
+    return new WebhookSettings(WebhookScope.ofSchedulers(List.of("kai")), EffectiveRequests.perContainer(), JobRules.defaults(),
+        ResizePolicy.defaults(), true, FailurePolicy.IGNORE, null,
+        List.of(URI.create("http://127.0.0.1:" + scheduler.port() + "/metrics")));
   }
 
   private static String get(HttpClient http, URI url) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.admission.LiveResizeAdmission;
+import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueuePod;
 import io.berth.webhook.FailurePolicy;
 import io.berth.webhook.ResizeReviewHandler;
@@ -55,7 +56,7 @@ final class TrimmedPodsPropertyTest {
                        "oldObject": %1$s, "object": %1$s}}""".formatted(text).getBytes(UTF_8));
 
       assertThat(QueuePod.of(reviewed.remove(), rule)).as("review, seed %d", seed).isEqualTo(whole);
-      assertThat(QueuePod.of(TrimmedWatches.trim(pod), rule)).as("watch, seed %d", seed).isEqualTo(whole);
+      assertThat(QueuePod.of(TrimmedWatches.trim(pod, JobRules.defaults()), rule)).as("watch, seed %d", seed).isEqualTo(whole);
       assertThat(json.asJson(pod)).doesNotContain("kubelet", "image", "limits", "Ready");
     }
   }

@@ -5,10 +5,12 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.selector.Selector;
+import io.fabric8.kubernetes.api.Pluralize;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.Service;
@@ -20,6 +22,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +90,21 @@ public record ResourceKind<T extends HasMetadata>(
     }
     boolean namespaced = Namespaced.class.isAssignableFrom(type);
     return new ResourceKind<>(group, version, HasMetadata.getPlural(type), HasMetadata.getKind(type), namespaced, type);
+  }
+
+  /**
+   * Returns the kind for watching only the metadata of the objects that an owner reference can name. The plural is derived from the kind's
+   * name by the rules of English. Such a kind cannot be written.
+   */
+  public static ResourceKind<PartialObjectMetadata> metadataOf(String apiVersion, String kind) {
+    int slash = apiVersion.indexOf('/');
+    return new ResourceKind<>(apiVersion.substring(0, Math.max(0, slash)), apiVersion.substring(slash + 1),
+        Pluralize.toPlural(kind.toLowerCase(Locale.ROOT)), kind, true, PartialObjectMetadata.class);
+  }
+
+  /** Returns whether this kind stands for the metadata of its objects; see {@link #metadataOf}. */
+  public boolean isMetadataOnly() {
+    return type == PartialObjectMetadata.class;
   }
 
   /** Returns the scope of all objects of this kind. */

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -118,6 +119,7 @@ public final class CustomWorkloads {
         "apiVersion", "apps/v1",
         "kind", "Deployment",
         "metadata", Map.of("namespace", source.getMetadata().getNamespace(), "name", name,
+            "labels", Objects.requireNonNullElse(source.getMetadata().getLabels(), Map.of()),
             "annotations", Map.of(SOURCE, source.getKind() + "/" + source.getMetadata().getName())),
         "spec", Map.of("replicas", missingPods(manifest, name, group), "selector", Map.of("matchLabels", selector), "template", template)));
     var findings = new Problems();

@@ -6,12 +6,15 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.simulate.TextTable;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.internal.Note;
+import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.Finding;
+import io.berth.resize.queues.OwnerWatches;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.KubeletOptions;
 import io.berth.simulator.ResizeRule;
@@ -79,10 +82,12 @@ public final class ResizeSimulation {
     return shares;
   }
 
-  /** Starts to count queues, if they are among the {@link #kinds}. */
-  public void watch(List<ResourceKind<?>> kinds) {
+  /** Starts to count queues as the profiles do, if queues are among the {@link #kinds}. */
+  public void watch(List<ResourceKind<?>> kinds, List<Profile> profiles) {
     queuesEnabled = kinds.contains(KaiQueue.KIND);
     if (queuesEnabled) {
+      queues.accounting().setRules(QueueCapacity.jobRules(profiles));
+      new OwnerWatches(queues.accounting(), cluster::watch, warning -> {});
       kinds.forEach(kind -> queues.watch(cluster, kind));
     }
   }
@@ -157,7 +162,7 @@ public final class ResizeSimulation {
     if (queuesEnabled) {
       return verdict.decision().warnings();
     }
-    return verdict.member().podGroup().isEmpty()
+    return verdict.member().podGroup().isEmpty() && verdict.member().queue().isEmpty()
         ? List.of()
         : List.of("the resize of pod " + verdict.pod() + " was not checked against a queue; enable QueueCapacity with --config");
   }

@@ -2,6 +2,7 @@ package io.berth.scheduler.internal.events;
 
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
@@ -9,8 +10,10 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -41,6 +44,7 @@ public final class Watches {
   private final Runnable onLateList;
   private final List<ClusterEvents.Watch> open = new ArrayList<>();
   private final List<WatchState> states = new CopyOnWriteArrayList<>();
+  private final Set<ExtraWatch<?>> extras = new LinkedHashSet<>();
   private Runnable onSettled = () -> {};
   private volatile boolean opened;
   private boolean settled;
@@ -90,6 +94,23 @@ public final class Watches {
     states.add(state);
     open.add(cluster.watch(scope, new Feed<>(thread, handler, this, state)));
     return state;
+  }
+
+  /** Opens a watch that a plugin has asked for while the scheduler runs. It delays the first cycle, and no later one. */
+  public <T extends HasMetadata> ClusterEvents.Watch openExtra(WatchScope<T> scope, EventSink<T> sink) {
+    var extra = new ExtraWatch<>(sink, thread, !settled, this::extraChanged);
+    extras.add(extra);
+    extra.open(cluster, scope);
+    return extra;
+  }
+
+  private void extraChanged(ExtraWatch<?> extra) {
+    if (extra.isClosed()) {
+      extras.remove(extra);
+    }
+    if (!settled && !open.isEmpty()) {
+      update();
+    }
   }
 
   void synced(WatchState watch) {
@@ -143,7 +164,7 @@ public final class Watches {
       LOG.warn("{}", unreachable.map(failure -> failure.message() + "; retrying").orElse("the API server is reachable again"));
     }
     boolean wasSettled = settled;
-    settled = opened && states.stream().noneMatch(this::isAwaited);
+    settled = opened && states.stream().noneMatch(this::isAwaited) && extras.stream().noneMatch(ExtraWatch::isAwaited);
     if (settled) {
       profiles.forEach(profile -> profile.update(states));
       if (!wasSettled) {
@@ -193,5 +214,6 @@ public final class Watches {
   public void close() {
     open.forEach(ClusterEvents.Watch::close);
     open.clear();
+    List.copyOf(extras).forEach(ExtraWatch::close);
   }
 }

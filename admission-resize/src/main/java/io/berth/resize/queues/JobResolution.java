@@ -1,0 +1,195 @@
+package io.berth.resize.queues;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.model.annotation.Group;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The derivation of one pod's {@link PodJob}. It follows KAI's pod-grouper: the PodGroup, then the top owner's labels, then the pod's,
+ * then defaults.
+ */
+final class JobResolution {
+  private static final int NON_PREEMPTIBLE_PRIORITY = 100;
+  /** The annotation by which a simulation marks a Deployment that stands for a custom workload. */
+  private static final String STAND_IN = "berth.io/custom-workload";
+  private static final Map<String, String> DEFAULT_CLASSES =
+      Map.of("apps/Deployment", "inference", "serving.knative.dev/Service", "inference", "kubeflow.org/Notebook", "build");
+  /** Owners that only start other workloads, whose labels come first. */
+  private static final Set<String> LAUNCHERS = Set.of("batch/CronJob", "argoproj.io/Workflow", "trainer.kubeflow.org/TrainJob",
+      "nvidia.com/DynamoGraphDeployment", "run.ai/TrainingWorkload", "run.ai/InferenceWorkload", "run.ai/DistributedWorkload",
+      "run.ai/InteractiveWorkload", "run.ai/DistributedInferenceWorkload");
+  private static final Value NONE = new Value("", "");
+
+  private final QueuePod.Job own;
+  private final String podName;
+  private final PodGroups groups;
+  private final PodGroups.@Nullable Group group;
+  private final Owners.Chain chain;
+  /** The owners whose labels count, in order. */
+  private final List<Owners.Owner> workloads = new ArrayList<>(1);
+  private @Nullable String warning;
+  private String project = "";
+
+  private record Value(String text, String source) {
+    Value or(Supplier<Value> fallback) {
+      return text.isEmpty() ? fallback.get() : this;
+    }
+  }
+
+  /** A priority. {@code level} decides the preemptibility, for which a pod without a class has KAI's default. */
+  private record Priority(int value, int level, String source) {}
+
+  JobResolution(QueuePod pod, PodGroups groups, Owners owners) {
+    this.own = pod.job();
+    this.podName = pod.name();
+    this.groups = groups;
+    this.group = own.podGroup().isEmpty() ? null : groups.get(own.groupKey());
+    this.chain = owners.chain(own.owner());
+    for (int i = chain.owners().size() - 1; i >= 0; i--) {
+      workloads.add(0, chain.owners().get(i));
+      if (!LAUNCHERS.contains(workloads.get(0).ref().groupKind())) {
+        break;
+      }
+    }
+  }
+
+  PodJob resolve(JobRules rules, QueueTree tree) {
+    JobRules.Unlabelled unlabelled = rules.unlabelled(own.scheduler());
+    boolean groupMissing = group == null && !own.podGroup().isEmpty();
+    Value queue = queue(rules.queueLabel(), unlabelled, tree);
+    Value mode = groupMissing ? new Value("preemptible", queue.source) : preemptibility();
+    Priority priority = priority(mode.text.isEmpty());
+    boolean preemptible = isPreemptible(mode.text, priority);
+    String modeSource = mode.text.isEmpty() ? defaultPreemptibility(priority) : mode.source;
+    String leader = leaderLabel();
+    return new PodJob(new Membership(own.podGroup(), groupMissing, queue.text, preemptible, warning), priority.value,
+        leader.isEmpty() ? PodJob.Role.WORKER : PodJob.Role.LEADER, chain, project, unlabelled != null && unlabelled.held(),
+        new PodJob.Sources(queue.source, priority.source, modeSource, leader.isEmpty() ? "no label marks a head or master" : leader));
+  }
+
+  private Value queue(String key, JobRules.@Nullable Unlabelled unlabelled, QueueTree tree) {
+    if (!own.podGroup().isEmpty()) {
+      return group == null ? new Value("", "PodGroup " + own.podGroup() + " does not exist") : ofGroup("queue", group.queue());
+    }
+    Value labelled = unlabelled == null && own.label(key).isEmpty() ? NONE : label(key);
+    if (!labelled.text.isEmpty() || unlabelled == null) {
+      return labelled.or(() -> new Value("", "the pod has no label " + key + ", and its scheduler has no queues"));
+    }
+    Value named = label("project");
+    String pool = own.label("kai.scheduler/node-pool");
+    project = named.text.isEmpty() || pool.isEmpty() ? named.text : named.text + "-" + pool;
+    if (!project.isEmpty() && tree.queue(project) != null) {
+      return new Value(project, named.source);
+    }
+    // A provisional default would charge a queue that the owner's label may not name.
+    return new Value(chain.incomplete() ? "" : unlabelled.defaultQueue(), "defaultQueue")
+        .or(() -> new Value("", "no label " + key + " on " + (workloads.isEmpty() ? "" : chain.top().ref() + " or ") + "the pod"));
+  }
+
+  private Value preemptibility() {
+    return ofGroup("preemptibility", group == null ? null : group.spec().preemptibility()).or(() -> label("kai.scheduler/preemptibility"));
+  }
+
+  private boolean isPreemptible(String mode, Priority priority) {
+    return switch (mode) {
+      case "preemptible" -> true;
+      case "non-preemptible" -> false;
+      case "semi-preemptible" -> group == null || !group.corePods().contains(podName);
+      case "" -> priority.level < NON_PREEMPTIBLE_PRIORITY;
+      default -> {
+        warning = "unknown preemptibility " + Finding.quote(mode)
+            + " is treated as preemptible; use preemptible, non-preemptible or semi-preemptible";
+        yield true;
+      }
+    };
+  }
+
+  private static String defaultPreemptibility(Priority priority) {
+    return priority.level != priority.value
+        ? "the default without a priority class"
+        : "the priority is " + (priority.level < NON_PREEMPTIBLE_PRIORITY ? "below " : "at least ") + NON_PREEMPTIBLE_PRIORITY;
+  }
+
+  private Priority priority(boolean decidesPreemptibility) {
+    Value ofGroup = ofGroup("priorityClassName", group == null ? null : group.spec().priorityClassName());
+    List<Value> named = !ofGroup.text.isEmpty() ? List.of(ofGroup) : List.of(
+        workloadKind().startsWith("ray.io/") ? ownerLabel("ray.io/priority-class-name") : NONE,
+        ownerLabel("priorityClassName"),
+        podLabel("priorityClassName"),
+        new Value(own.priorityClass(), "spec.priorityClassName of the pod"));
+    Priority found = named.stream().map(this::ofClass).filter(Objects::nonNull).findFirst().orElse(null);
+    if (found != null) {
+      return found;
+    }
+    Priority fallback = ofGroup.text.isEmpty() && own.priority() == 0 ? ofClass(defaultClass()) : null;
+    Priority priority = fallback != null ? fallback : new Priority(own.priority(), groups.defaultPriority(), "spec.priority of the pod");
+    named.stream().filter(name -> decidesPreemptibility && !name.text.isEmpty()).findFirst().ifPresent(missing ->
+        warning = "priority class " + Finding.quote(missing.text) + " does not exist, so the job is treated as "
+            + (priority.level < NON_PREEMPTIBLE_PRIORITY ? "preemptible" : "non-preemptible")
+            + "; create the class or set spec.preemptibility of the PodGroup");
+    return priority;
+  }
+
+  private @Nullable Priority ofClass(Value name) {
+    Integer value = name.text.isEmpty() ? null : groups.priority(name.text);
+    return value == null ? null : new Priority(value, value, "class " + name.text + ", " + name.source);
+  }
+
+  private Value defaultClass() {
+    if (workloads.isEmpty()) {
+      return new Value("train", "the default for a pod without an owner");
+    }
+    Owners.Owner workload = workloads.get(0);
+    String standsFor = workload.annotations().get(STAND_IN);
+    String kind = standsFor == null ? workload.ref().kind() : standsFor.replaceFirst("/.*", "");
+    return new Value(standsFor == null ? DEFAULT_CLASSES.getOrDefault(workloadKind(), "train") : defaultClassOfKind(kind),
+        "the default for kind " + kind);
+  }
+
+  private static String defaultClassOfKind(String kind) {
+    return DEFAULT_CLASSES.entrySet().stream().filter(entry -> entry.getKey().endsWith("/" + kind)).map(Map.Entry::getValue)
+        .findFirst().orElse("train");
+  }
+
+  private String workloadKind() {
+    return workloads.isEmpty() ? "" : workloads.get(0).ref().groupKind();
+  }
+
+  private String leaderLabel() {
+    String role = own.label("training.kubeflow.org/job-role");
+    if (role.equals("master") || role.equals("launcher")) {
+      return "label training.kubeflow.org/job-role of the pod";
+    }
+    return own.label("ray.io/node-type").equals("head") ? "label ray.io/node-type of the pod" : "";
+  }
+
+  private Value ofGroup(String field, @Nullable String text) {
+    return group == null ? NONE : new Value(requireNonNullElse(text, ""), "spec." + field + " of PodGroup " + own.podGroup());
+  }
+
+  private Value label(String key) {
+    return ownerLabel(key).or(() -> podLabel(key));
+  }
+
+  private Value ownerLabel(String key) {
+    for (Owners.Owner workload : workloads) {
+      String text = workload.labels().getOrDefault(key, "");
+      if (!text.isEmpty()) {
+        String standsFor = workload.annotations().get(STAND_IN);
+        return new Value(text, "label " + key + " of " + (standsFor == null ? workload.ref() : standsFor.replace('/', ' ')));
+      }
+    }
+    return NONE;
+  }
+
+  private Value podLabel(String key) {
+    return own.label(key).isEmpty() ? NONE : new Value(own.label(key), "label " + key + " of the pod");
+  }
+}

@@ -1,0 +1,106 @@
+package io.berth.resize.queues;
+
+import io.berth.resize.kai.KaiPodGroup;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings by which pods are assigned to queues. The scheduler and the webhook must have the same. Immutable.
+ *
+ * <p>A pod that names a queue or a PodGroup itself is always read. Owners, the label {@code project} and the default queue give a queue
+ * only to the pods of the schedulers that these rules cover.
+ */
+public final class JobRules {
+  /** KAI's key of the queue label. */
+  public static final String DEFAULT_QUEUE_LABEL = "kai.scheduler/queue";
+
+  private static final String NAME = "[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?";
+  private static final String DOMAIN = "[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?";
+  private static final Pattern LABEL_KEY = Pattern.compile("(" + DOMAIN + "/)?" + NAME);
+  private static final Pattern QUEUE_NAME = Pattern.compile("|" + DOMAIN);
+
+  private final String queueLabel;
+  private final Map<String, Unlabelled> byScheduler;
+  private final @Nullable Unlabelled otherSchedulers;
+
+  /** The treatment of a pod for which nothing names a queue. */
+  record Unlabelled(String defaultQueue, boolean held) {}
+
+  private JobRules(String queueLabel, Map<String, Unlabelled> byScheduler, @Nullable Unlabelled otherSchedulers) {
+    this.queueLabel = queueLabel;
+    this.byScheduler = Map.copyOf(byScheduler);
+    this.otherSchedulers = otherSchedulers;
+  }
+
+  /** Returns rules that cover all schedulers, with KAI's label and no default queue. */
+  public static JobRules defaults() {
+    return of(DEFAULT_QUEUE_LABEL, "", false);
+  }
+
+  /**
+   * Returns rules that cover all schedulers.
+   *
+   * @param queueLabel the key of the label that names a queue
+   * @param defaultQueue the queue of pods for which nothing names one, or empty
+   * @param requireQueue whether a pod without a queue is held
+   * @throws IllegalArgumentException if the key or the queue's name is invalid
+   */
+  public static JobRules of(String queueLabel, String defaultQueue, boolean requireQueue) {
+    if (!LABEL_KEY.matcher(queueLabel).matches()) {
+      throw new IllegalArgumentException("invalid label key " + Finding.quote(queueLabel) + "; use one such as example.com/queue");
+    }
+    if (!QUEUE_NAME.matcher(defaultQueue).matches()) {
+      throw new IllegalArgumentException("invalid queue name " + Finding.quote(defaultQueue) + "; use the metadata.name of a Queue");
+    }
+    return new JobRules(queueLabel, Map.of(), new Unlabelled(defaultQueue, requireQueue));
+  }
+
+  /** Returns a copy that covers only these schedulers. */
+  public JobRules onlyFor(Collection<String> schedulerNames) {
+    Map<String, Unlabelled> kept = new HashMap<>();
+    schedulerNames.forEach(name -> kept.computeIfAbsent(name, this::unlabelled));
+    return new JobRules(queueLabel, kept, null);
+  }
+
+  /**
+   * Returns rules that also cover the schedulers which {@code other} names.
+   *
+   * @throws IllegalArgumentException if the two have different queue labels
+   */
+  public JobRules and(JobRules other) {
+    if (!queueLabel.equals(other.queueLabel)) {
+      throw new IllegalArgumentException(
+          "all profiles share the queues, so give them the same queueLabel, not " + queueLabel + " and " + other.queueLabel);
+    }
+    Map<String, Unlabelled> both = new HashMap<>(byScheduler);
+    both.putAll(other.byScheduler);
+    return new JobRules(queueLabel, both, otherSchedulers);
+  }
+
+  /** Returns the key of the label that names a queue. */
+  public String queueLabel() {
+    return queueLabel;
+  }
+
+  /** Returns the queue of this scheduler's pods for which nothing names one, or the empty string. */
+  public String defaultQueue(String schedulerName) {
+    Unlabelled rule = unlabelled(schedulerName);
+    return rule == null ? "" : rule.defaultQueue;
+  }
+
+  /** Returns whether the pod can have a queue. Other pods need not be passed to an accounting. */
+  public boolean reads(Pod pod) {
+    ObjectMeta meta = pod.getMetadata();
+    return unlabelled(QueuePod.schedulerOf(pod)) != null || !QueuePod.value(meta.getLabels(), queueLabel).isEmpty()
+        || !QueuePod.value(meta.getAnnotations(), KaiPodGroup.ANNOTATION).isEmpty();
+  }
+
+  @Nullable Unlabelled unlabelled(String schedulerName) {
+    return byScheduler.getOrDefault(schedulerName, otherSchedulers);
+  }
+}

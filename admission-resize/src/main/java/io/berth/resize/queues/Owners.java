@@ -1,0 +1,101 @@
+package io.berth.resize.queues;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metadata of the objects that can own pods. A deleted owner is remembered while it has pods: otherwise the held pods of a deleted
+ * Deployment would have no queue, and be placed, until the garbage collector reaches them.
+ */
+final class Owners {
+  /** Longer annotations are documents, such as the last applied configuration. */
+  private static final int MAX_ANNOTATION_LENGTH = 1024;
+  private static final int MAX_DEPTH = 16;
+
+  private final Map<String, Owner> existing = new HashMap<>();
+  /** The owners that were deleted or not found, by key and UID. */
+  private final Map<String, Map<String, Owner>> absent = new HashMap<>();
+  private @Nullable Consumer<OwnerRef> lookUp;
+
+  record Owner(OwnerRef ref, Map<String, String> labels, Map<String, String> annotations, @Nullable OwnerRef owner) {
+    static Owner of(HasMetadata object) {
+      ObjectMeta meta = object.getMetadata();
+      Map<String, String> annotations = new HashMap<>(QueuePod.copy(meta.getAnnotations()));
+      annotations.values().removeIf(value -> value.length() > MAX_ANNOTATION_LENGTH);
+      return new Owner(OwnerRef.to(object), QueuePod.copy(meta.getLabels()), Map.copyOf(annotations), OwnerRef.ownerOf(meta));
+    }
+
+    static Owner withoutLabels(OwnerRef ref) {
+      return new Owner(ref, Map.of(), Map.of(), null);
+    }
+  }
+
+  /** A pod's owners from the nearest to the top. If {@code incomplete}, the last one is not known yet. */
+  record Chain(List<Owner> owners, boolean incomplete) {
+    static final Chain NONE = new Chain(List.of(), false);
+
+    Owner top() {
+      return owners.get(owners.size() - 1);
+    }
+  }
+
+  /** From now on an unknown owner may exist, and is passed to the callback by {@link #request}. */
+  void lookUpWith(Consumer<OwnerRef> callback) {
+    lookUp = callback;
+  }
+
+  void request(Chain chain) {
+    if (chain.incomplete && lookUp != null) {
+      lookUp.accept(chain.top().ref);
+    }
+  }
+
+  Chain chain(@Nullable OwnerRef first) {
+    if (first == null) {
+      return Chain.NONE;
+    }
+    List<Owner> chain = new ArrayList<>(2);
+    OwnerRef ref = first;
+    while (ref != null && chain.size() < MAX_DEPTH) {
+      Owner owner = find(ref);
+      chain.add(owner == null ? Owner.withoutLabels(ref) : owner);
+      if (owner == null) {
+        return new Chain(chain, lookUp != null);
+      }
+      ref = owner.owner;
+    }
+    return new Chain(chain, false);
+  }
+
+  @Nullable Owner find(OwnerRef ref) {
+    String key = ref.key();
+    Owner owner = existing.containsKey(key) ? existing.get(key) : existing.get(ref.clusterKey());
+    boolean same = owner != null && (owner.ref.uid().equals(ref.uid()) || owner.ref.uid().isEmpty() || ref.uid().isEmpty());
+    return same ? owner : absent.getOrDefault(key, Map.of()).get(ref.uid());
+  }
+
+  /** Records an owner or its deletion, and returns whether anything has changed. */
+  boolean set(HasMetadata object, boolean exists, boolean hasPods) {
+    Owner owner = Owner.of(object);
+    Owner old = exists ? existing.put(owner.ref.key(), owner) : existing.remove(owner.ref.key());
+    if (old != null && hasPods && !(exists && old.ref.uid().equals(owner.ref.uid()))) {
+      setAbsent(old);
+    }
+    return !exists || !owner.equals(old);
+  }
+
+  void setAbsent(Owner owner) {
+    absent.computeIfAbsent(owner.ref.key(), unused -> new HashMap<>(2)).put(owner.ref.uid(), owner);
+  }
+
+  /** Forgets the absent owners with this key, whose last pod has been removed. */
+  void lastPodRemoved(String key) {
+    absent.remove(key);
+  }
+}

@@ -1,0 +1,122 @@
+package io.berth.resize.queues;
+
+import io.berth.resize.kai.KaiPodGroup;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The job that a pod belongs to: its queue, priority, preemptibility, group and role, and the source of each. Immutable.
+ *
+ * @see QueueAccounting#job
+ */
+public final class PodJob {
+  /** A pod's part in its job. */
+  public enum Role {
+    /** The head of a Ray cluster, or the master or launcher of a training job. The job cannot go on without it. */
+    LEADER,
+    /** Any other pod. */
+    WORKER
+  }
+
+  /**
+   * The origins of a job's values, each as a phrase for people, such as {@code label kai.scheduler/queue of Deployment web}.
+   *
+   * @param queue the origin of the queue
+   * @param priority the origin of the priority
+   * @param preemptibility the origin of the preemptibility
+   * @param role the origin of the role
+   */
+  public record Sources(String queue, String priority, String preemptibility, String role) {}
+
+  private final Membership membership;
+  private final int priority;
+  private final Role role;
+  private final Owners.Chain owners;
+  private final String project;
+  private final boolean queueRequired;
+  private final Sources sources;
+
+  PodJob(Membership membership, int priority, Role role, Owners.Chain owners, String project, boolean queueRequired, Sources sources) {
+    this.membership = membership;
+    this.priority = priority;
+    this.role = role;
+    this.owners = owners;
+    this.project = project;
+    this.queueRequired = queueRequired;
+    this.sources = sources;
+  }
+
+  /** Returns the queue, the PodGroup and the preemptibility. */
+  public Membership membership() {
+    return membership;
+  }
+
+  /** Returns the value of the job's priority class, or the pod's {@code spec.priority} if no existing class applies. */
+  public int priority() {
+    return priority;
+  }
+
+  /** Returns the pod's part in the job. */
+  public Role role() {
+    return role;
+  }
+
+  /** Returns the pod's top owner, which need not exist, or {@code null} for a pod without an owner. */
+  public @Nullable OwnerRef topOwner() {
+    return owners.owners().isEmpty() ? null : owners.top().ref();
+  }
+
+  /** Returns the annotations of the top owner, except those longer than 1,024 characters. */
+  public Map<String, String> topOwnerAnnotations() {
+    return owners.owners().isEmpty() ? Map.of() : owners.top().annotations();
+  }
+
+  /** Returns whether an owner is still being looked up. The other values are provisional then, and the pod is held. */
+  public boolean awaitsOwner() {
+    return owners.incomplete();
+  }
+
+  /** Returns the origins of the values. */
+  public Sources sources() {
+    return sources;
+  }
+
+  /** Returns whether queues charge or hold the pod. */
+  public boolean usesQueues() {
+    return !membership.queue().isEmpty() || !membership.podGroup().isEmpty() || queueRequired || awaitsOwner();
+  }
+
+  /** Returns the values with their origins by the words queue, priority, preemptibility, group and role, in this order. */
+  public Map<String, String> describe() {
+    Map<String, String> lines = new LinkedHashMap<>();
+    lines.put("queue", (membership.queue().isEmpty() ? "none" : membership.queue()) + " (" + sources.queue + ")");
+    lines.put("priority", priority + " (" + sources.priority + ")");
+    lines.put("preemptibility", (membership.preemptible() ? "preemptible" : "non-preemptible") + " (" + sources.preemptibility + ")");
+    lines.put("group", membership.podGroup().isEmpty()
+        ? "none"
+        : "PodGroup " + membership.podGroup() + " (annotation " + KaiPodGroup.ANNOTATION + " of the pod)");
+    lines.put("role", role.name().toLowerCase(Locale.ROOT) + " (" + sources.role + ")");
+    return lines;
+  }
+
+  Owners.Chain owners() {
+    return owners;
+  }
+
+  /** Returns the queue that the label {@code project} would name, if the job depends on its existence; else the empty string. */
+  String project() {
+    return project;
+  }
+
+  boolean isScheduledLike(PodJob other) {
+    return membership.equals(other.membership) && priority == other.priority && role == other.role && usesQueues() == other.usesQueues()
+        && awaitsOwner() == other.awaitsOwner() && topOwnerAnnotations().equals(other.topOwnerAnnotations());
+  }
+
+  @Override
+  public String toString() {
+    return describe().toString();
+  }
+}
