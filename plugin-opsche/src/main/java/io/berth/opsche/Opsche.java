@@ -109,7 +109,7 @@ public final class Opsche
 
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
-    return Set.of(ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES, ResourceKind.DEVICE_CLASSES);
+    return SnapshotReader.OPTIONAL_KINDS;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.berth.app.simulate;
 
+import io.berth.app.internal.dump.Owner;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
@@ -7,7 +8,10 @@ import io.berth.plugins.volumes.UnsupportedVolumes;
 import io.berth.simulator.RecordedEvent;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Tells where a real scheduler would do more than is simulated, so that nobody takes the result for the whole truth. */
 final class Caveats {
@@ -56,6 +60,17 @@ final class Caveats {
         problems.warning("claim quota", new Problem(null, "Pod " + event.regarding(), "", event.note(), "the pod waits for its claim"));
       }
     }
+  }
+
+  /** Warns of pods that run once and were not replaced, with one line for each owner. A pod may be given several times. */
+  static void warnOfRunOncePods(List<Pod> pods, Problems problems) {
+    Map<String, Set<String>> byOwner = new TreeMap<>();
+    pods.forEach(pod -> byOwner.computeIfAbsent(Owner.of(pod).orElseThrow().toString(), owner -> new TreeSet<>()).add(Workloads.key(pod)));
+    byOwner.forEach((owner, names) -> {
+      String what = "no replacement is assumed for " + TableReport.names(List.copyOf(names));
+      String why = "its pods run once (restartPolicy Never or OnFailure), and its controller is not simulated";
+      problems.warning("run-once pods of " + owner, new Problem(null, owner, "", what, why));
+    });
   }
 
   /** Warns of the pods without a controller that drains have evicted. */

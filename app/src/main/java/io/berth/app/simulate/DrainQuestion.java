@@ -36,6 +36,7 @@ record DrainQuestion(List<String> nodes) implements CapacityQuestion {
     List<String> order = new ArrayList<>(nodes);
     Set<String> promoted = new HashSet<>();
     List<Drain> blocked = new ArrayList<>();
+    List<Pod> runOnce = new ArrayList<>();
     Simulation simulation = inquiry.start();
     inquiry.warnOfUnfinishedChanges(simulation);
     for (Drain failure = drainAll(inquiry, simulation, order); failure != null; failure = drainAll(inquiry, simulation, order)) {
@@ -46,8 +47,10 @@ record DrainQuestion(List<String> nodes) implements CapacityQuestion {
       } else {
         blocked.add(failure);
       }
+      runOnce.addAll(simulation.controlPlane().nodes().lostRunOncePods());
       simulation = inquiry.restart();
     }
+    Caveats.warnOfRunOncePods(runOnce, inquiry.problems());
     simulation.warnOfGaps(true, inquiry.problems());
     return describe(order, new ControllerReport(order.isEmpty() ? null : simulation.differences(), blocked, List.of()));
   }

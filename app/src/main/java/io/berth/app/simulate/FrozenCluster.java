@@ -3,18 +3,23 @@ package io.berth.app.simulate;
 import io.berth.app.Console;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.dump.InputGaps;
+import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The input of a command as a cluster whose scheduler knows everything and places nothing. For Berth's own commands. */
@@ -68,9 +73,20 @@ public final class FrozenCluster {
     world.start();
     world.time().advance(Duration.ofSeconds(1));
     world.check();
+    frozen.restoreOrder();
     plane.warnOfRefusals();
     Caveats.tellIgnoredDevices(cluster.events(), problems);
     return frozen;
+  }
+
+  /** Gives the StatefulSets their own policy back once their pods exist, because a plan depends on it. */
+  private void restoreOrder() {
+    for (Manifest manifest : Stream.concat(input.others().stream(), input.changes().stream()).toList()) {
+      if (manifest.object() instanceof StatefulSet given && world.cluster().get(given) != null) {
+        String policy = Objects.requireNonNullElse(given.getSpec().getPodManagementPolicy(), "OrderedReady");
+        world.cluster().update(Workloads.withPolicy(Objects.requireNonNull(world.cluster().get(given)), policy));
+      }
+    }
   }
 
   /** Returns the clock that runs the scheduler's tasks. */

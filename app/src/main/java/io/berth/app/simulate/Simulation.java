@@ -179,6 +179,7 @@ final class Simulation {
     progress.clear();
     Caveats.tellVolumes(reasons, problems);
     Caveats.warnOfLostPods(plane.nodes().lostBarePods(), problems);
+    Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), problems);
     Caveats.tellIgnoredDevices(world.cluster().events(), problems);
     warnOfGaps(!plane.nodes().drains().isEmpty() || !world.preempted().isEmpty() || world.plans().isEnabled(), problems);
     return new Report(

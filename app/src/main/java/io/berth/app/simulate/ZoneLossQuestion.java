@@ -39,6 +39,7 @@ record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
     }
     List<Report.PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
     List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
+    Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), inquiry.problems());
     simulation.warnOfGaps(false, inquiry.problems());
 
     var changes = new ControllerReport(simulation.differences(), List.of(), plane.shortfalls());

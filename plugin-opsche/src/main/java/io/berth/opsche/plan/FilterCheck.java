@@ -38,7 +38,7 @@ final class FilterCheck {
     while (!waiting.isEmpty()) {
       Map<Step, Status> rejected = new LinkedHashMap<>();
       for (Step step : waiting) {
-        Status status = trial.place(step.pod().info(), step.to());
+        Status status = trial.place(step.pod().replacement(), step.to());
         if (status.isSuccess()) {
           accepted.add(step);
         } else {
@@ -80,7 +80,7 @@ final class FilterCheck {
 
   /** Cuts all nodes on which the same plugin objects, or a large cluster would take one round per node. */
   private Stream<Cut> cutsOnAllNodes(SnapshotPod pod, Status rejection, Map<String, List<String>> staying) {
-    Map<String, Status> statuses = trial.fits(pod.info(), staying.keySet());
+    Map<String, Status> statuses = trial.fits(pod.replacement(), staying.keySet());
     return staying.entrySet().stream().flatMap(node -> Stream.ofNullable(statuses.get(node.getKey()))
         .filter(status -> isFromSamePlugin(status, rejection))
         .map(status -> new Cut(pod.uid(), node.getKey(), status.code() == Code.UNSCHEDULABLE ? node.getValue() : List.of())));
@@ -112,7 +112,7 @@ final class FilterCheck {
   /** Returns whether other victims on the destination could help. Leaves the trial without that node's movable pods. */
   private boolean fitsAfterClearing(Step step) {
     movable(Objects.requireNonNull(snapshot.node(step.to()))).toList().forEach(this::remove);
-    return trial.fits(step.pod().info(), step.to()).isSuccess();
+    return trial.fits(step.pod().replacement(), step.to()).isSuccess();
   }
 
   private Stream<SnapshotPod> movable(SnapshotNode node) {

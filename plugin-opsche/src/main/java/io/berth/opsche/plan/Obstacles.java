@@ -85,10 +85,14 @@ public final class Obstacles {
     List<String> others = destinations(node.name());
     for (SnapshotPod pod : staying) {
       trial.remove(pod.info());
-      rejections(trial, pod, others).ifPresent(why -> reasons.add("pod " + pod + " cannot move: " + why));
+      rejections(trial, pod, others).ifPresent(why -> reasons.add("pod " + pod + " cannot move" + otherSize(pod) + ": " + why));
       trial.place(pod.info(), node.name()); // refused on a cordoned node, which is not a destination either
     }
     return reasons.isEmpty() ? List.of("each of its pods fits elsewhere, but no room for all was found within the time limit") : reasons;
+  }
+
+  private static String otherSize(SnapshotPod pod) {
+    return pod.requests().equals(pod.holds()) ? "" : " at the size of its template";
   }
 
   private List<String> destinations(String except) {
@@ -105,7 +109,7 @@ public final class Obstacles {
       return Optional.of("no usable node remains");
     }
     Map<String, Integer> counts = new TreeMap<>();
-    for (Status status : trial.fits(pod.info(), nodes).values()) {
+    for (Status status : trial.fits(pod.replacement(), nodes).values()) {
       if (status.isSuccess()) {
         return Optional.empty();
       }

@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
 
 /**
  * The placement constraints of a snapshot, resolved to sets of pods and nodes so that no solver needs to evaluate a selector. Pods with
- * equal constraints share the work. Not thread-safe: a solver creates its own instance, off the scheduler's thread.
+ * equal constraints share the work. A movable pod has the labels and constraints of its replacement; where the running pod's differ,
+ * validation decides. Not thread-safe: a solver creates its own instance, off the scheduler's thread.
  */
 public final class Constraints {
   private record NodeRule(RequiredNodeAffinity affinity, TolerationSet tolerations) {
@@ -43,7 +44,7 @@ public final class Constraints {
 
   /** Returns the indexes of the usable nodes that the pod's node selector, node affinity and tolerations admit, as a new set. */
   public BitSet allowedNodes(SnapshotPod pod) {
-    return (BitSet) allowed.computeIfAbsent(NodeRule.of(pod.info()), rule -> {
+    return (BitSet) allowed.computeIfAbsent(NodeRule.of(pod.arriving()), rule -> {
       var nodes = new BitSet();
       for (int index = 0; index < snapshot.nodes().size(); index++) {
         SnapshotNode node = snapshot.nodes().get(index);
@@ -103,7 +104,7 @@ public final class Constraints {
   }
 
   private static boolean matchesAffinity(SnapshotPod pod, SnapshotNode node) {
-    return pod.info().requiredNodeAffinity().matches(node.name(), node.info().labels());
+    return pod.arriving().requiredNodeAffinity().matches(node.name(), node.info().labels());
   }
 
   private BitSet matching(List<AffinityTerm> terms) {
@@ -115,7 +116,7 @@ public final class Constraints {
     pods.set(0, snapshot.pods().size());
     selector.exactLabels().forEach((key, value) -> pods.and(byValueOf(key).getOrDefault(value, new BitSet())));
     for (int index = pods.nextSetBit(0); index >= 0; index = pods.nextSetBit(index + 1)) {
-      PodInfo pod = snapshot.pods().get(index).info();
+      PodInfo pod = snapshot.pods().get(index).arriving();
       pods.set(index, selector.matches(pod.labels()) && condition.test(pod));
     }
     return pods;
@@ -128,7 +129,7 @@ public final class Constraints {
   private <K> Map<K, BitSet> group(Function<PodInfo, List<K>> keys) {
     Map<K, BitSet> groups = new LinkedHashMap<>();
     for (int index = 0; index < snapshot.pods().size(); index++) {
-      for (K key : keys.apply(snapshot.pods().get(index).info())) {
+      for (K key : keys.apply(snapshot.pods().get(index).arriving())) {
         groups.computeIfAbsent(key, absent -> new BitSet()).set(index);
       }
     }

@@ -25,8 +25,21 @@ public record Pin(String name, String description) {
   public static final Pin NOT_SAFE_TO_EVICT = new Pin("not-safe-to-evict", "has the annotation safe-to-evict=false");
   public static final Pin LOCAL_VOLUME = new Pin("local-volumes", "has a hostPath or emptyDir volume");
   public static final Pin VOLUME_CLAIM = new Pin("volume-claims", "has a persistent volume that may belong to its node");
+  public static final Pin RUNS_ONCE = new Pin(JOB.name, "runs once (its restartPolicy is Never or OnFailure)");
+  public static final Pin NO_DISRUPTION = new Pin(NOT_SAFE_TO_EVICT.name, "has the annotation do-not-disrupt or safe-to-disrupt=false");
+  public static final Pin NO_DISRUPTION_OF_NODE =
+      new Pin(NOT_SAFE_TO_EVICT.name, "is on a node with the annotation do-not-disrupt or safe-to-disrupt=false");
+  public static final Pin NO_RETRY = new Pin("no-retry", "belongs to a Job that has no retry left for it");
+  public static final Pin NOT_REPLACED = new Pin("not-replaced", "has a controller that is being deleted, scaled down or suspended");
+  public static final Pin ORDERED_SET =
+      new Pin("ordered-set", "would not be replaced until the lower members of its StatefulSet are ready");
+  public static final Pin RESIZED = new Pin("resized", "may have been resized in place, and no template gives its replacement's size");
+  public static final Pin TEMPLATE_NODE = new Pin("template-node", "has a template that sets nodeName");
+  public static final Pin TEMPLATE_GATES = new Pin("template-gates", "has a template with scheduling gates");
+  public static final Pin TEMPLATE_CHANGED =
+      new Pin("template-changed", "has a template with another priority class, runtime class or resource claim");
 
-  /** The reasons that an option can lift. */
+  /** The reasons that an option can lift. Lifting one also lifts the other reasons of the same name. */
   public static final List<Pin> LIFTABLE = List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE);
 
   /**

@@ -70,10 +70,10 @@ public final class PlanSnapshot {
     return budgets;
   }
 
-  /** Returns a taint of the node that keeps the pod away, or {@code null}. */
+  /** Returns a taint of the node that keeps the pod or its replacement away, or {@code null}. */
   public @Nullable NodeTaint untoleratedTaint(SnapshotPod pod, SnapshotNode node) {
     boolean comparisons = gates.enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
-    return pod.info().tolerations().firstUntolerated(node.info().taints(), NodeTaint::preventsScheduling, comparisons);
+    return pod.arriving().tolerations().firstUntolerated(node.info().taints(), NodeTaint::preventsScheduling, comparisons);
   }
 
   Map<String, String> namespaceLabels(String namespace) {
@@ -97,6 +97,10 @@ public final class PlanSnapshot {
       PodInfo info = pod.info();
       hash = mix(hash, pod.uid(), pod.node(), pod.pin(), pod.budget(), info.priority(), info.labels(), info.tolerations());
       hash = mix(hash, info.resources().onNode(), info.resources().incoming());
+      PodInfo next = pod.arriving();
+      if (!pod.isPending() && pod.pin() == null && !next.pod().getSpec().equals(info.pod().getSpec())) {
+        hash = mix(hash, next.labels(), next.pod().getSpec().toString());
+      }
     }
     return hash;
   }

@@ -1,14 +1,18 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.config.GoDurations;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Volume;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The classification of a pod by its own fields. Thread-safe. */
@@ -17,6 +21,9 @@ public final class Pods {
   public static final String PROTECTED_LABEL = "opsche.berth.io/protected";
 
   private static final String SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
+  private static final String DO_NOT_DISRUPT = "karpenter.sh/do-not-disrupt";
+  /** The spellings of Go's strconv.ParseBool, which KAI uses. */
+  private static final Set<String> FALSE = Set.of("false", "False", "FALSE", "f", "F", "0");
   private static final int SYSTEM_CRITICAL_PRIORITY = 2_000_000_000;
   private static final int NEW_POD_COST = 1000;
   private static final int COST_PER_LOG_SECOND = 55;
@@ -38,7 +45,7 @@ public final class Pods {
   }
 
   /** Returns the reasons, liftable ones included, that keep a pod on its node. */
-  static List<Pin> pins(PodInfo pod) {
+  static List<Pin> pins(PodInfo pod, Instant now) {
     if (pod.terminating()) {
       return List.of(Pin.TERMINATING);
     }
@@ -54,10 +61,21 @@ public final class Pods {
       pins.add(Pin.STANDALONE);
     } else if ("Job".equals(owner.getKind())) {
       pins.add(Pin.JOB);
+    } else if (List.of("Never", "OnFailure").contains(String.valueOf(pod.pod().getSpec().getRestartPolicy()))) {
+      pins.add(Pin.RUNS_ONCE);
     }
     if (annotation(pod, SAFE_TO_EVICT).equals("false")) {
       pins.add(Pin.NOT_SAFE_TO_EVICT);
     }
+    if (forbidsDisruption(pod.pod().getMetadata()) || isInProtectedPeriod(pod, now)) {
+      pins.add(Pin.NO_DISRUPTION);
+    }
+    pins.addAll(volumePins(pod));
+    return pins;
+  }
+
+  static List<Pin> volumePins(PodInfo pod) {
+    List<Pin> pins = new ArrayList<>();
     for (Volume volume : pod.pod().getSpec().getVolumes()) {
       if (volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null) {
         pins.add(Pin.VOLUME_CLAIM);
@@ -66,6 +84,35 @@ public final class Pods {
       }
     }
     return pins;
+  }
+
+  /** Returns whether a pod, workload or node has Karpenter's or KAI's annotation against voluntary disruption. */
+  static boolean forbidsDisruption(ObjectMeta metadata) {
+    return annotation(metadata, DO_NOT_DISRUPT).equals("true") || FALSE.contains(annotation(metadata, "kai.scheduler/safe-to-disrupt"));
+  }
+
+  /** Karpenter's annotation may also be a duration, counted from the pod's start. */
+  private static boolean isInProtectedPeriod(PodInfo pod, Instant now) {
+    String text = annotation(pod, DO_NOT_DISRUPT);
+    Duration period = text.isEmpty() ? null : GoDurations.parse(text);
+    return period != null && now.isBefore(Objects.requireNonNullElse(pod.startTime(), now).plus(period));
+  }
+
+  /** Returns whether the pod's spec has changed since its creation. A finished resize leaves no other trace. */
+  static boolean wasEdited(PodInfo pod) {
+    return Objects.requireNonNullElse(pod.pod().getMetadata().getGeneration(), 1L) > 1;
+  }
+
+  /** Returns whether the pod is being resized in place, or may have been. */
+  static boolean showsResize(PodInfo pod) {
+    var status = pod.pod().getStatus();
+    return wasEdited(pod) || !pod.resources().onNode().equals(pod.resources().incoming())
+        || (status != null && status.getConditions().stream().anyMatch(each -> String.valueOf(each.getType()).startsWith("PodResize")));
+  }
+
+  /** Returns whether the Vertical Pod Autoscaler's webhook sets the requests of the workload's new pods. */
+  static boolean isSizedByAutoscaler(PodInfo pod) {
+    return !annotation(pod, "vpaUpdates").isEmpty() || !annotation(pod, "vpaInPlaceUpdated").isEmpty();
   }
 
   /** Returns a cost that grows with the logarithm of the running time and stays below that of two new pods. */
@@ -92,11 +139,15 @@ public final class Pods {
   }
 
   private static String annotation(PodInfo pod, String key) {
-    Map<String, String> annotations = pod.pod().getMetadata().getAnnotations();
+    return annotation(pod.pod().getMetadata(), key);
+  }
+
+  static String annotation(@Nullable ObjectMeta metadata, String key) {
+    Map<String, String> annotations = metadata == null ? null : metadata.getAnnotations();
     return annotations == null ? "" : Objects.requireNonNullElse(annotations.get(key), "");
   }
 
-  private static @Nullable OwnerReference controller(PodInfo pod) {
+  static @Nullable OwnerReference controller(PodInfo pod) {
     for (OwnerReference owner : pod.pod().getMetadata().getOwnerReferences()) {
       if (Boolean.TRUE.equals(owner.getController())) {
         return owner;

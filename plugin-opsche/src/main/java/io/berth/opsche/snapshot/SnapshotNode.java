@@ -14,9 +14,11 @@ public final class SnapshotNode {
   private final List<SnapshotPod> pods;
   private final Map<Integer, Integer> devices;
   private final @Nullable String unusable;
+  private final boolean undisrupted;
 
-  SnapshotNode(NodeInfo info, Resources allocatable, List<SnapshotPod> pods, Map<Integer, Integer> devices) {
+  SnapshotNode(NodeInfo info, Resources allocatable, List<SnapshotPod> pods, Map<Integer, Integer> devices, boolean undisrupted) {
     this.info = info;
+    this.undisrupted = undisrupted;
     this.allocatable = allocatable;
     this.pods = List.copyOf(pods);
     this.devices = Collections.unmodifiableMap(devices);
@@ -59,10 +61,10 @@ public final class SnapshotNode {
     return unusable;
   }
 
-  /** Returns whether the node may be proposed for removal: it is not part of the control plane and not excluded from scale-down. */
+  /** Returns whether the node may be proposed for removal: it is not in the control plane, and no annotation forbids it. */
   public boolean isRemovable() {
     Map<String, String> annotations = info.node().getMetadata().getAnnotations();
-    return !info.labels().containsKey("node-role.kubernetes.io/control-plane")
+    return !undisrupted && !info.labels().containsKey("node-role.kubernetes.io/control-plane")
         && (annotations == null || !"true".equals(annotations.get("cluster-autoscaler.kubernetes.io/scale-down-disabled")));
   }
 

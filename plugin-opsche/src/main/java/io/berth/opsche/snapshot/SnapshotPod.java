@@ -3,6 +3,7 @@ package io.berth.opsche.snapshot;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A pod of a snapshot: pending, movable or pinned. Immutable; compared by identity. */
@@ -10,13 +11,23 @@ public final class SnapshotPod {
   private static final Resources ONE_POD = Resources.builder().add(ResourceName.PODS, 1).build();
 
   private final PodInfo info;
+  private final PodInfo replacement;
+  private final int ordinal;
   private final @Nullable Pin pin;
   private final @Nullable String budget;
   private final int moveCost;
   private final PodDevices devices;
 
-  SnapshotPod(PodInfo info, @Nullable Pin pin, @Nullable String budget, int moveCost, PodDevices devices) {
+  /** Creates a pod that is pending, or pinned for the given reason. */
+  SnapshotPod(PodInfo info, @Nullable Pin pin, PodDevices devices) {
+    this(info, info, pin, null, 0, OrderedSets.NONE, devices);
+  }
+
+  SnapshotPod(
+      PodInfo info, PodInfo replacement, @Nullable Pin pin, @Nullable String budget, int moveCost, int ordinal, PodDevices devices) {
     this.info = info;
+    this.replacement = replacement;
+    this.ordinal = ordinal;
     this.pin = pin;
     this.budget = budget;
     this.moveCost = moveCost;
@@ -30,10 +41,20 @@ public final class SnapshotPod {
 
   /**
    * Returns the pending pod that arrives on a new node in this pod's place. For a movable pod it stands for the pod that the controller
-   * will create, and has this pod's name, UID and resource claims. For a pending pod it is {@link #info}.
+   * will create from its template, and has this pod's name, UID and resource claims. For other pods it is the pod itself.
    */
   public PodInfo replacement() {
-    return isPending() ? info : info.withNodeName("");
+    return replacement.nodeName().isEmpty() ? replacement : replacement.withNodeName("");
+  }
+
+  /** Returns whether this pod's replacement is created only when the other pod, a lower member of its StatefulSet, is ready. */
+  public boolean isReplacedAfter(SnapshotPod other) {
+    return other.ordinal != OrderedSets.NONE && ordinal > other.ordinal && Objects.equals(Pods.workload(info), Pods.workload(other.info));
+  }
+
+  /** Returns the same as {@link #replacement}, except that a pinned pod keeps its node name. Allocates nothing. */
+  PodInfo arriving() {
+    return replacement;
   }
 
   /** Returns the pod's UID. */
@@ -51,12 +72,12 @@ public final class SnapshotPod {
     return node().isEmpty();
   }
 
-  /** Returns what the pod needs on a new node, including one of the resource {@code pods}. */
+  /** Returns what the pod or its replacement needs on a new node, including one of the resource {@code pods}. */
   public Resources requests() {
-    return info.resources().incoming().plus(ONE_POD);
+    return replacement.resources().incoming().plus(ONE_POD);
   }
 
-  /** Returns what the pod takes of its present node. It differs from {@link #requests} during a resize. */
+  /** Returns what the pod takes of its present node. It differs from {@link #requests} after a resize or a change of template. */
   public Resources holds() {
     return info.resources().onNode().plus(ONE_POD);
   }

@@ -9,6 +9,8 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The source of snapshots, fed by the scheduler's caches. Create it with the plugin, and call it on the scheduler's thread. */
@@ -28,14 +31,20 @@ public final class SnapshotReader {
   /** The name of the plugin that enforces plans. Pods that it holds back still count as pending. */
   public static final String PLUGIN = "OPSche";
 
+  /** The kinds that a reader watches but can do without. A plugin with a reader returns them from {@code optionalKinds()}. */
+  public static final Set<ResourceKind<?>> OPTIONAL_KINDS = Stream.<ResourceKind<?>>concat(Owners.KINDS.stream(),
+      Stream.of(ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES, ResourceKind.DEVICE_CLASSES))
+      .collect(Collectors.toUnmodifiableSet());
+
   private static final Comparator<SnapshotPod> BY_KEY = Comparator.comparing(pod -> pod.info().key());
 
   private final Handle handle;
   private final Predicate<String> ownScheduler;
-  private final Set<Pin> lifted;
+  private final Set<String> lifted;
   private final DisruptionBudgets budgets;
   private final Lister<Namespace> namespaces;
   private final DeviceReader devices;
+  private final Owners owners;
 
   /**
    * Creates a reader.
@@ -49,10 +58,11 @@ public final class SnapshotReader {
     }
     this.handle = handle;
     this.ownScheduler = ownScheduler;
-    this.lifted = Set.copyOf(lifted);
+    this.lifted = lifted.stream().map(Pin::name).collect(Collectors.toUnmodifiableSet());
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
     devices = new DeviceReader(handle);
+    owners = new Owners(handle, lifted.contains(Pin.JOB));
   }
 
   /** Returns the unprotected pods that wait for a node and that no other plugin holds back. Reads no node. */
@@ -78,16 +88,22 @@ public final class SnapshotReader {
     Set<ResourceName> requested = new TreeSet<>();
     infos.forEach(node -> requested.addAll(node.requested().names()));
     waiting.forEach(pod -> requested.addAll(pod.resources().incoming().names()));
-    List<SnapshotNode> nodes = infos.stream()
-        .map(node -> new SnapshotNode(node, devices.allocatable(node, requested), podsOf(node, now), devices.freeShares(node.name())))
-        .toList();
+    var reading = new Reading(infos, now);
+    List<List<SnapshotPod>> pods = infos.stream().map(reading::podsOf).toList();
+    pods.forEach(ofNode -> ofNode.forEach(pod -> requested.addAll(pod.arriving().resources().incoming().names())));
+    List<SnapshotNode> nodes = new ArrayList<>();
+    for (NodeInfo node : infos) {
+      Resources allocatable = devices.allocatable(node, requested);
+      nodes.add(new SnapshotNode(node, allocatable, pods.get(nodes.size()), devices.freeShares(node.name()), isUndisrupted(node)));
+    }
     Set<String> placed = nodes.stream().flatMap(node -> node.pods().stream()).map(SnapshotPod::uid).collect(Collectors.toSet());
+    owners.retain(placed);
     List<SnapshotPod> pending = waiting.stream()
         .filter(pod -> !placed.contains(pod.uid()))
-        .map(pod -> new SnapshotPod(pod, null, null, 0, devices.devices(pod)))
+        .map(pod -> new SnapshotPod(pod, null, devices.devices(pod)))
         .sorted(BY_KEY)
         .toList();
-    Map<String, Integer> allowed = new HashMap<>();
+    Map<String, Integer> allowed = new HashMap<>(reading.retries);
     budgets.all().forEach(budget -> allowed.put(budget.key(), budget.evictionsAllowed()));
     return new PlanSnapshot(nodes, pending, allowed, namespaceLabels(), handle.featureGates());
   }
@@ -98,16 +114,91 @@ public final class SnapshotReader {
     return labels;
   }
 
-  private List<SnapshotPod> podsOf(NodeInfo node, Instant now) {
-    List<SnapshotPod> pods = new ArrayList<>();
-    node.pods().forEach(pod -> pods.add(running(pod, now)));
-    for (PodInfo pod : handle.nominator().nominatedPodsForNode(node.name())) {
-      if (node.pod(pod.uid()) == null && awaitsVictims(pod, node)) {
-        pods.add(pinned(pod.withNodeName(node.name()), Pin.NOMINATED));
+  private boolean isUndisrupted(NodeInfo node) {
+    return !lifted.contains(Pin.NO_DISRUPTION_OF_NODE.name()) && Pods.forbidsDisruption(node.node().getMetadata());
+  }
+
+  /** The classification of the pods on nodes for one snapshot. */
+  private final class Reading {
+    private final Instant now;
+    private final OrderedSets orderedSets;
+    private final Map<String, Integer> jobSizes = new HashMap<>();
+    /** The retries of each Job that has fewer retries than running pods. They limit a plan as a disruption budget does. */
+    private final Map<String, Integer> retries = new HashMap<>();
+
+    Reading(List<NodeInfo> nodes, Instant now) {
+      this.now = now;
+      List<PodInfo> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
+      orderedSets = new OrderedSets(owners, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
+      if (lifted.contains(Pin.JOB.name())) {
+        running.forEach(pod -> jobSizes.merge(String.valueOf(Pods.workload(pod)), 1, Integer::sum));
       }
     }
-    pods.sort(BY_KEY);
-    return pods;
+
+    List<SnapshotPod> podsOf(NodeInfo node) {
+      List<SnapshotPod> pods = new ArrayList<>();
+      node.pods().forEach(pod -> pods.add(running(pod, node)));
+      for (PodInfo pod : handle.nominator().nominatedPodsForNode(node.name())) {
+        if (node.pod(pod.uid()) == null && awaitsVictims(pod, node)) {
+          pods.add(pinned(pod.withNodeName(node.name()), Pin.NOMINATED));
+        }
+      }
+      pods.sort(BY_KEY);
+      return pods;
+    }
+
+    private SnapshotPod running(PodInfo pod, NodeInfo node) {
+      Pin pin = pin(pod, node);
+      if (pin != null) {
+        return pinned(pod, pin);
+      }
+      var covering = budgets.covering(pod, DisruptionBudgets.Purpose.EVICTION);
+      if (covering.size() > 1) {
+        return pinned(pod, Pin.SEVERAL_BUDGETS);
+      }
+      String budget = covering.isEmpty() || !covering.get(0).chargesEvictionOf(pod.pod()) ? null : covering.get(0).key();
+      int retriesLeft = owners.retriesLeft(pod);
+      if (retriesLeft < Integer.MAX_VALUE) {
+        String job = String.valueOf(Pods.workload(pod));
+        int atStake = Math.min(jobSizes.getOrDefault(job, 1), budget == null ? Integer.MAX_VALUE : covering.get(0).evictionsAllowed());
+        if (retriesLeft == 0 || (retriesLeft < atStake && budget != null)) { // a pod is charged to one budget only
+          return pinned(pod, Pin.NO_RETRY);
+        }
+        if (retriesLeft < atStake) {
+          budget = job;
+          retries.put(job, retriesLeft);
+        }
+      }
+      PodInfo replacement = owners.predict(pod).replacement();
+      return new SnapshotPod(pod, replacement, null, budget, Pods.moveCost(pod, now), orderedSets.position(pod), devices.devices(pod));
+    }
+
+    private @Nullable Pin pin(PodInfo pod, NodeInfo node) {
+      Pin pin = firstNotLifted(Pods.pins(pod, now));
+      if (pin != null || !ownScheduler.test(pod.schedulerName())) {
+        return pin != null ? pin : Pin.OTHER_SCHEDULER;
+      }
+      Owners.Prediction next = owners.predict(pod);
+      HasMetadata owner = next.owner();
+      List<@Nullable Pin> pins = new ArrayList<>();
+      pins.add(devices.pin(pod));
+      pins.add(next.pin());
+      pins.add(ownScheduler.test(next.replacement().schedulerName()) ? null : Pin.OTHER_SCHEDULER);
+      pins.add(orderedSets.waitsForLowerMember(pod) ? Pin.ORDERED_SET : null);
+      pins.add(owner != null && Pods.forbidsDisruption(owner.getMetadata()) ? Pin.NO_DISRUPTION : null);
+      pins.add(isUndisrupted(node) ? Pin.NO_DISRUPTION_OF_NODE : null);
+      pins.add(Pods.volumePins(next.replacement()).contains(Pin.VOLUME_CLAIM) ? Pin.VOLUME_CLAIM : null);
+      return firstNotLifted(pins);
+    }
+  }
+
+  private @Nullable Pin firstNotLifted(List<? extends @Nullable Pin> pins) {
+    for (Pin pin : pins) {
+      if (pin != null && !lifted.contains(pin.name())) {
+        return pin;
+      }
+    }
+    return null;
   }
 
   /** Planning for such a pod would evict a second set of victims. */
@@ -116,29 +207,7 @@ public final class SnapshotReader {
         || handle.runner().runNominationExtensionsPodEligibleToPreempt(nominated, node.name()) instanceof PreemptionEligibility.NotEligible;
   }
 
-  private SnapshotPod running(PodInfo pod, Instant now) {
-    Pin pin = pin(pod);
-    if (pin != null) {
-      return pinned(pod, pin);
-    }
-    var covering = budgets.covering(pod, DisruptionBudgets.Purpose.EVICTION);
-    if (covering.size() > 1) {
-      return pinned(pod, Pin.SEVERAL_BUDGETS);
-    }
-    String budget = covering.isEmpty() || !covering.get(0).chargesEvictionOf(pod.pod()) ? null : covering.get(0).key();
-    return new SnapshotPod(pod, null, budget, Pods.moveCost(pod, now), devices.devices(pod));
-  }
-
-  private @Nullable Pin pin(PodInfo pod) {
-    for (Pin pin : Pods.pins(pod)) {
-      if (!lifted.contains(pin)) {
-        return pin;
-      }
-    }
-    return ownScheduler.test(pod.schedulerName()) ? devices.pin(pod) : Pin.OTHER_SCHEDULER;
-  }
-
   private SnapshotPod pinned(PodInfo pod, Pin pin) {
-    return new SnapshotPod(pod, pin, null, 0, devices.devices(pod));
+    return new SnapshotPod(pod, pin, devices.devices(pod));
   }
 }

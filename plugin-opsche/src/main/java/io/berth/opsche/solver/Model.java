@@ -214,7 +214,7 @@ final class Model {
 
   private static List<ResourceName> requestedResources(List<SnapshotPod> pods) {
     Set<ResourceName> names = new HashSet<>();
-    pods.forEach(pod -> pod.info().resources().incoming().forEach((name, amount) -> names.add(name)));
+    pods.forEach(pod -> pod.requests().forEach((name, amount) -> names.add(name)));
     return Stream.concat(Stream.of(ResourceName.PODS), names.stream().sorted()).distinct().toList();
   }
 

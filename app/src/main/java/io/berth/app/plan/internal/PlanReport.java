@@ -44,10 +44,20 @@ record PlanReport(
 
     String note() {
       if (!evicts) {
-        return step.isPlacement() ? "was pending" : "replacement, from " + step.from();
+        return step.isPlacement() ? "was pending" : "replacement, from " + step.from() + otherSize();
       }
       String budget = step.pod().budget();
       return (step.isMove() ? "moves to " + step.to() : "gets no other node") + (budget == null ? "" : "; uses budget " + budget);
+    }
+
+    private String otherSize() {
+      Resources before = step.pod().info().resources().incoming();
+      Resources after = step.pod().replacement().resources().incoming();
+      return after.names().stream()
+          .filter(name -> after.get(name) != before.get(name))
+          .map(name -> "; requests " + name + " " + AmountText.forPeople(name, after.getExact(name)) + " instead of "
+              + AmountText.forPeople(name, before.getExact(name)))
+          .collect(Collectors.joining());
     }
   }
 
@@ -118,7 +128,7 @@ record PlanReport(
       notes.add("Not moved without their resourceclaims in the input: " + count(withoutClaim, "pod"));
     }
     for (Pin pin : Pin.LIFTABLE) {
-      long pods = relevant.stream().filter(pod -> pin.equals(pod.pin())).count();
+      long pods = relevant.stream().filter(pod -> pod.pin() != null && pod.pin().name().equals(pin.name())).count();
       if (pods > 0) {
         String option = pin.equals(Pin.VOLUME_CLAIM) ? "--ignore-volumes" : "--also-move " + pin.name();
         notes.add("Not moved without " + option + ": " + count(pods, "pod"));

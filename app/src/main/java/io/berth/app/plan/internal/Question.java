@@ -53,6 +53,11 @@ record Question(Goal goal, Solver solver, Duration timeLimit, int maxMoves, Set<
     public String name() {
       return SnapshotReader.PLUGIN;
     }
+
+    @Override
+    public Set<ResourceKind<?>> optionalKinds() {
+      return SnapshotReader.OPTIONAL_KINDS;
+    }
   }
 
   /** Returns the report, or {@code null} after reporting errors. */

@@ -106,7 +106,7 @@ public final class ControlPlane {
     history.start(informers);
     kubelets.start(informers);
     nodes.start(informers);
-    new StandInController(cluster, creator).start(informers);
+    new StandInController(cluster, creator, nodes).start(informers);
     startFor(ResourceKind.REPLICA_SETS, new ReplicaSetController(client, loop, loop, Duration.ZERO));
     startFor(Workloads.DEPLOYMENTS, new DeploymentController(client, loop, loop, Duration.ZERO, PodCreator::templateHash));
     startFor(ResourceKind.REPLICATION_CONTROLLERS, new ReplicationManager(client, loop, loop, Duration.ZERO));

@@ -31,6 +31,7 @@ public final class NodeOperations {
   private final Set<String> draining = new LinkedHashSet<>();
   private final List<Drain> ended = new ArrayList<>();
   private final List<Pod> barePods = new ArrayList<>();
+  private final List<Pod> runOncePods = new ArrayList<>();
 
   NodeOperations(InMemoryCluster cluster, Kubelets kubelets, NodeDrain drain) {
     this.cluster = cluster;
@@ -84,6 +85,20 @@ public final class NodeOperations {
   /** Returns the pods without a controller that ran on a node when its drain began, and are now terminating or gone. */
   public List<Pod> lostBarePods() {
     return barePods.stream().filter(pod -> Stream.ofNullable(cluster.get(pod)).allMatch(Pod::isMarkedForDeletion)).toList();
+  }
+
+  /** Returns the pods that run once under a controller that is not simulated, and were lost with their node or by its drain. */
+  public List<Pod> lostRunOncePods() {
+    return List.copyOf(runOncePods);
+  }
+
+  void noteRunOncePod(Pod pod) {
+    runOncePods.add(pod);
+  }
+
+  /** Returns whether the node is being drained or is unreachable. */
+  boolean isTakenAway(String name) {
+    return draining.contains(name) || Kubelets.isUnreachable(cluster.node(name));
   }
 
   static boolean isCordoned(@Nullable Node node) {

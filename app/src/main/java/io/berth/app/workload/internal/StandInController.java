@@ -13,16 +13,20 @@ import java.util.Set;
 
 /**
  * Stands in for controllers that are not in the input or whose kind is not simulated. A pod of theirs that is evicted, preempted or loses
- * its node is replaced by a copy: at once if its name was generated, otherwise under its own name when it is gone.
+ * its node is replaced by a copy: at once if its name was generated, otherwise under its own name when it is gone. A pod that runs
+ * once is not replaced after a drain or the loss of its node, because operators of such work usually fail it or start it over.
  */
 final class StandInController {
+  private static final Set<String> RUN_ONCE = Set.of("Never", "OnFailure");
   private static final Set<String> BOUND_TO_NODE = Set.of("Node", "DaemonSet");
 
   private final InMemoryCluster cluster;
   private final PodCreator creator;
+  private final NodeOperations nodes;
   private final Set<String> replaced = new HashSet<>();
 
-  StandInController(InMemoryCluster cluster, PodCreator creator) {
+  StandInController(InMemoryCluster cluster, PodCreator creator, NodeOperations nodes) {
+    this.nodes = nodes;
     this.cluster = cluster;
     this.creator = creator;
   }
@@ -50,7 +54,12 @@ final class StandInController {
     }
     boolean lostNode = PodStates.isBound(pod) && cluster.node(PodStates.node(pod)) == null;
     if ((lostNode || PodStates.condition(pod, "DisruptionTarget").equals("True")) && replaced.add(pod.getMetadata().getUid())) {
-      creator.create(copyOf(pod, owner));
+      String policy = String.valueOf(pod.getSpec().getRestartPolicy());
+      if (RUN_ONCE.contains(policy) && Workloads.kind(owner).isEmpty() && (lostNode || nodes.isTakenAway(PodStates.node(pod)))) {
+        nodes.noteRunOncePod(pod);
+      } else {
+        creator.create(copyOf(pod, owner));
+      }
     }
   }
 

@@ -104,8 +104,13 @@ public final class Workloads {
   /** Returns a StatefulSet that does not wait for one pod before it creates the next, and other manifests as they are. */
   public static Manifest unordered(Manifest manifest) {
     return manifest.object() instanceof StatefulSet set
-        ? new Manifest(Fields.with(set, "spec.podManagementPolicy", "Parallel"), manifest.origin())
+        ? new Manifest(withPolicy(set, "Parallel"), manifest.origin())
         : manifest;
+  }
+
+  /** Returns a copy with this {@code podManagementPolicy}. */
+  public static StatefulSet withPolicy(StatefulSet set, String policy) {
+    return Fields.with(set, "spec.podManagementPolicy", policy);
   }
 
   /** Returns {@code namespace/name}, or the name of an object without a namespace. */

@@ -1,0 +1,73 @@
+package io.berth.opsche.snapshot;
+
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The StatefulSets of one snapshot whose controller creates a pod only while all lower ordinals are ready. A set that cannot be read
+ * counts as ordered, which is the API's default.
+ */
+final class OrderedSets {
+  /** The ordinal of a pod whose name has none, or that is in no ordered set. */
+  static final int NONE = -1;
+
+  private static final Pattern ORDINAL = Pattern.compile(".*-(\\d{1,9})");
+
+  private final Owners owners;
+  private final Map<String, NavigableMap<Integer, Boolean>> readiness = new HashMap<>();
+  private final Map<String, Integer> firstUnready = new HashMap<>();
+
+  OrderedSets(Owners owners, Stream<PodInfo> pods) {
+    this.owners = owners;
+    pods.filter(pod -> position(pod) != NONE)
+        .forEach(pod -> readiness.computeIfAbsent(Pods.workload(pod), set -> new TreeMap<>()).put(ordinal(pod), isReady(pod)));
+  }
+
+  static int ordinal(PodInfo pod) {
+    Matcher name = ORDINAL.matcher(pod.name());
+    return name.matches() ? Integer.parseInt(name.group(1)) : NONE;
+  }
+
+  static int start(StatefulSet set) {
+    var ordinals = set.getSpec() == null ? null : set.getSpec().getOrdinals();
+    return ordinals == null ? 0 : Objects.requireNonNullElse(ordinals.getStart(), 0);
+  }
+
+  /** Returns the pod's ordinal in an ordered set, or {@link #NONE}. */
+  int position(PodInfo pod) {
+    OwnerReference reference = Pods.controller(pod);
+    if (reference == null || !"StatefulSet".equals(reference.getKind())) {
+      return NONE;
+    }
+    return owners.of(pod) instanceof StatefulSet set && set.getSpec() != null && "Parallel".equals(set.getSpec().getPodManagementPolicy())
+        ? NONE
+        : ordinal(pod);
+  }
+
+  /** Returns whether a lower member of the pod's ordered set is missing or not ready. */
+  boolean waitsForLowerMember(PodInfo pod) {
+    NavigableMap<Integer, Boolean> members = position(pod) == NONE ? null : readiness.get(Pods.workload(pod));
+    return members != null && ordinal(pod) > firstUnready.computeIfAbsent(Pods.workload(pod), workload -> {
+      int ordinal = owners.of(pod) instanceof StatefulSet set ? start(set) : members.firstKey();
+      while (members.getOrDefault(ordinal, false)) {
+        ordinal++;
+      }
+      return ordinal;
+    });
+  }
+
+  private static boolean isReady(PodInfo pod) {
+    var status = pod.pod().getStatus();
+    return !pod.terminating() && status != null
+        && status.getConditions().stream().anyMatch(each -> "Ready".equals(each.getType()) && "True".equals(each.getStatus()));
+  }
+}

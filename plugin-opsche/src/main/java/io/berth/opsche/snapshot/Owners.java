@@ -1,0 +1,161 @@
+package io.berth.opsche.snapshot;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.ReplicationController;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The controllers of pods, and the replacements that they would create. Owned by the scheduler's thread. */
+final class Owners {
+  static final ResourceKind<Job> JOBS = ResourceKind.of(Job.class);
+  static final List<ResourceKind<?>> KINDS =
+      List.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, ResourceKind.REPLICATION_CONTROLLERS, JOBS);
+
+  /** The mark of an owner or template that the berth command has derived from pods, because the input lacks it. */
+  private static final String INFERRED = "berth.io/inferred";
+  private static final int DEFAULT_BACKOFF_LIMIT = 6;
+
+  /** The replacement of one version of a pod under one version of its owner, or the reason why none can be planned. */
+  record Prediction(PodInfo pod, @Nullable HasMetadata owner, PodInfo replacement, @Nullable Pin pin) {}
+
+  private final EffectiveRequests formula;
+  private final Map<String, Lister<? extends HasMetadata>> listers = new HashMap<>();
+  private final Map<String, Prediction> predictions = new HashMap<>();
+
+  /** Opens the watches. Jobs are watched only if their pods may move, since kube-scheduler's role does not include them. */
+  Owners(Handle handle, boolean movesJobs) {
+    formula = handle.effectiveRequests();
+    KINDS.stream().filter(kind -> movesJobs || !kind.equals(JOBS)).forEach(kind -> listers.put(kind.kind(), handle.lister(kind)));
+  }
+
+  /** Returns the pod's controller, or {@code null} if it is missing, unreadable or of an unknown kind. */
+  @Nullable HasMetadata of(PodInfo pod) {
+    OwnerReference reference = Pods.controller(pod);
+    Lister<? extends HasMetadata> lister = reference == null ? null : listers.get(reference.getKind());
+    HasMetadata owner = reference == null || lister == null ? null : lister.get(pod.namespace(), reference.getName());
+    if (reference == null || owner == null || isInferred(owner.getMetadata())) {
+      return null;
+    }
+    boolean same = agree(reference.getApiVersion(), owner.getApiVersion()) && agree(reference.getUid(), owner.getMetadata().getUid());
+    return same ? owner : null;
+  }
+
+  private static boolean agree(@Nullable String one, @Nullable String other) {
+    return one == null || other == null || one.equals(other);
+  }
+
+  private static boolean isInferred(@Nullable ObjectMeta metadata) {
+    return !Pods.annotation(metadata, INFERRED).isEmpty();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a lister returns the same object until it changes
+  Prediction predict(PodInfo pod) {
+    HasMetadata owner = of(pod);
+    Prediction known = predictions.get(pod.uid());
+    if (known == null || known.pod() != pod || known.owner() != owner) {
+      known = compute(pod, owner);
+      predictions.put(pod.uid(), known);
+    }
+    return known;
+  }
+
+  /** Forgets the predictions for all other pods. */
+  void retain(Set<String> uids) {
+    predictions.keySet().retainAll(uids);
+  }
+
+  private Prediction compute(PodInfo pod, @Nullable HasMetadata owner) {
+    if (owner != null && !replaces(owner, pod)) {
+      return new Prediction(pod, owner, pod.withNodeName(""), Pin.NOT_REPLACED);
+    }
+    PodTemplateSpec given = template(owner, pod);
+    if (owner == null || given == null || given.getSpec() == null || given.getSpec().getContainers().isEmpty()
+        || isInferred(given.getMetadata())) {
+      return new Prediction(pod, owner, pod.withNodeName(""), Pods.showsResize(pod) ? Pin.RESIZED : null);
+    }
+    var template = new Template(pod, given, isUnchanged(owner, pod));
+    return new Prediction(pod, owner, template.replacement(formula), template.pin());
+  }
+
+  private static boolean replaces(HasMetadata owner, PodInfo pod) {
+    if (owner.isMarkedForDeletion()) {
+      return false;
+    }
+    if (owner instanceof StatefulSet set && set.getSpec() != null) {
+      return OrderedSets.ordinal(pod) - OrderedSets.start(set) < Objects.requireNonNullElse(set.getSpec().getReplicas(), 1);
+    }
+    return !(owner instanceof Job job && job.getSpec() != null && Objects.equals(job.getSpec().getSuspend(), true));
+  }
+
+  private static @Nullable PodTemplateSpec template(@Nullable HasMetadata owner, PodInfo pod) {
+    if (owner instanceof ReplicaSet set && set.getSpec() != null) {
+      return set.getSpec().getTemplate();
+    }
+    if (owner instanceof ReplicationController controller && controller.getSpec() != null) {
+      return controller.getSpec().getTemplate();
+    }
+    if (owner instanceof Job job && job.getSpec() != null) {
+      return job.getSpec().getTemplate();
+    }
+    if (owner instanceof StatefulSet set && set.getSpec() != null) {
+      var strategy = set.getSpec().getUpdateStrategy();
+      Integer partition = strategy == null || strategy.getRollingUpdate() == null ? null : strategy.getRollingUpdate().getPartition();
+      boolean keepsOldRevision = partition != null && OrderedSets.ordinal(pod) - OrderedSets.start(set) < partition;
+      return keepsOldRevision && !isUnchanged(set, pod) ? null : set.getSpec().getTemplate();
+    }
+    return null;
+  }
+
+  /** Returns whether the pod was made from the present template. A Deployment gives each template a ReplicaSet of its own. */
+  private static boolean isUnchanged(HasMetadata owner, PodInfo pod) {
+    if (owner instanceof StatefulSet set) {
+      String revision = pod.labels().get("controller-revision-hash");
+      return revision != null && set.getStatus() != null && revision.equals(set.getStatus().getUpdateRevision());
+    }
+    return owner instanceof Job || owner.getMetadata().getOwnerReferences().stream().anyMatch(top -> "Deployment".equals(top.getKind()));
+  }
+
+  /** Returns how many evictions the pod's Job survives; no limit for other pods. Source: pkg/controller/job, v1.38.0-rc.0. */
+  int retriesLeft(PodInfo pod) {
+    if (!(of(pod) instanceof Job job) || job.getSpec() == null) {
+      return Integer.MAX_VALUE;
+    }
+    String action = Stream.ofNullable(job.getSpec().getPodFailurePolicy())
+        .flatMap(policy -> policy.getRules().stream())
+        .filter(rule -> rule.getOnPodConditions().stream().anyMatch(condition ->
+            "DisruptionTarget".equals(condition.getType()) && agree(condition.getStatus(), "True")))
+        .map(PodFailurePolicyRule::getAction)
+        .findFirst()
+        .orElse("Count");
+    if (!action.equals("Count")) {
+      return action.equals("Ignore") ? Integer.MAX_VALUE : 0;
+    }
+    Integer perIndex = job.getSpec().getBackoffLimitPerIndex();
+    String failures = Pods.annotation(pod.pod().getMetadata(), "batch.kubernetes.io/job-index-failure-count");
+    if (perIndex != null && (failures.matches("\\d{1,9}") ? Integer.parseInt(failures) : 0) >= perIndex) {
+      return 0;
+    }
+    int limit = Objects.requireNonNullElse(job.getSpec().getBackoffLimit(), perIndex == null ? DEFAULT_BACKOFF_LIMIT : Integer.MAX_VALUE);
+    var status = job.getStatus();
+    var uncounted = status == null ? null : status.getUncountedTerminatedPods();
+    int failed = status == null ? 0 : Objects.requireNonNullElse(status.getFailed(), 0);
+    return Math.max(0, limit - failed - (uncounted == null ? 0 : uncounted.getFailed().size()));
+  }
+}
