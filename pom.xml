@@ -16,6 +16,7 @@
   </licenses>
 
   <modules>
+    <module>bom-modules</module>
     <module>bom</module>
     <module>framework-api</module>
     <module>testkit</module>
@@ -31,6 +32,7 @@
     <module>testkit-scenario</module>
     <module>cluster-fabric8</module>
     <module>admission-webhook</module>
+    <module>metrics-micrometer</module>
     <module>app</module>
     <module>examples</module>
     <module>conformance</module>

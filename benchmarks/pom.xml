@@ -68,6 +68,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-metrics-micrometer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-conformance</artifactId>
       <version>${project.version}</version>
     </dependency>

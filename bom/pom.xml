@@ -30,78 +30,10 @@
     <dependencies>
       <dependency>
         <groupId>io.berth</groupId>
-        <artifactId>berth-framework-api</artifactId>
+        <artifactId>berth-bom-modules</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-scheduler</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-plugins-default</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-default-profile</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-plugin-dynamicresources</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-plugin-opsche</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-solver-cpsat</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-admission-resize</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-plugin-defaultpreemption</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-simulator</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-cluster-fabric8</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-admission-webhook</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-app</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-testkit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.berth</groupId>
-        <artifactId>berth-testkit-scenario</artifactId>
-        <version>${project.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
 
       <dependency>

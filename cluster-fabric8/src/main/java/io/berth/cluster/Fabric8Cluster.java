@@ -1,6 +1,6 @@
 package io.berth.cluster;
 
-import io.berth.framework.cluster.Cluster;
+import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.EvictionOutcome;
@@ -31,13 +31,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Does not close the client, which belongs to the caller. Thread-safe.
  */
-public final class Fabric8Cluster implements Cluster {
+public final class Fabric8Cluster implements ClusterSession {
   /** How many times more writes than events may be under way. */
   private static final int EVENTS_SHARE = 4;
 
   private final KubernetesClient client;
   private final Transport transport;
   private final ServerProbe probe;
+  private final Clock clock;
+  private final Executor answers;
+  private final String instance;
+  private final RestCalls writeCalls;
+  private final RestCalls eventCalls;
   private final RestWrites writes;
   private final RestEvents events;
 
@@ -55,14 +60,22 @@ public final class Fabric8Cluster implements Cluster {
   }
 
   Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance, Watchdog.Delays delays) {
+    this(client, clock, answers, instance, new Transport(client, delays));
+  }
+
+  private Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance, Transport transport) {
     this.client = client;
-    this.transport = new Transport(client, delays);
+    this.clock = clock;
+    this.answers = answers;
+    this.instance = instance;
+    this.transport = transport;
     this.probe = new ServerProbe(transport);
     int most = client.getConfiguration().getMaxConcurrentRequests();
-    this.writes = new RestWrites(new RestCalls(transport, answers, most), client.getKubernetesSerialization());
+    this.writeCalls = new RestCalls(transport, answers, most);
+    this.writes = new RestWrites(writeCalls, client.getKubernetesSerialization());
     // Events have a way of their own, so that no write waits behind them.
-    RestCalls calls = new RestCalls(transport, answers, Math.max(1, most / EVENTS_SHARE));
-    this.events = new RestEvents(calls, client.getKubernetesSerialization(), clock, instance);
+    this.eventCalls = new RestCalls(transport, answers, Math.max(1, most / EVENTS_SHARE));
+    this.events = new RestEvents(eventCalls, client.getKubernetesSerialization(), clock, instance);
   }
 
   /**
@@ -87,6 +100,17 @@ public final class Fabric8Cluster implements Cluster {
     } catch (UnknownHostException e) {
       return "unknown-host";
     }
+  }
+
+  /** Returns a cluster on the same client with a write queue of its own. The limit and the order of writes apply to each session. */
+  @Override
+  public ClusterSession openSession() {
+    return new Fabric8Cluster(client, clock, answers, instance, transport);
+  }
+
+  @Override
+  public CompletionStage<Void> stopWrites() {
+    return writeCalls.stop().runAfterBoth(eventCalls.stop(), () -> {});
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.berth.cluster;
 
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -18,9 +19,13 @@ final class RestCalls {
   private final Executor answers;
   private final int most;
   private final Object lock = new Object();
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(); // guarded by lock
+  private final ArrayDeque<Call> waiting = new ArrayDeque<>(); // guarded by lock
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private boolean stopped; // guarded by lock
   private int underWay; // guarded by lock
   private boolean sending; // guarded by lock
+
+  private record Call(HttpRequest.Builder request, CompletableFuture<Answer> answer) {}
 
   /**
    * Shares the client's connections.
@@ -53,10 +58,53 @@ final class RestCalls {
   private CompletionStage<Answer> enqueue(HttpRequest.Builder request) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     synchronized (lock) {
-      waiting.add(() -> send(request, answer));
+      if (stopped) {
+        return CompletableFuture.completedFuture(notSent());
+      }
+      waiting.add(new Call(request, answer));
     }
     sendWhatMay();
     return answer;
+  }
+
+  /** Drops the waiting calls and refuses new ones. The stage completes when the calls under way have ended. */
+  CompletionStage<Void> stop() {
+    List<Call> dropped;
+    synchronized (lock) {
+      stopped = true;
+      dropped = List.copyOf(waiting);
+      waiting.clear();
+    }
+    dropped.forEach(call -> complete(call.answer(), notSent()));
+    endIfIdle();
+    return ended;
+  }
+
+  private static Answer notSent() {
+    return Answer.refused(0, "not sent: the scheduler is closed");
+  }
+
+  private void endIfIdle() {
+    synchronized (lock) {
+      if (!stopped || underWay > 0) {
+        return;
+      }
+    }
+    complete(ended, null);
+  }
+
+  private <T> void complete(CompletableFuture<T> answer, @Nullable T result) {
+    try {
+      answers.execute(() -> answer.complete(result));
+    } catch (RejectedExecutionException shutDown) { // nobody gets lost
+      answer.complete(result);
+    }
+  }
+
+  boolean isStopped() {
+    synchronized (lock) {
+      return stopped;
+    }
   }
 
   private void send(HttpRequest.Builder request, CompletableFuture<Answer> answer) {
@@ -66,11 +114,8 @@ final class RestCalls {
             underWay--;
           }
           sendWhatMay();
-          try {
-            answers.execute(() -> answer.complete(result));
-          } catch (RejectedExecutionException shutDown) { // nobody gets lost
-            answer.complete(result);
-          }
+          complete(answer, result);
+          endIfIdle();
         });
   }
 
@@ -83,7 +128,7 @@ final class RestCalls {
       sending = true;
     }
     while (true) {
-      Runnable next;
+      Call next;
       synchronized (lock) {
         next = underWay < most ? waiting.poll() : null;
         if (next == null) {
@@ -92,7 +137,7 @@ final class RestCalls {
         }
         underWay++;
       }
-      next.run();
+      send(next.request(), next.answer());
     }
   }
 }

@@ -96,7 +96,7 @@ final class RestEvents implements EventRecorder {
         .thenAccept(
             answer -> {
               underWay.decrementAndGet();
-              if (!answer.isSuccess()) {
+              if (!answer.isSuccess() && !calls.isStopped()) {
                 drop(statuses.message(answer));
               }
             });

@@ -15,6 +15,7 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>To read the cluster: {@link #lister(ResourceKind) lister}, {@link #informer(ResourceKind) informer}, {@link #snapshot},
  *       {@link #pod}, {@link #usage}, {@link #effectiveRequests}.
  *   <li>To hold and retry pods: {@link #activate}, {@link #publisher}, {@link #waitingPod}, {@link #podWaits}, {@link #queueOrder}.
- *   <li>To call services and write: {@link #blocking(Callable) blocking}, {@link #writes}, {@link #timers}, {@link #schedulingExecutor}.
+ *   <li>To call services and write: {@link #blocking(Callable) blocking}, {@link #writes}, {@link #timers}, {@link #every},
+ *       {@link #schedulingExecutor}.
  *   <li>To report to people: {@link #explainWait}, {@link #eventRecorder} (Kubernetes Events), {@link #metrics}.
  *   <li>To preempt and plan: {@link #planning}, {@link #runner}, {@link #nominator}, {@link #podInPreBind}, {@link #nodeChanges}.
  *   <li>For setup: {@link #profileName}, {@link #featureGates}, {@link #shared}, {@link #random}.
@@ -181,8 +183,19 @@ public interface Handle {
   /** Time. Any thread. */
   Timers timers();
 
-  /** The scheduler's own thread: hand it what must run there. Any thread. */
+  /** The scheduler's own thread: hand it what must run there. Tasks wait for the scheduler's start, and end with it. Any thread. */
   Executor schedulingExecutor();
+
+  /**
+   * Runs a task on the scheduler's thread after each period, until it is cancelled or the scheduler closes. The period counts from the end
+   * of the previous run. Runs before the first lists are skipped, and an exception is logged and ends only that run. The task must not
+   * block; it may call {@link #blocking(Callable)}. Any thread.
+   *
+   * @throws IllegalArgumentException if the period is not positive
+   */
+  default Timers.Timer every(Duration period, Runnable task) {
+    return PeriodicTask.start(this, period, task);
+  }
 
   /** For work that must not occupy the scheduler's own thread. Any thread. */
   Executor workExecutor();

@@ -7,6 +7,7 @@ import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Profile;
 import io.berth.framework.RealTime;
 import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.guard.HandleGuard;
@@ -70,7 +71,6 @@ final class Engine {
   private final NodeHandler nodeHandler;
   private final PodHandler podHandler;
   private boolean cyclePosted;
-  private volatile boolean closed;
 
   Engine(SchedulerBuilder builder) {
     parts = EngineParts.of(builder);
@@ -90,7 +90,8 @@ final class Engine {
     nodeHandler =
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
     podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, resizes, parts.stores(), meter);
-    watches = new Watches(parts.cluster(), parts.thread(), parts.timers(), parts.health(), requiredKinds.values(), this::retryAll);
+    ClusterEvents source = builder.watches == null ? parts.cluster() : builder.watches;
+    watches = new Watches(source, parts.thread(), parts.timers(), parts.health(), requiredKinds.values(), this::retryAll);
     handles.forEach(handle -> handle.watchWith(watches));
     watches.onSettled(this::firstListsComplete);
     snapshots = new SnapshotFeed(parts.cache(), profiles.values());
@@ -101,13 +102,14 @@ final class Engine {
         new PlanningService(
             new PlanningService.Parts(
                 parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, parts.runnerServices(SchedulerMetrics.NONE)),
-            () -> watches.isSettled() && !closed,
+            () -> watches.isSettled() && !parts.lifecycle().isClosed(),
             this::isRunning,
-            () -> closed,
+            parts.lifecycle()::isClosed,
             cycle);
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
     List<Plugin> plugins = profiles.values().stream().flatMap(runner -> runner.plugins().all().stream()).toList();
+    plugins.forEach(parts.lifecycle()::add);
     watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, LoggerFactory.getLogger(Scheduler.class)::warn);
     parts.thread().afterTask(this::beginCycleIfReady);
     parts.thread().onError(parts.health()::taskDied);
@@ -135,6 +137,7 @@ final class Engine {
   }
 
   private void firstListsComplete() {
+    parts.lifecycle().startPlugins(parts.health());
     queue.recheckGates(); // PreEnqueue saw the first pods while listers and usage were incomplete
     parts.holds().startReporting();
   }
@@ -219,10 +222,14 @@ final class Engine {
   }
 
   void start() {
+    parts.lifecycle().start(this::openWatches);
+  }
+
+  private void openWatches() {
     if (parts.timers() instanceof RealTime) {
       watchdog.start();
     }
-    parts.thread().execute(() -> watches.open(parts.stores(), kindHandlers, nodeHandler, podHandler));
+    watches.open(parts.stores(), kindHandlers, nodeHandler, podHandler);
   }
 
   /** Runs one cycle if one may begin. */
@@ -248,7 +255,7 @@ final class Engine {
   }
 
   private boolean isRunning() {
-    return watches.isSettled() && !closed && parts.health().isHealthy();
+    return watches.isSettled() && !parts.lifecycle().isClosed() && parts.health().isHealthy();
   }
 
   private boolean mayBegin() {
@@ -348,20 +355,21 @@ final class Engine {
   }
 
   void close() {
-    if (closed) {
-      return;
-    }
-    closed = true;
+    parts.lifecycle().close(parts.cluster(), this::stop, this::releaseResources);
+  }
+
+  private void stop() {
     watchdog.close();
-    parts.thread().execute(
-        () -> {
-          watches.close();
-          cycle.close();
-          parts.waitingPods().close();
-          queue.close();
-          if (parts.ownThreads() != null) {
-            parts.ownThreads().close();
-          }
-        });
+    watches.close();
+    cycle.close();
+    parts.waitingPods().close();
+    queue.close();
+  }
+
+  private void releaseResources() {
+    parts.metrics().schedulerClosed();
+    if (parts.ownThreads() != null) {
+      parts.ownThreads().close();
+    }
   }
 }

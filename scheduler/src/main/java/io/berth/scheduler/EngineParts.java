@@ -3,7 +3,7 @@ package io.berth.scheduler;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.Timers;
-import io.berth.framework.cluster.Cluster;
+import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.internal.cache.SchedulerCache;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param ownThreads what must be closed at the end, or {@code null} when time and threads were given
  */
 record EngineParts(
-    Cluster cluster,
+    ClusterSession cluster,
     FeatureGates featureGates,
     EffectiveRequests requests,
     SchedulerMetrics metrics,
@@ -53,6 +53,7 @@ record EngineParts(
     Holds holds,
     Guards guards,
     Health health,
+    Lifecycle lifecycle,
     @Nullable OwnThreads ownThreads) {
 
   static EngineParts of(SchedulerBuilder builder) {
@@ -70,10 +71,10 @@ record EngineParts(
     PodStore pods = new PodStore();
     NodeChanges nodeChanges = new NodeChanges();
     return new EngineParts(
-        Objects.requireNonNull(builder.cluster),
+        Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,
         builder.requests(),
-        builder.metrics,
+        builder.metrics.forNewScheduler(),
         builder.observer,
         timers,
         thread,
@@ -92,6 +93,7 @@ record EngineParts(
         new Holds(timers, thread, builder.observer),
         new Guards(builder.strict, thread.confinement()),
         new Health(),
+        new Lifecycle(thread),
         own);
   }
 

@@ -311,7 +311,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Executor schedulingExecutor() {
-    return parts.thread();
+    return parts.lifecycle();
   }
 
   @Override

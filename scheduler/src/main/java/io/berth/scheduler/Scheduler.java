@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
@@ -33,7 +34,11 @@ public final class Scheduler implements AutoCloseable {
     return new SchedulerBuilder();
   }
 
-  /** Opens the watches; when all have delivered what is there, cycles begin. To be called once, on any thread. */
+  /**
+   * Opens the watches; when all have delivered what is there, plugins start and cycles begin. A second call has no effect. Any thread.
+   *
+   * @throws IllegalStateException if the scheduler is closed
+   */
   public void start() {
     engine.start();
   }
@@ -45,11 +50,11 @@ public final class Scheduler implements AutoCloseable {
 
   /**
    * Returns why the scheduler's view of the cluster is incomplete or out of date: the kinds that are not listed yet, a kind that is missing
-   * or forbidden, an unreachable API server. Meant for a readiness probe; unlike a {@link #problem()}, it ends without a restart. Any
-   * thread.
+   * or forbidden, an unreachable API server. Meant for a readiness probe; unlike a {@link #problem()}, it ends without a restart. A
+   * closed scheduler is never ready. Any thread.
    */
   public Optional<String> notReadyReason() {
-    return engine.watches().notReadyReason();
+    return engine.parts().lifecycle().isClosed() ? Optional.of("the scheduler is closed") : engine.watches().notReadyReason();
   }
 
   /** Returns the failures of the watches that are interrupted now, including those of optional kinds. Any thread. */
@@ -144,10 +149,21 @@ public final class Scheduler implements AutoCloseable {
     return engine.parts().thread();
   }
 
-  /** Ends the watches; no cycle begins and nothing is bound any more. Any thread. */
+  /**
+   * Stops the scheduler, and returns without waiting. No cycle begins and no further write is sent; writes in flight may still take effect
+   * until {@link #closed()} completes. The cluster and its client stay open. Idempotent. Any thread.
+   */
   @Override
   public void close() {
     engine.close();
+  }
+
+  /**
+   * Returns a stage that completes after {@link #close()}, when the watches and plugins are closed and the writes in flight have ended. Do
+   * not wait for it on the scheduler's thread. Any thread.
+   */
+  public CompletionStage<Void> closed() {
+    return engine.parts().lifecycle().ended();
   }
 
   Engine engine() {

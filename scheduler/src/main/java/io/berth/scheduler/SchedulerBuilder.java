@@ -4,6 +4,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
+import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class SchedulerBuilder {
   final Map<String, Profile> profiles = new LinkedHashMap<>();
   @Nullable Cluster cluster;
+  @Nullable ClusterEvents watches;
   @Nullable Timers timers;
   @Nullable Executor schedulingExecutor;
   @Nullable Executor workExecutor;
@@ -40,6 +42,12 @@ public final class SchedulerBuilder {
   /** The cluster to schedule on. */
   public SchedulerBuilder cluster(Cluster value) {
     cluster = Objects.requireNonNull(value, "cluster");
+    return this;
+  }
+
+  /** Reads the cluster from another source, such as an application's own informers. Writes still go to the {@link #cluster}. */
+  public SchedulerBuilder watches(ClusterEvents value) {
+    watches = Objects.requireNonNull(value, "watches");
     return this;
   }
 

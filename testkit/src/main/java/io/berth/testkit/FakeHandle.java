@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A handle for one plugin under test. Everything is there and can be looked at: nodes and pods in {@link #cache()}, objects of other kinds
- * in {@link #objects}, requests in {@link #recordedWrites()}, time in {@link #time()}. Not thread-safe.
+ * in {@link #objects}, requests in {@link #recordedWrites()}, time in {@link #time()}. It counts as a started scheduler: tasks are not
+ * held, and the test itself calls {@link io.berth.framework.LifecycleExtensions#start}. Not thread-safe.
  *
  * <p>It throws when a plugin asks for a lister from an extension point, or calls a method of the scheduler's thread from another thread or
  * from a task of {@link #timers()} or {@link #workExecutor()}. {@link #verify()} finds objects that a plugin has changed.

@@ -67,11 +67,20 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
     guard.checkThread("Planning.nominate");
     CycleState state = new CycleState();
     Status status = filter(state, pod, nodeName);
-    if (status.isError() || currentSnapshot().node(nodeName) == null) {
+    if (currentSnapshot().node(nodeName) == null) {
       return status;
     }
-    status = handle.runner().runNominationExtensionsAddNominatedPod(state, pod, nodeName, victims);
-    handle.nominator().addNominatedPod(pod, NominatingInfo.override(nodeName));
+    if (handle.cache().pod(pod.uid()) != null) {
+      return Status.unresolvable("pod " + pod.key() + " already has a node");
+    }
+    if (!status.isError()) {
+      status = handle.runner().runNominationExtensionsAddNominatedPod(state, pod, nodeName, victims);
+    }
+    if (status.isSuccess()) {
+      handle.nominator().addNominatedPod(pod, NominatingInfo.override(nodeName));
+    } else {
+      handle.runner().runNominationExtensionsVictimsSpared(pod, nodeName, victims);
+    }
     return status;
   }
 

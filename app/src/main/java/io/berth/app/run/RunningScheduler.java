@@ -126,7 +126,7 @@ final class RunningScheduler implements AutoCloseable {
   /** Returns when the watches have ended. */
   private void closeScheduler() {
     scheduler.close();
-    onItsThread(Optional::empty);
+    scheduler.closed().toCompletableFuture().completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
   }
 
   private Optional<String> onItsThread(Supplier<Optional<String>> question) {

@@ -10,6 +10,17 @@ public interface SchedulerMetrics {
   SchedulerMetrics NONE = new SchedulerMetrics() {};
 
   /**
+   * Returns the metrics that a new scheduler reports to, by default this object. An implementation with gauges returns a view with
+   * gauges of its own, so that a scheduler neither inherits nor resets the values of another.
+   */
+  default SchedulerMetrics forNewScheduler() {
+    return this;
+  }
+
+  /** Called on the result of {@link #forNewScheduler} when its scheduler has closed; the gauges' values are out of date from then on. */
+  default void schedulerClosed() {}
+
+  /**
    * {@code scheduler_schedule_attempts_total} and {@code scheduler_scheduling_attempt_duration_seconds}.
    *
    * @param result {@code scheduled}, {@code unschedulable} or {@code error}

@@ -115,14 +115,18 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
             bench.cache().list().stream().findAny().ifPresent(node -> bench.cache().put(bench.objects().pod("new").on(node.name()).info()));
             bench.cache().snapshot();
             compare(bench, twin(pod, bench), answers);
+            PodInfo shaped = randomPod(bench);
+            compare(bench, shaped, answers);
+            Wakeups.replaceObjects(bench, otherObjects(bench.random()));
+            compare(bench, shaped, answers);
           }
         });
   }
 
   /** What must have the same answer; nodes are compared by identity. */
-  private record Asked(Object signature, NodeInfo node, boolean emptied) {}
+  record Asked(Object signature, NodeInfo node, boolean emptied) {}
 
-  private record Forgetting(Map<Asked, Status> answers) implements NodeChanges.Listener {
+  record Forgetting(Map<Asked, ?> answers) implements NodeChanges.Listener {
     @Override
     public void changed(String node) {
       answers.keySet().removeIf(asked -> asked.node().name().equals(node));
@@ -147,14 +151,16 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
       return;
     }
     for (NodeInfo node : bench.cache().list()) {
-      compare(answers, new Asked(signature, node, false), plugin.filter(state, pod, node));
-      compare(answers, new Asked(signature, node, true), filterEmptied(plugin, state.copy(), pod, node));
+      compare(plugin, answers, new Asked(signature, node, false), plugin.filter(state, pod, node));
+      compare(plugin, answers, new Asked(signature, node, true), filterEmptied(plugin, state.copy(), pod, node));
     }
   }
 
-  private static void compare(Map<Asked, Status> answers, Asked asked, Status answer) {
+  private static void compare(FilterPlugin plugin, Map<Asked, Status> answers, Asked asked, Status answer) {
     Status before = answers.putIfAbsent(asked, answer);
-    assertThat(before == null ? answer : before).as("the answer before to %s", asked).isEqualTo(answer);
+    assertThat(before == null ? answer : before)
+        .as("the earlier answer of %s to %s; add what it depends on to filterSignature, or call handle.nodeChanges()", plugin.name(), asked)
+        .isEqualTo(answer);
   }
 
   private static Status filterEmptied(FilterPlugin plugin, CycleState copy, PodInfo pod, NodeInfo node) {

@@ -3,6 +3,7 @@ package io.berth.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Handle;
+import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.Plugin;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.Status;
@@ -72,7 +73,13 @@ public abstract class PluginContract<P extends Plugin> {
   protected final void onEachCase(Check<P> check) {
     SeededCases.of(cases()).check(random -> {
       Bench<P> bench = bench(random);
-      check.on(bench);
+      try {
+        check.on(bench);
+      } finally {
+        if (bench.plugin() instanceof LifecycleExtensions lifecycle) {
+          lifecycle.close();
+        }
+      }
       bench.handle().verify();
     });
   }
@@ -117,6 +124,9 @@ public abstract class PluginContract<P extends Plugin> {
       cache.listen(listener);
     }
     cache.snapshot();
+    if (plugin instanceof LifecycleExtensions lifecycle) {
+      lifecycle.start();
+    }
     return new Bench<>(plugin, handle, cache, objects, random);
   }
 

@@ -9,6 +9,8 @@ import io.berth.framework.ScoreExtensions;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.testkit.contract.FilterContract.Asked;
+import io.berth.testkit.contract.FilterContract.Forgetting;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -70,19 +72,32 @@ public abstract class ScoreContract<P extends ScorePlugin> extends PluginContrac
   void equalSignaturesHaveEqualScores() {
     onEachCase(
         bench -> {
-          P plugin = bench.plugin();
-          List<NodeInfo> nodes = bench.cache().list();
-          Map<Object, List<Long>> bySignature = new HashMap<>();
+          Map<Asked, Long> earlier = new HashMap<>();
+          bench.handle().nodeChanges().addListener(new Forgetting(earlier));
           for (int i = 0; i < PODS_PER_CASE; i++) {
             PodInfo pod = randomPod(bench);
-            CycleState state = new CycleState();
-            boolean scored = !(plugin instanceof PreScorePlugin preScore) || preScore.preScore(state, pod, nodes).isSuccess();
-            Object signature = scored ? plugin.scoreSignature(state, pod) : null;
-            if (signature != null) {
-              List<Long> raw = nodes.stream().map(node -> plugin.score(state, pod, node)).toList();
-              assertThat(raw).as("raw scores for the signature %s", signature).isEqualTo(bySignature.computeIfAbsent(signature, key -> raw));
-            }
+            compare(bench, pod, earlier);
+            Wakeups.replaceObjects(bench, otherObjects(bench.random()));
+            compare(bench, pod, earlier);
           }
         });
+  }
+
+  private static void compare(Bench<? extends ScorePlugin> bench, PodInfo pod, Map<Asked, Long> earlier) {
+    ScorePlugin plugin = bench.plugin();
+    List<NodeInfo> nodes = bench.cache().list();
+    CycleState state = new CycleState();
+    boolean scored = !(plugin instanceof PreScorePlugin preScore) || preScore.preScore(state, pod, nodes).isSuccess();
+    Object signature = scored ? plugin.scoreSignature(state, pod) : null;
+    if (signature == null) {
+      return;
+    }
+    for (NodeInfo node : nodes) {
+      long score = plugin.score(state, pod, node);
+      assertThat(score)
+          .as("the raw score of %s for the signature %s; add what it depends on to scoreSignature, or call handle.nodeChanges()",
+              plugin.name(), signature)
+          .isEqualTo(earlier.computeIfAbsent(new Asked(signature, node, false), asked -> score));
+    }
   }
 }

@@ -144,6 +144,19 @@ final class Wakeups implements EventPublisher {
     }
   }
 
+  /** Puts these versions of other objects into the informers, and lets the plugin react. */
+  static void replaceObjects(Bench<?> bench, List<? extends HasMetadata> versions) {
+    for (HasMetadata version : versions) {
+      FakeInformer<HasMetadata> informer = bench.handle().objects(kindOf(version));
+      if (current(informer, version) == null) {
+        informer.add(version);
+      } else {
+        informer.update(version);
+      }
+    }
+    bench.handle().time().run();
+  }
+
   private <T> void step(EventResource<T> resource, ActionType action, @Nullable T before, @Nullable T after, Runnable change) {
     boolean rejected = !accepts.test(pod);
     int activations = handle.activated().size();

@@ -26,6 +26,12 @@ public final class Health {
     problem = "a task has died: " + cause;
   }
 
+  /** Records that a plugin's start threw. */
+  public void startFailed(String plugin, RuntimeException cause) {
+    LOG.error("plugin {} failed to start; no pod is placed", plugin, cause);
+    problem = "plugin " + plugin + " failed to start: " + cause;
+  }
+
   /** A watch has ended for good: what the scheduler knows is no longer what is. */
   void watchStopped(String kind, Throwable cause) {
     LOG.error("the watch of {} has stopped for good; no pod is placed any more", kind, cause);

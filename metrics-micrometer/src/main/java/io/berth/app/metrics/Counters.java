@@ -13,10 +13,12 @@ final class Counters {
   private record Key(String name, String first, @Nullable String second, @Nullable String third) {}
 
   private final MeterRegistry registry;
+  private final GaugeOwner owner;
   private final Map<Key, Counter> counters = new ConcurrentHashMap<>();
   private final Map<Key, AtomicLong> gauges = new ConcurrentHashMap<>();
 
-  Counters(MeterRegistry registry) {
+  Counters(MeterRegistry registry, GaugeOwner owner) {
+    this.owner = owner;
     this.registry = registry;
   }
 
@@ -50,7 +52,13 @@ final class Counters {
     AtomicLong gauge = gauges.get(key);
     return gauge != null
         ? gauge
-        : gauges.computeIfAbsent(key, k -> registry.gauge(name, Tags.of(labels), new AtomicLong()));
+        : gauges.computeIfAbsent(key, k -> register(name, Tags.of(labels)));
+  }
+
+  private AtomicLong register(String name, Tags tags) {
+    var value = new AtomicLong();
+    owner.register(name, null, tags, () -> owner.isClosed() ? 0 : value.get());
+    return value;
   }
 
   private static Key key(String name, String... labels) {

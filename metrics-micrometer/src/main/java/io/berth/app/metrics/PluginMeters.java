@@ -13,16 +13,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Plugins' own metrics in a Micrometer registry. Thread-safe. */
 final class PluginMeters {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z][a-zA-Z0-9_]*");
 
   private final MeterRegistry registry;
+  private final GaugeOwner owner;
   private final Map<String, String> declarations = new ConcurrentHashMap<>();
-  private final Map<String, Gauge> gauges = new ConcurrentHashMap<>();
+  private final Map<String, SettableGauge> gauges = new ConcurrentHashMap<>();
 
-  PluginMeters(MeterRegistry registry) {
+  PluginMeters(MeterRegistry registry, GaugeOwner owner) {
+    this.owner = owner;
     this.registry = registry;
   }
 
@@ -49,10 +52,13 @@ final class PluginMeters {
     return gauges.computeIfAbsent(name, same -> new SettableGauge(new Family<>(name, labels, tags -> register(name, help, tags))));
   }
 
+  void removeGauges() {
+    gauges.values().forEach(gauge -> gauge.family.series().values().forEach(series -> owner.remove(series.id())));
+  }
+
   private GaugeSeries register(String name, String help, Tags tags) {
     AtomicLong bits = new AtomicLong();
-    var builder = io.micrometer.core.instrument.Gauge.builder(name, () -> Double.longBitsToDouble(bits.get()));
-    return new GaugeSeries(builder.description(help).tags(tags).register(registry), bits);
+    return new GaugeSeries(owner.register(name, help, tags, () -> Double.longBitsToDouble(bits.get())), bits);
   }
 
   private void declare(String type, String name, List<String> labels) {
@@ -66,7 +72,7 @@ final class PluginMeters {
     }
   }
 
-  private record GaugeSeries(Meter meter, AtomicLong bits) {}
+  private record GaugeSeries(Meter.@Nullable Id id, AtomicLong bits) {}
 
   private final class SettableGauge implements Gauge {
     private final Family<GaugeSeries> family;
@@ -84,7 +90,7 @@ final class PluginMeters {
     public synchronized void remove(String... labelValues) {
       GaugeSeries removed = family.series().remove(List.of(labelValues));
       if (removed != null) {
-        registry.remove(removed.meter());
+        owner.remove(removed.id());
       }
     }
   }

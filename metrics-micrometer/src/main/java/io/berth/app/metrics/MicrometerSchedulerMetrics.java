@@ -22,15 +22,36 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
   private static final Buckets VICTIMS = new Buckets(1, 2, 7);
   private static final int MOST_ATTEMPTS_LABELLED = 15;
 
+  private final MeterRegistry registry;
   private final Histograms histograms;
+  private final GaugeOwner gauges;
   private final Counters counters;
   private final PluginMeters plugins;
 
   /** Registers each meter when it is first used. */
   public MicrometerSchedulerMetrics(MeterRegistry registry) {
-    this.histograms = new Histograms(registry);
-    this.counters = new Counters(registry);
-    this.plugins = new PluginMeters(registry);
+    this(registry, new Histograms(registry));
+  }
+
+  private MicrometerSchedulerMetrics(MeterRegistry registry, Histograms histograms) {
+    this.registry = registry;
+    this.histograms = histograms;
+    this.gauges = new GaugeOwner(registry);
+    this.counters = new Counters(registry, gauges);
+    this.plugins = new PluginMeters(registry, gauges);
+  }
+
+  /** Counters and histograms continue across schedulers. A gauge shows the scheduler that was the last to begin reporting it. */
+  @Override
+  public SchedulerMetrics forNewScheduler() {
+    return new MicrometerSchedulerMetrics(registry, histograms);
+  }
+
+  /** Sets the scheduler's own gauges to zero, and removes those of its plugins. */
+  @Override
+  public void schedulerClosed() {
+    gauges.close();
+    plugins.removeGauges();
   }
 
   @Override

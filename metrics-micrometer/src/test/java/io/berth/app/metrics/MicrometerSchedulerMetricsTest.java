@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.metrics.Gauge;
+import io.berth.framework.metrics.SchedulerMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -132,5 +134,40 @@ final class MicrometerSchedulerMetricsTest {
     assertThatThrownBy(() -> used.set(1)).hasMessage("metric used needs one value for each of [team], not []");
     assertThatThrownBy(() -> metrics.counter("used", "Use.")).hasMessageContaining("is already a gauge with labels [team]");
     assertThatThrownBy(() -> metrics.counter("my metric", "Use.")).hasMessageContaining("names must match");
+  }
+
+  @Test
+  void aSecondSchedulerHasItsOwnGaugesEvenIfTheFirstClosesLate() {
+    for (SchedulerMetrics source : List.of(metrics, new MicrometerSchedulerMetrics(registry))) {
+      SchedulerMetrics first = report(metrics.forNewScheduler(), 1);
+      report(source.forNewScheduler(), 3);
+
+      first.schedulerClosed();
+      report(first, 7);
+
+      assertThat(registry.scrape())
+          .contains("scheduler_pending_pods{queue=\"unschedulable\"} 3.0", "team_pods{team=\"a\"} 3.0")
+          .contains("scheduler_unschedulable_pods{plugin=\"Fit\",profile=\"p\"} 3.0");
+    }
+    assertThat(registry.scrape()).contains("scheduler_preemption_attempts_total 6.0");
+  }
+
+  @Test
+  void closingZeroesTheSchedulersGaugesAndRemovesThoseOfItsPlugins() {
+    metrics.gauge("application_up", "Not a scheduler's.").set(1);
+
+    report(metrics.forNewScheduler(), 2).schedulerClosed();
+
+    assertThat(registry.scrape())
+        .contains("scheduler_pending_pods{queue=\"unschedulable\"} 0.0", "application_up 1.0")
+        .doesNotContain("team_pods");
+  }
+
+  private static SchedulerMetrics report(SchedulerMetrics scheduler, int pods) {
+    scheduler.pendingPods(0, 0, pods, 0);
+    scheduler.unschedulablePods("Fit", "p", pods);
+    scheduler.gauge("team_pods", "Pods by team.", "team").set(pods, "a");
+    scheduler.preemptionAttempt();
+    return scheduler;
   }
 }

@@ -1,0 +1,52 @@
+package io.berth.cluster;
+
+import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Feeds a scheduler from an application's own fabric8 informers, so that a kind is watched and stored only once. Pass it to
+ * {@code SchedulerBuilder.watches}. Immutable.
+ */
+public final class InformerEvents implements ClusterEvents {
+  private final ClusterEvents others;
+  private final Map<ResourceKind<?>, SharedIndexInformer<?>> informers;
+
+  private InformerEvents(ClusterEvents others, Map<ResourceKind<?>, SharedIndexInformer<?>> informers) {
+    this.others = others;
+    this.informers = informers;
+  }
+
+  /** Returns a source that reads from the given one, usually the {@link Fabric8Cluster}, all kinds that have no informer. */
+  public static InformerEvents over(ClusterEvents others) {
+    return new InformerEvents(others, Map.of());
+  }
+
+  /**
+   * Returns a copy that reads a kind from an informer. The informer must cover the whole kind in all namespaces and store whole objects,
+   * which the application must not modify. The application starts it, before or after the scheduler, and stops it after the scheduler.
+   * An informer does not report lost connections, so the scheduler's readiness does not show them.
+   */
+  public <T extends HasMetadata> InformerEvents with(ResourceKind<T> kind, SharedIndexInformer<T> informer) {
+    Map<ResourceKind<?>, SharedIndexInformer<?>> more = new HashMap<>(informers);
+    more.put(kind, informer);
+    return new InformerEvents(others, Map.copyOf(more));
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // an informer is stored under its own kind
+  public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
+    var informer = (SharedIndexInformer<T>) informers.get(kind);
+    return informer == null ? others.watch(kind, sink) : InformerWatch.open(informer, sink);
+  }
+
+  @Override
+  public <T extends HasMetadata> Watch watch(WatchScope<T> scope, EventSink<T> sink) {
+    return informers.containsKey(scope.kind()) ? watch(scope.kind(), scope.filter(sink)) : others.watch(scope, sink);
+  }
+}

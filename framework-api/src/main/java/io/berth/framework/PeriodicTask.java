@@ -1,0 +1,62 @@
+package io.berth.framework;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The implementation of {@link Handle#every}. Thread-safe. */
+final class PeriodicTask implements Timers.Timer {
+  private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
+
+  private final Handle handle;
+  private final Duration period;
+  private final Runnable task;
+  private Timers.@Nullable Timer next;
+  private volatile boolean cancelled;
+
+  private PeriodicTask(Handle handle, Duration period, Runnable task) {
+    this.handle = handle;
+    this.period = period;
+    this.task = task;
+  }
+
+  static PeriodicTask start(Handle handle, Duration period, Runnable task) {
+    if (period.isNegative() || period.isZero()) {
+      throw new IllegalArgumentException("the period of a task must be positive, not " + period);
+    }
+    var periodic = new PeriodicTask(handle, period, task);
+    periodic.scheduleNext();
+    return periodic;
+  }
+
+  private synchronized void scheduleNext() {
+    if (!cancelled) {
+      next = handle.timers().schedule(period, () -> handle.schedulingExecutor().execute(this::run));
+    }
+  }
+
+  private void run() {
+    if (cancelled || handle.planning().isClosed()) {
+      return;
+    }
+    try {
+      if (handle.planning().isRunning()) {
+        task.run();
+      }
+    } catch (RuntimeException e) {
+      LOG.error("a periodic task failed; it runs again in {}", period, e);
+    }
+    scheduleNext();
+  }
+
+  @Override
+  public synchronized boolean cancel() {
+    boolean first = !cancelled;
+    cancelled = true;
+    if (next != null) {
+      next.cancel();
+    }
+    return first;
+  }
+}

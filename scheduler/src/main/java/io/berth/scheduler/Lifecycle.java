@@ -1,0 +1,146 @@
+package io.berth.scheduler;
+
+import io.berth.framework.LifecycleExtensions;
+import io.berth.framework.Plugin;
+import io.berth.framework.cluster.ClusterSession;
+import io.berth.scheduler.internal.events.Health;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The start and the end of a scheduler and its plugins. As the plugins' executor, it holds their tasks until the start and drops them
+ * after the end. Thread-safe.
+ */
+final class Lifecycle implements Executor {
+  private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
+
+  private final Executor thread;
+  private final List<Plugin> plugins = new ArrayList<>();
+  private final Queue<Runnable> held = new ArrayDeque<>(); // guarded by this
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private boolean started; // guarded by this
+  private boolean released; // guarded by this
+  private volatile boolean closed;
+  private boolean pluginsStarted; // confined to the scheduler's thread
+
+  Lifecycle(Executor thread) {
+    this.thread = thread;
+  }
+
+  /** Registers a plugin while the scheduler is built. Profiles may share one instance. */
+  @SuppressWarnings("ReferenceEquality") // equal plugins still own separate resources
+  void add(Plugin plugin) {
+    if (plugins.stream().noneMatch(known -> known == plugin)) {
+      plugins.add(plugin);
+    }
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    synchronized (this) {
+      if (!released) {
+        held.add(task);
+        return;
+      }
+    }
+    if (!ended.isDone()) {
+      thread.execute(task);
+    }
+  }
+
+  /** Releases the held tasks, and then runs the given one unless the scheduler is closed by then. */
+  synchronized void start(Runnable openWatches) {
+    if (closed) {
+      throw new IllegalStateException("the scheduler is closed and cannot start again; build a new one");
+    }
+    if (started) {
+      return;
+    }
+    started = true;
+    while (!held.isEmpty()) {
+      thread.execute(held.remove());
+    }
+    released = true;
+    thread.execute(() -> {
+      if (!closed) {
+        openWatches.run();
+      }
+    });
+  }
+
+  /** Starts the plugins, once. Called on the scheduler's thread. */
+  void startPlugins(Health health) {
+    if (pluginsStarted || closed) {
+      return;
+    }
+    pluginsStarted = true;
+    for (Plugin plugin : plugins) {
+      try {
+        if (plugin instanceof LifecycleExtensions extensions) {
+          extensions.start();
+        }
+      } catch (RuntimeException e) {
+        health.startFailed(plugin.name(), e);
+        return;
+      }
+    }
+  }
+
+  /**
+   * Stops the writes at once. Then, on the scheduler's thread, stops the engine, closes the plugins and releases the resources.
+   * Idempotent.
+   */
+  void close(ClusterSession session, Runnable stopEngine, Runnable releaseResources) {
+    try {
+      if (markClosed()) {
+        thread.execute(() -> end(session, stopEngine, releaseResources)); // first, or the engine would report the dropped writes
+      }
+    } finally {
+      session.stopWrites();
+    }
+  }
+
+  private synchronized boolean markClosed() {
+    boolean first = !closed;
+    closed = true;
+    return first;
+  }
+
+  private void end(ClusterSession session, Runnable stopEngine, Runnable releaseResources) {
+    CompletionStage<Void> writesEnded = session.stopWrites();
+    try {
+      stopEngine.run();
+      closePlugins();
+      releaseResources.run();
+    } finally {
+      writesEnded.whenComplete((nothing, failure) -> ended.complete(null));
+    }
+  }
+
+  private void closePlugins() {
+    for (int i = plugins.size() - 1; i >= 0; i--) {
+      if (plugins.get(i) instanceof AutoCloseable closeable) {
+        try {
+          closeable.close();
+        } catch (Exception e) {
+          LOG.error("plugin {} failed to close", plugins.get(i).name(), e);
+        }
+      }
+    }
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  CompletionStage<Void> ended() {
+    return ended.minimalCompletionStage();
+  }
+}
