@@ -54,7 +54,7 @@ public final class ResizeReviewHandler {
     } catch (JacksonException e) {
       return malformed(e.getOriginalMessage());
     }
-    if (review == null || !"admission.k8s.io/v1".equals(review.apiVersion()) || !"AdmissionReview".equals(review.kind())) {
+    if (review == null || review.hasOtherType()) {
       return malformed("it has another apiVersion or kind");
     }
     Request request = review.request();

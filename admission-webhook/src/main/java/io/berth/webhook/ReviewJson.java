@@ -53,7 +53,12 @@ final class ReviewJson {
       .addMixIn(ResourceRequirements.class, RequirementFields.class)
       .build();
 
-  record Review(@Nullable String apiVersion, @Nullable String kind, @Nullable Request request) {}
+  record Review(@Nullable String apiVersion, @Nullable String kind, @Nullable Request request) {
+    /** An absent type counts as the expected one. */
+    boolean hasOtherType() {
+      return (apiVersion != null && !apiVersion.equals("admission.k8s.io/v1")) || (kind != null && !kind.equals("AdmissionReview"));
+    }
+  }
 
   /** The objects stay trees until the request is known to concern a pod. */
   record Request(@Nullable String uid, @Nullable GroupVersionResource resource, @Nullable String subResource, @Nullable String namespace,
