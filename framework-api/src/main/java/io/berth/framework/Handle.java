@@ -8,6 +8,8 @@ import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>To call services and write: {@link #blocking(Callable) blocking}, {@link #writes}, {@link #timers}, {@link #every},
  *       {@link #schedulingExecutor}.
  *   <li>To report to people: {@link #explainWait}, {@link #eventRecorder} (Kubernetes Events), {@link #metrics}.
- *   <li>To preempt and plan: {@link #planning}, {@link #runner}, {@link #nominator}, {@link #podInPreBind}, {@link #nodeChanges}.
+ *   <li>To preempt and plan: {@link #room}, {@link #planning}, {@link #runner}, {@link #nominator}, {@link #nodeChanges}.
  *   <li>For setup: {@link #profileName}, {@link #featureGates}, {@link #shared}, {@link #random}.
  * </ul>
  *
@@ -75,6 +77,11 @@ public interface Handle {
   /** Returns the services for plugins that plan: the current cluster, trials and nominations. Not available while plugins are created. */
   default Planning planning() {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement planning()");
+  }
+
+  /** Returns the service that says which pods may be evicted, evicts them, and holds their room. One serves all profiles. */
+  default RoomService room() {
+    return RoomTracker.of(this);
   }
 
   /** Runs this profile's plugins. */

@@ -72,6 +72,11 @@ public interface PluginsRunner {
   /** Notifies all {@link VictimExtensions} and {@link NominationExtensions} of the victims that are not evicted after all. */
   default void runNominationExtensionsVictimsSpared(PodInfo pod, String nodeName, List<PodInfo> spared) {}
 
+  /** Returns {@link VictimExtensions#unreleased} of all plugins. */
+  default List<String> unreleased(PodInfo victim) {
+    return List.of();
+  }
+
   /** Returns the profile's plugins that restrict preemption, in order. */
   default List<PreemptionExtensions> preemptionExtensions() {
     return List.of();

@@ -1,12 +1,19 @@
 package io.berth.framework;
 
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A plugin's rules for who may preempt whom. Preemption asks every such plugin of the preemptor's profile, and one refusal decides. A pod
- * that a refusal keeps pending is retried on the events that the plugin registers.
+ * A plugin's rules for who may evict whom. Preemption, resizes, reclaims and plans ask every such plugin of the preemptor's profile, and one
+ * refusal decides. A pod that a refusal keeps pending is retried on the events that the plugin registers.
  *
- * <p>Called on the scheduler's thread, once for each attempt to preempt. An exception fails the attempt.
+ * <p>Called on the scheduler's thread, once for each search. An exception fails the search. The preemptor is the pod that gets the room;
+ * a plan that only empties nodes has none, and asks only {@link #mayMove} and {@link #groupOf}.
+ *
+ * @see io.berth.framework.disruption.VictimRules
  */
 public interface PreemptionExtensions extends Plugin {
   /** Returns whether the pod may preempt now. */
@@ -17,5 +24,28 @@ public interface PreemptionExtensions extends Plugin {
   /** Returns the rule for this attempt's victims. Return {@link VictimEligibility#ALL} where possible: it lets dry runs be cached. */
   default VictimEligibility victimsOf(PodInfo preemptor) {
     return VictimEligibility.ALL;
+  }
+
+  /** Returns whether the pod may cause evictions of this cause now. By default the cause does not matter. */
+  default PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {
+    return mayPreempt(preemptor);
+  }
+
+  /** Returns the rule for victims of this cause. By default the cause does not matter. */
+  default VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
+    return victimsOf(preemptor);
+  }
+
+  /** Returns whether a plan may move this pod of the plugin's profile, whichever pod gets its room. */
+  default PreemptionEligibility mayMove(PodInfo pod, NodeInfo node) {
+    return PreemptionEligibility.ELIGIBLE;
+  }
+
+  /**
+   * Returns the group without which a running pod cannot work, or {@code null}. When a pod becomes a member without a change of its node,
+   * report the node to {@link Handle#nodeChanges}.
+   */
+  default @Nullable VictimGroup groupOf(PodInfo pod) {
+    return null;
   }
 }

@@ -1,6 +1,8 @@
 package io.berth.framework;
 
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
+import java.util.function.Function;
 
 /**
  * Whether a pod may preempt others. A rule of the embedder's beside those of the preemption plugin: a pod that never preempts, or whose
@@ -26,13 +28,37 @@ public interface PreemptorEligibility {
    */
   PreemptionEligibility eligibleToPreempt(PodInfo preemptor, String nominatedNode, Snapshot snapshot);
 
+  /** Returns the rule that applies to one cause: this rule, unless it was made by {@link #byCause}. */
+  default PreemptorEligibility forCause(EvictionCause cause) {
+    return this;
+  }
+
+  /** Returns a rule that depends on the cause of the eviction. Called directly, it answers for a preemption. */
+  static PreemptorEligibility byCause(Function<EvictionCause, PreemptorEligibility> rules) {
+    return new PreemptorEligibility() {
+      @Override
+      public PreemptionEligibility eligibleToPreempt(PodInfo preemptor, String nominatedNode, Snapshot snapshot) {
+        return forCause(EvictionCause.ofPreemptor(preemptor)).eligibleToPreempt(preemptor, nominatedNode, snapshot);
+      }
+
+      @Override
+      public PreemptorEligibility forCause(EvictionCause cause) {
+        return rules.apply(cause).forCause(cause);
+      }
+    };
+  }
+
   /** This rule, then another one; the first no ends it. */
   default PreemptorEligibility and(PreemptorEligibility next) {
-    return (preemptor, nominatedNode, snapshot) -> {
-      PreemptionEligibility eligibility = eligibleToPreempt(preemptor, nominatedNode, snapshot);
-      return eligibility instanceof PreemptionEligibility.Eligible
-          ? next.eligibleToPreempt(preemptor, nominatedNode, snapshot)
-          : eligibility;
-    };
+    return byCause(cause -> {
+      PreemptorEligibility first = forCause(cause);
+      PreemptorEligibility second = next.forCause(cause);
+      return (preemptor, nominatedNode, snapshot) -> {
+        PreemptionEligibility eligibility = first.eligibleToPreempt(preemptor, nominatedNode, snapshot);
+        return eligibility instanceof PreemptionEligibility.Eligible
+            ? second.eligibleToPreempt(preemptor, nominatedNode, snapshot)
+            : eligibility;
+      };
+    });
   }
 }

@@ -25,6 +25,11 @@ public interface VictimExtensions extends Plugin {
    */
   default void forgetVictims(PodInfo preemptor, String nodeName, List<PodInfo> victims) {}
 
+  /** Returns what the victim has yet to release, such as {@code claim team/gpu}. Reclaims and plans wait until this is empty. */
+  default List<String> unreleased(PodInfo victim) {
+    return List.of();
+  }
+
   /**
    * Returns whether the pod may preempt now. The first refusal decides, and the pod is retried on the refusing plugin's events. Not
    * called if the nominated node is unresolvable for the pod, or while a victim is terminating there. An exception is a refusal.

@@ -7,7 +7,6 @@ import io.berth.framework.NodeToStatus;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
-import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -55,9 +54,9 @@ final class DryRun {
     }
   }
 
-  Found candidates(CycleState state, PodInfo preemptor, NodeToStatus statuses, PreemptionRules rules) {
+  Found candidates(CycleState state, Attempt attempt, NodeToStatus statuses) {
     List<NodeInfo> potential = statuses.nodesForStatusCode(Code.UNSCHEDULABLE);
-    KnownTrials.OfPod earlier = known.of(state, preemptor, rules);
+    KnownTrials.OfPod earlier = attempt.isUpstream() ? known.of(state, attempt.preemptor) : null;
     List<Candidate> violating = new ArrayList<>();
     List<NodeInfo> others = new ArrayList<>();
     List<Status> reasons = new ArrayList<>();
@@ -72,7 +71,7 @@ final class DryRun {
       at = at + 1 == count ? 0 : at + 1;
       NodeTrial.Result result = earlier == null ? null : earlier.find(node);
       if (result == null) {
-        NodeTrial trial = new NodeTrial(handle.runner(), rules, budgets, state.copy(), preemptor, node);
+        NodeTrial trial = new NodeTrial(handle.runner(), attempt, budgets, state.copy(), node);
         result = trial.run();
         if (earlier != null && trial.isLasting()) {
           earlier.put(node, result);

@@ -3,8 +3,6 @@ package io.berth.preemption;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
-import io.berth.framework.VictimEligibility;
-import io.berth.framework.VictimOrder;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -78,9 +76,8 @@ final class KnownTrials implements NodeChanges.Listener {
   }
 
   /** What is known of pods like this one; {@code null} if nothing can be. For one cycle. */
-  @Nullable OfPod of(CycleState state, PodInfo preemptor, PreemptionRules rules) {
-    boolean usable = rules.victim() == VictimEligibility.ALL && rules.order() == VictimOrder.UPSTREAM;
-    Object signature = usable ? handle.runner().filterSignature(state, preemptor) : null;
+  @Nullable OfPod of(CycleState state, PodInfo preemptor) {
+    Object signature = handle.runner().filterSignature(state, preemptor);
     if (signature == null) {
       return null;
     }

@@ -2,12 +2,14 @@ package io.berth.preemption;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.PluginsRunner;
-import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +25,7 @@ final class NodeTrial {
   private static final Status NO_VICTIMS_FOR_RESIZE = Status.unresolvable("No preemption victims found for pod resize");
 
   private final PluginsRunner runner;
-  private final PreemptionRules rules;
+  private final Attempt attempt;
   private final DisruptionBudgets budgets;
   private final CycleState state;
   private final PodInfo preemptor;
@@ -38,13 +40,12 @@ final class NodeTrial {
    *
    * @param state a copy, for this dry run alone
    */
-  NodeTrial(
-      PluginsRunner runner, PreemptionRules rules, DisruptionBudgets budgets, CycleState state, PodInfo preemptor, NodeInfo node) {
+  NodeTrial(PluginsRunner runner, Attempt attempt, DisruptionBudgets budgets, CycleState state, NodeInfo node) {
     this.runner = runner;
-    this.rules = rules;
+    this.attempt = attempt;
     this.budgets = budgets;
     this.state = state;
-    this.preemptor = preemptor;
+    this.preemptor = attempt.preemptor;
     this.node = node;
     this.edit = node.edit();
   }
@@ -59,12 +60,13 @@ final class NodeTrial {
 
   Result run() {
     Set<String> vetoes = new LinkedHashSet<>(0);
-    List<PodInfo> potential = potentialVictims(vetoes);
+    List<Attempt.Unit> potential = attempt.units(node, vetoes);
+    lasting = !attempt.sawGroups();
     if (potential.isEmpty()) {
       return new Result.Not(because(preemptor.resizeDeferred() ? NO_VICTIMS_FOR_RESIZE : NO_VICTIMS, vetoes));
     }
-    for (PodInfo victim : potential) {
-      if (!remove(victim)) {
+    for (Attempt.Unit unit : potential) {
+      if (!remove(unit)) {
         return new Result.Not(failure);
       }
     }
@@ -73,7 +75,7 @@ final class NodeTrial {
       return new Result.Not(because(status, vetoes));
     }
     if (potential.size() > 1) {
-      potential.sort(this::compareImportance);
+      potential.sort(attempt::compareImportance);
     }
     return reprieve(potential);
   }
@@ -81,26 +83,6 @@ final class NodeTrial {
   /** Whether the result was come to without an error, and so is that of another dry run of the same. */
   boolean isLasting() {
     return lasting;
-  }
-
-  private List<PodInfo> potentialVictims(Set<String> vetoes) {
-    List<PodInfo> potential = new ArrayList<>();
-    for (PodInfo pod : node.pods()) {
-      if (pod.priority() < preemptor.priority()) {
-        PreemptionEligibility eligibility = rules.eligibleAsVictim(preemptor, pod, node);
-        if (eligibility instanceof PreemptionEligibility.NotEligible not) {
-          vetoes.add(not.reason());
-        } else {
-          potential.add(pod);
-        }
-      }
-    }
-    return potential;
-  }
-
-  private int compareImportance(PodInfo a, PodInfo b) {
-    int order = rules.order().compare(a, b);
-    return order != 0 ? order : a.uid().compareTo(b.uid());
   }
 
   private static Status because(Status status, Set<String> vetoes) {
@@ -111,44 +93,45 @@ final class NodeTrial {
     return told;
   }
 
-  private Result reprieve(List<PodInfo> potential) {
+  private Result reprieve(List<Attempt.Unit> potential) {
     DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
-    List<PodInfo> violating = new ArrayList<>(0);
-    List<PodInfo> others = new ArrayList<>(potential.size());
-    for (PodInfo victim : potential) {
-      (account.take(victim) != null ? violating : others).add(victim);
+    Set<PodInfo> protectedPods = new HashSet<>(0);
+    for (Attempt.Unit unit : potential) {
+      unit.pods().stream().filter(pod -> account.take(pod) != null).forEach(protectedPods::add);
     }
-    if (!spare(violating)) {
-      return new Result.Not(failure);
+    if (!protectedPods.isEmpty()) {
+      potential.sort(Comparator.comparing(unit -> Collections.disjoint(unit.pods(), protectedPods)));
     }
-    int violations = victims.size();
-    if (!spare(others)) {
+    if (attempt.sawGroups()) {
+      Attempt.putCoresBeforeTheirMembers(potential);
+    }
+    if (!spare(potential)) {
       return new Result.Not(failure);
     }
     if (victims.isEmpty()) {
       return new Result.Not(NO_VICTIMS);
     }
-    if (!violating.isEmpty() && !others.isEmpty()) {
-      victims.sort(this::compareImportance);
-    }
-    var candidate = new Candidate(node.name(), victims, violations);
+    victims.sort(attempt::compareImportance);
+    var candidate = new Candidate(node.name(), victims, (int) victims.stream().filter(protectedPods::contains).count());
     return new Result.Fits(candidate, PreemptionCost.of(candidate));
   }
 
-  /** Puts each pod back that leaves the preemptor enough; the others become victims. False when something failed. */
-  private boolean spare(List<PodInfo> pods) {
-    for (PodInfo pod : pods) {
-      edit.add(pod);
-      Status added = runner.runPreFilterExtensionAddPod(state, preemptor, pod, edit.view());
-      if (!added.isSuccess()) {
-        failure = asError(added);
-        return false;
-      }
-      if (!filter().isSuccess()) {
-        if (!remove(pod)) {
+  /** Puts each unit back that leaves the preemptor enough; the others become victims. False when something failed. */
+  private boolean spare(List<Attempt.Unit> units) {
+    Set<String> lostGroups = new HashSet<>(0);
+    for (Attempt.Unit unit : units) {
+      if (!lostGroups.contains(unit.group())) {
+        if (!add(unit)) {
+          return false;
+        } else if (filter().isSuccess()) {
+          continue;
+        } else if (!remove(unit)) {
           return false;
         }
-        victims.add(pod);
+      }
+      victims.addAll(unit.pods());
+      if (unit.isCore()) {
+        lostGroups.add(unit.group());
       }
     }
     return true;
@@ -160,14 +143,31 @@ final class NodeTrial {
     return status;
   }
 
-  private boolean remove(PodInfo pod) {
-    edit.remove(pod);
-    Status removed = runner.runPreFilterExtensionRemovePod(state, preemptor, pod, edit.view());
-    if (!removed.isSuccess()) {
-      failure = asError(removed);
-      return false;
+  private boolean add(Attempt.Unit unit) {
+    for (PodInfo pod : unit.onNode()) {
+      edit.add(pod);
+      if (!succeeded(runner.runPreFilterExtensionAddPod(state, preemptor, pod, edit.view()))) {
+        return false;
+      }
     }
     return true;
+  }
+
+  private boolean remove(Attempt.Unit unit) {
+    for (PodInfo pod : unit.onNode()) {
+      edit.remove(pod);
+      if (!succeeded(runner.runPreFilterExtensionRemovePod(state, preemptor, pod, edit.view()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean succeeded(Status status) {
+    if (!status.isSuccess()) {
+      failure = asError(status);
+    }
+    return status.isSuccess();
   }
 
   private static Status asError(Status status) {

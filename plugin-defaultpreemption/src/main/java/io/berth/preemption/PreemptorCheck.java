@@ -28,41 +28,41 @@ final class PreemptorCheck {
     this.handle = handle;
   }
 
-  PreemptionEligibility eligible(PodInfo pod, NodeToStatus statuses, PreemptionRules rules) {
+  PreemptionEligibility eligible(Attempt attempt, NodeToStatus statuses) {
+    PodInfo pod = attempt.preemptor;
     if (pod.neverPreempts()) {
       return NEVER;
     }
     if (pod.resizeDeferred()) {
-      return victimsAreGoing(pod, pod.nodeName(), rules) ? RESIZE_VICTIMS_ARE_GOING : rules.eligibleToPreempt(pod, "", handle.snapshot());
+      return victimsAreGoing(attempt, pod.nodeName()) ? RESIZE_VICTIMS_ARE_GOING : attempt.rules.mayPreempt();
     }
-    String nominated = nominatedNode(pod);
+    String nominated = nominatedNode(handle, pod);
     if (nominated.isEmpty() || statuses.get(nominated).code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE) {
-      PreemptionEligibility eligibility = victimsAreGoing(pod, nominated, rules)
+      PreemptionEligibility eligibility = victimsAreGoing(attempt, nominated)
           ? VICTIMS_ARE_GOING
           : handle.runner().runNominationExtensionsPodEligibleToPreempt(pod, nominated);
       if (eligibility instanceof PreemptionEligibility.NotEligible) {
         return eligibility;
       }
     }
-    return rules.eligibleToPreempt(pod, nominated, handle.snapshot());
+    return attempt.rules.mayPreempt();
   }
 
   /** The nominator may be ahead of the pod's status. */
-  private String nominatedNode(PodInfo pod) {
+  static String nominatedNode(Handle handle, PodInfo pod) {
     String node = handle.nominator().nominatedNode(pod.uid());
     return node == null ? pod.nominatedNodeName() : node;
   }
 
-  private boolean victimsAreGoing(PodInfo pod, String nominated, PreemptionRules rules) {
+  private boolean victimsAreGoing(Attempt attempt, String nominated) {
     NodeInfo node = handle.snapshot().node(nominated);
     if (node == null) {
       return false;
     }
-    for (PodInfo other : node.pods()) {
+    for (PodInfo other : attempt.possibleVictims(node)) {
       if (other.terminating()
-          && other.priority() < pod.priority()
           && PreemptionExecutor.isVictim(other)
-          && rules.eligibleAsVictim(pod, other, node) instanceof PreemptionEligibility.Eligible) {
+          && attempt.rules.mayEvict(other, node) instanceof PreemptionEligibility.Eligible) {
         return true;
       }
     }

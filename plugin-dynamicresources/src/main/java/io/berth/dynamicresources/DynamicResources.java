@@ -366,6 +366,11 @@ public final class DynamicResources
   }
 
   @Override
+  public List<String> unreleased(PodInfo victim) {
+    return preemption.lifecycle().map(lifecycle -> lifecycle.unreleased(victim)).orElse(List.of());
+  }
+
+  @Override
   public void forgetVictims(PodInfo preemptor, String nodeName, List<PodInfo> victims) {
     preemption.lifecycle().ifPresent(lifecycle -> lifecycle.forgetVictims(preemptor, nodeName, victims));
   }

@@ -11,7 +11,6 @@ import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.guard.HandleGuard;
-import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cycle.CycleContext;
 import io.berth.scheduler.internal.cycle.NominationLosses;
@@ -77,6 +76,9 @@ final class Engine {
     options = builder.options;
     List<ProfileHandle> handles = new ArrayList<>();
     for (Profile profile : builder.profiles.values()) {
+      var roomHandle = new ProfileHandle(profile.schedulerName(), "RoomService", parts);
+      parts.roomHandles().put(profile.schedulerName(), roomHandle);
+      handles.add(roomHandle);
       handles.addAll(load(profile));
     }
     watchedScopes = parts.stores().scopes();
@@ -85,7 +87,7 @@ final class Engine {
     PodChanges changes = new PodChanges(parts.featureGates());
     PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);
     DeferredResizes resizes = new DeferredResizes(queue, changes, profilesThatEvaluateResizes(), new Interruption(), meter);
-    parts.nominator().onLoss(new NominationLosses(profiles, parts.cache(), parts.pods(), reactions));
+    parts.nominator().onLoss(new NominationLosses(profiles, parts.cache(), parts.pods(), reactions, parts.room()));
     kindHandlers = new KindHandlers(queue, meter);
     nodeHandler =
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
@@ -101,7 +103,7 @@ final class Engine {
     planning =
         new PlanningService(
             new PlanningService.Parts(
-                parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, parts.runnerServices(SchedulerMetrics.NONE)),
+                parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, parts.quietServices()),
             () -> watches.isSettled() && !parts.lifecycle().isClosed(),
             this::isRunning,
             parts.lifecycle()::isClosed,
@@ -124,7 +126,7 @@ final class Engine {
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
-    profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices(parts.metrics())));
+    profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices()));
     requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), plugins.preEnqueue()));
     return handles.values();
   }
@@ -195,6 +197,7 @@ final class Engine {
         parts.preBindPods(),
         parts.preBindTimeout(),
         parts.holds(),
+        parts.room(),
         parts.thread(),
         parts.timers(),
         parts.metrics(),
@@ -286,7 +289,7 @@ final class Engine {
       return Optional.empty();
     }
     refuseWhileOccupied();
-    RunnerServices quiet = parts.runnerServices(SchedulerMetrics.NONE);
+    RunnerServices quiet = parts.quietServices();
     PluginByPlugin plugins = new PluginByPlugin(runner.plugins(), quiet);
     Explainer explainer = new Explainer(parts.cache(), snapshots, runner.quiet(quiet), plugins);
     return Optional.of(planning.whilePending(pod, () -> question.apply(explainer, pod)));

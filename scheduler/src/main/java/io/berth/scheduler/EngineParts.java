@@ -1,9 +1,13 @@
 package io.berth.scheduler;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.FeatureGates;
+import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterSession;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.internal.cache.SchedulerCache;
@@ -14,11 +18,14 @@ import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.planning.UsageFeed;
 import io.berth.scheduler.internal.queue.Nominator;
 import io.berth.scheduler.internal.runtime.PreBindPods;
+import io.berth.scheduler.internal.runtime.RoomFilter;
 import io.berth.scheduler.internal.runtime.RunnerServices;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.berth.scheduler.internal.runtime.WaitingPods;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -28,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of an engine that need no plugins.
  *
+ * @param roomHandles the handles through which the room service acts, by profile
  * @param ownThreads what must be closed at the end, or {@code null} when time and threads were given
  */
 record EngineParts(
@@ -47,6 +55,8 @@ record EngineParts(
     Map<Class<?>, ProfileHandle.Shared> shared,
     NodeChanges nodeChanges,
     Nominator nominator,
+    RoomTracker room,
+    Map<String, Handle> roomHandles,
     WaitingPods waitingPods,
     PreBindPods preBindPods,
     Duration preBindTimeout,
@@ -70,6 +80,12 @@ record EngineParts(
     SchedulerCache cache = new SchedulerCache();
     PodStore pods = new PodStore();
     NodeChanges nodeChanges = new NodeChanges();
+    Map<String, Handle> roomHandles = new LinkedHashMap<>();
+    var room = new RoomTracker(
+        name -> requireNonNullElse(roomHandles.get(name), roomHandles.values().iterator().next()), uid -> cache.pod(uid) != null);
+    var nominator = new Nominator(pods::isWaiting, nodeChanges);
+    nominator.pinBy(room::pinnedNode);
+    pods.afterChange(room::podChanged);
     return new EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,
@@ -84,9 +100,11 @@ record EngineParts(
         pods,
         new UsageFeed(cache, pods),
         new Stores(),
-        new HashMap<>(),
+        new HashMap<>(Map.of(RoomTracker.class, new ProfileHandle.Shared(room, List.of()))),
         nodeChanges,
-        new Nominator(pods::isWaiting, nodeChanges),
+        nominator,
+        room,
+        roomHandles,
         new WaitingPods(timers, thread),
         new PreBindPods(),
         builder.preBindTimeout,
@@ -97,7 +115,12 @@ record EngineParts(
         own);
   }
 
-  RunnerServices runnerServices(SchedulerMetrics measurements) {
-    return new RunnerServices(nominator, waitingPods, thread, timers, measurements);
+  RunnerServices runnerServices() {
+    return new RunnerServices(nominator, new RoomFilter(room.held(), cache::snapshot), waitingPods, thread, timers, metrics);
+  }
+
+  /** Returns services that measure nothing and leave no trace. */
+  RunnerServices quietServices() {
+    return new RunnerServices(nominator, runnerServices().room().quiet(), waitingPods, thread, timers, SchedulerMetrics.NONE);
   }
 }

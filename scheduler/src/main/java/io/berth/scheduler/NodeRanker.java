@@ -1,7 +1,6 @@
 package io.berth.scheduler;
 
 import io.berth.framework.CycleState;
-import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
@@ -26,7 +25,7 @@ final class NodeRanker {
   }
 
   NodeRanking rank(ProfileRunner runner, PodInfo pod, ClusterSnapshot snapshot) {
-    ProfileRunner profile = quietRunners.computeIfAbsent(runner.name(), name -> runner.quiet(parts.runnerServices(SchedulerMetrics.NONE)));
+    ProfileRunner profile = quietRunners.computeIfAbsent(runner.name(), name -> runner.quiet(parts.quietServices()));
     var state = new CycleState();
     List<NodeInfo> nodes = fitting(profile, state, pod, snapshot);
     boolean scorable = !nodes.isEmpty() && profile.hasScorePlugins() && profile.runPreScorePlugins(state, pod, nodes).isSuccess();

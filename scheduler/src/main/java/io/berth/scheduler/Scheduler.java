@@ -3,6 +3,7 @@ package io.berth.scheduler;
 import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.disruption.RoomService;
 import io.berth.scheduler.internal.explain.Explainer;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,11 @@ public final class Scheduler implements AutoCloseable {
   /** Where pods wait. */
   public QueueView queue() {
     return queue;
+  }
+
+  /** Returns the requests for room of all profiles. Listeners may be added on any thread. */
+  public RoomService room() {
+    return engine.parts().room();
   }
 
   /** The cluster as the last cycle saw it. */

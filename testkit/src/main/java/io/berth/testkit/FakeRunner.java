@@ -192,6 +192,11 @@ final class FakeRunner implements PluginsRunner {
   }
 
   @Override
+  public List<String> unreleased(PodInfo victim) {
+    return of(VictimExtensions.class).stream().flatMap(plugin -> plugin.unreleased(victim).stream()).toList();
+  }
+
+  @Override
   public List<PreemptionExtensions> preemptionExtensions() {
     return of(PreemptionExtensions.class);
   }

@@ -12,10 +12,15 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import java.util.Map;
+import java.util.Set;
 
 /** Who may see whom. */
 @AnalyzeClasses(packages = "io.berth", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ModuleBoundariesTest {
+  /** The modules whose internal packages a module may use. */
+  private static final Map<String, Set<String>> FRIENDS = Map.of("io.berth.scheduler", Set.of("io.berth.framework"));
+
   @ArchTest
   static final ArchRule pluginsDoNotSeeTheEngine =
       noClasses()
@@ -102,7 +107,9 @@ final class ModuleBoundariesTest {
         for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
           JavaClass target = dependency.getTargetClass();
           String name = target.getPackageName();
-          if (name.startsWith("io.berth.") && name.contains(".internal") && !module(name).equals(module(origin.getPackageName()))) {
+          String from = module(origin.getPackageName());
+          boolean listed = FRIENDS.getOrDefault(from, Set.of()).contains(module(name));
+          if (name.startsWith("io.berth.") && name.contains(".internal") && !module(name).equals(from) && !listed) {
             events.add(SimpleConditionEvent.violated(dependency, dependency.getDescription()));
           }
         }

@@ -1,4 +1,7 @@
-/** Disruption budgets, and the executor that removes the victims of a preemption. */
+/**
+ * Evictions: the rules for victims, disruption budgets, and the {@linkplain io.berth.framework.disruption.RoomService service} that evicts
+ * and holds room.
+ */
 @NullMarked
 package io.berth.framework.disruption;
 

@@ -148,6 +148,11 @@ public final class PodInfo {
     return priority;
   }
 
+  /** Returns whether the priority is that of {@code system-cluster-critical} or higher. */
+  public boolean isSystemCritical() {
+    return priority() >= 2_000_000_000;
+  }
+
   /** Whether its preemption policy is {@code Never}. */
   public boolean neverPreempts() {
     return (flags & NEVER_PREEMPTS) != 0;

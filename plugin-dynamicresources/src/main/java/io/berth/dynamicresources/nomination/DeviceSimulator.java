@@ -126,17 +126,13 @@ final class DeviceSimulator implements PreFilterExtensions {
     return search.on(node, simulation.allocated(), claims);
   }
 
-  /** Returns the devices that both passes of Filter would give the pod once the victims are gone, or {@code null}. */
+  /** Returns the devices that both passes of Filter would give the pod once the victims are gone, beside these pods; or {@code null}. */
   @Nullable Allocated allocateWithout(List<PodInfo> victimPods, Simulation start, PodInfo pod, NodeInfo node, List<PodInfo> nominated) {
     List<ClaimToAllocate> claims = start.demand().wanting();
     Simulation secondPass = start.copy();
     victimPods.forEach(victim -> setRemoved(secondPass, victim, node.name(), true));
     Simulation firstPass = secondPass.copy();
-    for (PodInfo other : nominated) {
-      if (other.priority() >= pod.priority() && !other.uid().equals(pod.uid())) {
-        addNominatedPod(firstPass, other, node.name());
-      }
-    }
+    nominated.forEach(other -> addNominatedPod(firstPass, other, node.name()));
     if (firstPass.hasNominatedPods() && !(allocate(firstPass, pod, node, claims).outcome() instanceof Allocated)) {
       return null;
     }

@@ -74,7 +74,8 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
       return null;
     }
     List<ClaimInfo> claims = start.demand().claims().stream().filter(claim -> !claim.isAllocated()).toList();
-    List<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node.name());
+    List<PodInfo> nominated =
+        handle.nominator().nominatedPodsForNode(node.name()).stream().filter(other -> handle.room().isHeldAgainst(other, pod)).toList();
     Allocated found = claims.isEmpty() ? null : simulator.allocateWithout(victims, start, pod, node, nominated);
     return new ClaimNomination(pod, node.name(), claims, found);
   }
@@ -152,6 +153,11 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
         "not eligible while ResourceClaims of preempted pods on the nominated node are being deallocated: " + names + more + ".");
   }
 
+  @Override
+  public List<String> unreleased(PodInfo victim) {
+    return victimClaims.settlingOf(victim.nodeName(), victim.uid()).stream().map(uid -> "claim " + claimName(uid)).toList();
+  }
+
   private String claimName(String uid) {
     ClaimInfo claim = devices.claims().byUid(uid);
     return claim == null ? uid : claim.key();
@@ -164,7 +170,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   boolean waitsForHoldOfAnother(PodInfo pod, ClaimInfo claim) {
     String node = handle.nominator().nominatedNode(pod.uid());
     return (node == null || holds.find(pod.uid(), node) == null)
-        && holds.holders(claim.uid()).anyMatch(holder -> holder.priority() >= pod.priority());
+        && holds.holders(claim.uid()).anyMatch(holder -> holder.priority() >= pod.priority() || handle.room().isHeldAgainst(holder, pod));
   }
 
   @Override

@@ -105,6 +105,11 @@ final class VictimClaims implements ClaimListener {
     return claims == null ? List.of() : claims.stream().filter(uid -> isSettling(node, uid)).toList();
   }
 
+  /** Returns the UIDs of the settling claims that one victim has used. */
+  List<String> settlingOf(String node, String podUid) {
+    return settling(node).stream().filter(uid -> Objects.requireNonNull(byClaim.get(uid)).leavingPods.contains(podUid)).toList();
+  }
+
   /** Returns a copy of the recorded claim UIDs by node. */
   Map<String, Set<String>> recorded() {
     Map<String, Set<String>> copy = new LinkedHashMap<>();

@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.cycle;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.scheduler.SchedulingObserver;
 import io.berth.scheduler.internal.cache.SchedulerCache;
@@ -28,6 +29,7 @@ import java.time.Duration;
  * @param preBindPods pods in the PreBind phase
  * @param preBindTimeout the time limit of that phase; zero for none
  * @param holds records why pods are held
+ * @param room the reservations
  * @param thread the scheduler's own
  * @param timers time
  * @param metrics measurements
@@ -44,6 +46,7 @@ public record CycleContext(
     PreBindPods preBindPods,
     Duration preBindTimeout,
     Holds holds,
+    RoomTracker room,
     SchedulingThread thread,
     Timers timers,
     SchedulerMetrics metrics,

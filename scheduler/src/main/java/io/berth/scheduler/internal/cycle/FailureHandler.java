@@ -31,7 +31,7 @@ final class FailureHandler {
     closed = true;
   }
 
-  void failed(Attempt attempt, CycleFailure failure, NominatingInfo nominating) {
+  void failed(Attempt attempt, CycleFailure failure, NominatingInfo decided) {
     if (closed) {
       context.queue().done(attempt.uid());
       return;
@@ -56,7 +56,10 @@ final class FailureHandler {
     }
     context.queue().addUnschedulableIfNotPresent(attempt.queued(), latest, failure.rejection());
     boolean held = context.queue().gateBySoleRejector(attempt.queued(), failure.rejection());
+    String pinned = context.room().pinnedNode(attempt.uid());
+    NominatingInfo nominating = pinned == null ? decided : NominatingInfo.override(pinned);
     nominate(attempt, latest, nominating);
+    context.room().attemptFailed(latest);
     context.observer().attemptFailed(latest, failure.unschedulable(), failure.message());
     tell(attempt, latest, failure, nominating, held);
   }

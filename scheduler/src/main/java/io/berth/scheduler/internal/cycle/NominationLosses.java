@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.NominationLoss;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.PodReactions;
@@ -21,10 +22,12 @@ public final class NominationLosses implements NominationLossListener {
   private final SchedulerCache cache;
   private final PodStore pods;
   private final PodReactions reactions;
+  private final RoomTracker room;
 
   /** Tells the plugins of these profiles. */
   public NominationLosses(
-      Map<String, ProfileRunner> profiles, SchedulerCache cache, PodStore pods, PodReactions reactions) {
+      Map<String, ProfileRunner> profiles, SchedulerCache cache, PodStore pods, PodReactions reactions, RoomTracker room) {
+    this.room = room;
     this.profiles = profiles;
     this.cache = cache;
     this.pods = pods;
@@ -45,6 +48,7 @@ public final class NominationLosses implements NominationLossListener {
     if (profile != null) {
       profile.runNominationExtensionsRemoveNominatedPod(pod, nodeName, loss);
     }
+    room.nominationLost(pod, loss);
     if (!echoWakes(pod, nodeName, loss)) {
       // As if it went from that node, since its status may know nothing of the nomination.
       reactions.nominationLost(pod.withNodeName(nodeName));

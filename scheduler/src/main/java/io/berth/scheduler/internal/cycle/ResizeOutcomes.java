@@ -38,6 +38,7 @@ final class ResizeOutcomes {
 
   /** Returns the pod to the queue and records the cause in an event, unless the resize no longer needs the scheduler. */
   void failed(Attempt attempt, CycleFailure failure) {
+    context.room().attemptFailed(attempt.pod());
     PodInfo latest = context.pods().get(attempt.pod().key());
     if (closed.getAsBoolean() || latest == null || !ResizeEvaluation.isPending(latest)) {
       context.queue().done(attempt.uid());

@@ -15,10 +15,16 @@ import org.jspecify.annotations.Nullable;
 public final class PodStore {
   private final Map<String, PodInfo> pods = new HashMap<>();
   private Consumer<PodInfo> changed = pod -> {};
+  private Consumer<PodInfo> changedLast = pod -> {};
 
   /** Sets the callback that runs after a pod is added, replaced or removed. */
   public void onChange(Consumer<PodInfo> callback) {
     changed = callback;
+  }
+
+  /** Sets a second callback, which runs after that of {@link #onChange}. */
+  public void afterChange(Consumer<PodInfo> callback) {
+    changedLast = callback;
   }
 
   /** The pod with this {@code namespace/name}, or {@code null}. */
@@ -40,10 +46,12 @@ public final class PodStore {
   void put(PodInfo pod) {
     pods.put(pod.key(), pod);
     changed.accept(pod);
+    changedLast.accept(pod);
   }
 
   void remove(PodInfo pod) {
     pods.remove(pod.key());
     changed.accept(pod);
+    changedLast.accept(pod);
   }
 }

@@ -42,7 +42,7 @@ final class CacheTrial implements Trial {
     this.parts = parts;
     this.draft = parts.cache().draft();
     this.extensions = parts.profiles().values().stream().flatMap(profile -> profile.plugins().trialExtensions().stream()).toList();
-    this.services = parts.quiet().withNominator(new RemainingNominations(parts.quiet().nominator(), changed.keySet()));
+    this.services = parts.quiet().inTrial(new RemainingNominations(parts.quiet().nominator(), changed.keySet()), changed.keySet());
   }
 
   static Status unknownNode(String name) {

@@ -1,5 +1,7 @@
 package io.berth.scheduler.internal.queue;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.NodeChanges;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.NominationLoss;
@@ -12,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,7 @@ public final class Nominator implements PodNominator {
   private final Map<String, Set<String>> earlierByPod = new HashMap<>();
   private final List<NominationLossListener> listeners = new ArrayList<>();
   private final NodeChanges changes;
+  private Function<String, @Nullable String> pinnedNodes = uid -> null;
 
   /**
    * Makes an empty one.
@@ -48,6 +52,11 @@ public final class Nominator implements PodNominator {
   /** Tells the listener of each loss from now on. */
   public void onLoss(NominationLossListener listener) {
     listeners.add(listener);
+  }
+
+  /** Sets the function from a pod's UID to the node to which it stays nominated until it is placed or deleted, if there is one. */
+  public void pinBy(Function<String, @Nullable String> nodes) {
+    pinnedNodes = nodes;
   }
 
   @Override
@@ -91,7 +100,9 @@ public final class Nominator implements PodNominator {
 
   /** Forgets the pod's nomination, if there is one, for the given reason. */
   public void deleteNominatedPodIfExists(PodInfo pod, NominationLoss loss) {
-    forget(pod.uid(), loss);
+    if (loss != NominationLoss.CLEARED || pinnedNodes.apply(pod.uid()) == null) {
+      forget(pod.uid(), loss);
+    }
   }
 
   @Override
@@ -109,7 +120,8 @@ public final class Nominator implements PodNominator {
     return nodeByPod.isEmpty();
   }
 
-  private void nominate(PodInfo pod, String node) {
+  private void nominate(PodInfo pod, String wanted) {
+    String node = requireNonNullElse(pinnedNodes.apply(pod.uid()), wanted);
     if (node.isEmpty() || !waiting.test(pod)) {
       forget(pod.uid(), NominationLoss.CLEARED);
       return;

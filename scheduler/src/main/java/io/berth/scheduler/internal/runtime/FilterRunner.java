@@ -5,10 +5,12 @@ import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.PodNominator;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +28,12 @@ final class FilterRunner {
   private final Active<FilterPlugin> active;
   private final PreFilterExtensionsRunner extensions;
   private final PodNominator nominator;
+  private final RoomFilter room;
   private final Meter meter;
   private final long[] evaluations;
 
-  FilterRunner(List<FilterPlugin> plugins, PreFilterExtensionsRunner extensions, PodNominator nominator, Meter meter) {
+  FilterRunner(List<FilterPlugin> plugins, PreFilterExtensionsRunner extensions, PodNominator nominator, RoomFilter room, Meter meter) {
+    this.room = room;
     this.names = ProfilePlugins.names(plugins);
     this.active = new Active<>(plugins.toArray(FilterPlugin[]::new), names);
     this.extensions = extensions;
@@ -44,6 +48,11 @@ final class FilterRunner {
 
   boolean hasNominatedPods(NodeInfo node) {
     return !nominator.isEmpty() && !nominator.nominatedPodsForNode(node.name()).isEmpty();
+  }
+
+  /** Returns whether a reclaim or a plan holds the node, or one of its domains, against the pod. */
+  boolean isHeld(CycleState state, PodInfo pod, NodeInfo node) {
+    return room.isActive() && (room.domainHold(state, pod, node) != null || !room.beyond(List.of(), pod, node).isEmpty());
   }
 
   /** The plugins that this state does not skip. */
@@ -100,45 +109,59 @@ final class FilterRunner {
 
   /**
    * Runs the plugins twice where pods of equal or higher priority are nominated to the node: with these pods, and if all pass, without
-   * them, since some filters (affinity) may pass only with pods that may never come.
+   * them, since some filters (affinity) may pass only with pods that may never come. The winners of reclaims and plans count
+   * whatever their priority.
    */
   Status runWithNominatedPods(
       Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
-    if (!nominator.isEmpty()) {
-      List<PodInfo> nominated = nominator.nominatedPodsForNode(node.name());
-      if (!nominated.isEmpty()) {
-        Status status = runBeside(nominated, selection, state, pod, node);
-        if (!status.isSuccess()) {
-          return status;
-        }
-      }
+    List<PodInfo> nominated = nominatedBeside(nominator, pod, node);
+    List<HeldRoom.Hold> holds = room.beyond(nominated, pod, node);
+    Status status = runBeside(nominated, holds, selection, state, pod, node);
+    if (status.isRejected() && !holds.isEmpty()) {
+      Status unheld = runBeside(nominated, List.of(), selection, state, pod, node);
+      unheld = unheld.isSuccess() ? run(selection, state, pod, node) : unheld;
+      return unheld.isSuccess() ? room.roomRejection(holds, pod, status) : unheld;
     }
-    return measured ? runMeasured(selection, state, pod, node) : run(selection, state, pod, node);
+    if (status.isSuccess()) {
+      status = measured ? runMeasured(selection, state, pod, node) : run(selection, state, pod, node);
+    }
+    HeldRoom.Hold domain = status.isSuccess() ? room.domainHold(state, pod, node) : null;
+    return domain == null ? status : room.domainRejection(domain, pod);
+  }
+
+  /** Returns the other pods of equal or higher priority that are nominated to the node. */
+  static List<PodInfo> nominatedBeside(PodNominator nominator, PodInfo pod, NodeInfo node) {
+    List<PodInfo> nominated = nominator.isEmpty() ? List.of() : nominator.nominatedPodsForNode(node.name());
+    return nominated.isEmpty()
+        ? nominated
+        : nominated.stream().filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid())).toList();
   }
 
   private Status runBeside(
-      List<PodInfo> nominated, Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node) {
-    CycleState stateBeside = null;
-    NodeInfo.Edit edit = null;
-    for (PodInfo other : nominated) {
-      if (other.priority() >= pod.priority() && !other.uid().equals(pod.uid())) {
-        if (edit == null || stateBeside == null) {
-          edit = node.edit();
-          stateBeside = state.copy();
-        }
-        edit.add(other);
-        Status status = extensions.addPod(stateBeside, pod, other, edit.view());
-        if (!status.isSuccess()) {
-          return status;
-        }
+      List<PodInfo> nominated,
+      List<HeldRoom.Hold> holds,
+      Active.Selection<FilterPlugin> selection,
+      CycleState state,
+      PodInfo pod,
+      NodeInfo node) {
+    if (nominated.isEmpty() && holds.isEmpty()) {
+      return Status.SUCCESS;
+    }
+    CycleState stateBeside = state.copy();
+    NodeInfo.Edit edit = node.edit();
+    for (PodInfo other : Stream.concat(nominated.stream(), holds.stream().map(HeldRoom.Hold::winner)).toList()) {
+      edit.add(other);
+      Status status = extensions.addPod(stateBeside, pod, other, edit.view());
+      if (!status.isSuccess()) {
+        return status;
       }
     }
-    return edit == null || stateBeside == null ? Status.SUCCESS : run(selection, stateBeside, pod, edit.view());
+    return run(selection, stateBeside, pod, edit.view());
   }
 
   /** What the plugins' answers depend on beside the node; {@code null} if one of them does not say, or fails to. */
   @Nullable Object signature(CycleState state, PodInfo pod) {
-    if (!extensions.areOf(names)) {
+    if (room.isActive() || !extensions.areOf(names)) {
       return null;
     }
     Active.Selection<FilterPlugin> selection = select(state);

@@ -35,7 +35,7 @@ public final class NodeFilter {
 
   /** Same as {@link #test(NodeInfo)}, but uses and fills the cache, which has observed the node at this index. */
   public Status test(int index, NodeInfo node) {
-    if (cached == null) {
+    if (cached == null || runner.isHeld(state, pod, node)) {
       return test(node);
     }
     boolean allCached = uncached.plugins().length == 0;

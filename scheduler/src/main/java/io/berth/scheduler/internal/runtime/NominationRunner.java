@@ -8,6 +8,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +90,12 @@ public final class NominationRunner {
 
   void assumeVictim(PodInfo victim) {
     runAll(victimPlugins, "AssumeVictim", victim, plugin -> plugin.assumeVictim(victim));
+  }
+
+  List<String> unreleased(PodInfo victim) {
+    List<String> all = new ArrayList<>();
+    runAll(victimPlugins, "Unreleased", victim, plugin -> all.addAll(plugin.unreleased(victim)));
+    return all;
   }
 
   void forgetVictims(PodInfo pod, String nodeName, List<PodInfo> victims) {

@@ -7,6 +7,7 @@ import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -15,12 +16,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Asks every PreFilter and Filter plugin, where a cycle stops at the first objection; for explanations. Measures nothing. */
 public final class PluginByPlugin {
   private final ProfilePlugins plugins;
   private final PreFilterExtensionsRunner extensions;
   private final PodNominator nominator;
+  private final RoomFilter room;
 
   /** Asks these plugins. */
   public PluginByPlugin(ProfilePlugins plugins, RunnerServices quiet) {
@@ -28,6 +31,7 @@ public final class PluginByPlugin {
     this.extensions =
         new PreFilterExtensionsRunner(plugins.preFilter, new Meter(quiet.metrics(), quiet.timers(), ""));
     this.nominator = quiet.nominator();
+    this.room = quiet.room();
   }
 
   /** What each PreFilter plugin decides, by its name; the state is left as after a cycle's PreFilter. */
@@ -71,6 +75,10 @@ public final class PluginByPlugin {
       }
     }
     verdicts.remove(ResizeRunner.PLUGIN);
+    HeldRoom.Hold domain = room.domainHold(state, pod, node);
+    if (domain != null) {
+      verdicts.put(domain.request().plugin(), room.domainRejection(domain, pod));
+    }
     return verdicts;
   }
 
@@ -88,6 +96,10 @@ public final class PluginByPlugin {
   }
 
   private List<String> causes(FilterPlugin plugin, CycleState state, PodInfo pod, NodeInfo node) {
+    HeldRoom.Hold domain = room.domainHold(state, pod, node);
+    if (domain != null && domain.request().plugin().equals(plugin.name())) {
+      return List.of("the domain is held by the " + domain.request());
+    }
     if (ask(plugin, state, pod, node).isSuccess()) {
       return List.of("the pod would fit without the nominated pods " + nominated(pod, node).stream().map(PodInfo::key).toList());
     }
@@ -99,9 +111,8 @@ public final class PluginByPlugin {
   }
 
   private List<PodInfo> nominated(PodInfo pod, NodeInfo node) {
-    return nominator.nominatedPodsForNode(node.name()).stream()
-        .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()))
-        .toList();
+    List<PodInfo> nominated = FilterRunner.nominatedBeside(nominator, pod, node);
+    return Stream.concat(nominated.stream(), room.beyond(nominated, pod, node).stream().map(HeldRoom.Hold::winner)).toList();
   }
 
   private Status beside(List<PodInfo> nominated, FilterPlugin plugin, CycleState state, PodInfo pod, NodeInfo node) {

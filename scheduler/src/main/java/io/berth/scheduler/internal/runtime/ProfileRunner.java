@@ -54,7 +54,7 @@ public final class ProfileRunner implements PluginsRunner {
     this.meter = new Meter(services.metrics(), services.timers(), profile.schedulerName());
     this.preFilter = new PreFilterRunner(plugins.preFilter, meter);
     this.extensions = new PreFilterExtensionsRunner(plugins.preFilter, meter);
-    this.filter = new FilterRunner(plugins.filter, extensions, services.nominator(), meter);
+    this.filter = new FilterRunner(plugins.filter, extensions, services.nominator(), services.room(), meter);
     this.postFilter = new PostFilterRunner(plugins.postFilter, services.thread(), meter);
     this.preScore = new PreScoreRunner(plugins.preScore, meter);
     this.score = new ScoreRunner(plugins.score, plugins.scoreWeights, meter);
@@ -221,6 +221,11 @@ public final class ProfileRunner implements PluginsRunner {
   @Override
   public void runVictimExtensionsAssumeVictim(PodInfo victim) {
     nomination.assumeVictim(victim);
+  }
+
+  @Override
+  public List<String> unreleased(PodInfo victim) {
+    return nomination.unreleased(victim);
   }
 
   /** Returns the runner of the steps of a nomination. */

@@ -3,11 +3,13 @@ package io.berth.scheduler.internal.runtime;
 import io.berth.framework.PodNominator;
 import io.berth.framework.Timers;
 import io.berth.framework.metrics.SchedulerMetrics;
+import java.util.Set;
 
 /**
  * What the runners of all profiles share.
  *
  * @param nominator nominations
+ * @param room the room that is held beyond nominations
  * @param waitingPods pods in the permit phase
  * @param thread the scheduler's own thread
  * @param timers time
@@ -15,12 +17,13 @@ import io.berth.framework.metrics.SchedulerMetrics;
  */
 public record RunnerServices(
     PodNominator nominator,
+    RoomFilter room,
     WaitingPods waitingPods,
     SchedulingThread thread,
     Timers timers,
     SchedulerMetrics metrics) {
-  /** Returns a copy that reads other nominations. */
-  public RunnerServices withNominator(PodNominator other) {
-    return new RunnerServices(other, waitingPods, thread, timers, metrics);
+  /** Returns a copy for a trial, which reads other nominations and ignores the room of the pods with these UIDs. */
+  public RunnerServices inTrial(PodNominator remaining, Set<String> changedUids) {
+    return new RunnerServices(remaining, room.inTrial(changedUids), waitingPods, thread, timers, metrics);
   }
 }

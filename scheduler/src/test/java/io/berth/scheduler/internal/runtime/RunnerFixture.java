@@ -7,6 +7,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -21,6 +22,7 @@ import java.util.List;
 final class RunnerFixture {
   final FakeTimers time = new FakeTimers();
   final SchedulingThread thread = new SchedulingThread(time);
+  final RoomFilter room = new RoomFilter(new RoomTracker(name -> null, uid -> false).held(), () -> null);
   final Nominator nominator = new Nominator(pod -> true, new NodeChanges());
   final WaitingPods waitingPods = new WaitingPods(time, thread);
   final CycleState state = new CycleState();
@@ -40,7 +42,7 @@ final class RunnerFixture {
     return new ProfileRunner(
         profile,
         ProfilePlugins.load(profile, name -> noHandle()),
-        new RunnerServices(nominator, waitingPods, thread, time, SchedulerMetrics.NONE));
+        new RunnerServices(nominator, room, waitingPods, thread, time, SchedulerMetrics.NONE));
   }
 
   List<NodeInfo> nodes() {

@@ -1,13 +1,15 @@
-package io.berth.framework.disruption;
+package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodInPreBind;
 import io.berth.framework.WaitingPod;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
@@ -38,17 +40,44 @@ final class Evictor {
     this.plugin = plugin;
   }
 
-  /** To be called on the scheduler's own thread; completes on any. */
-  CompletionStage<Eviction> evict(PodInfo victim, PodInfo preemptor, String node) {
-    return evict(victim, preemptor, "preempting to accommodate a higher priority pod",
-        "Preempted by pod " + preemptor.uid() + " on node " + node);
+  /** Evicts one victim of a request. To be called on the scheduler's own thread; completes on any. */
+  CompletionStage<Eviction> evict(RoomRequest request, RoomRequest.Victim victim) {
+    PodInfo winner = request.placements().get(0).pod();
+    String cause = victim.cause().isPreemption() ? "preempting to accommodate a higher priority pod" : victim.message();
+    return request.respectsBudgets() && !isUnbound(victim.pod())
+        ? evictWithinBudgets(victim, winner)
+        : delete(victim.pod(), winner, cause, victim.message());
   }
 
-  /** Evicts with the given texts for the victim's condition and for its event. */
-  CompletionStage<Eviction> evict(PodInfo victim, PodInfo preemptor, String cause, String note) {
+  private boolean isUnbound(PodInfo victim) {
+    return handle.waitingPod(victim.uid()) != null || handle.podInPreBind(victim.uid()) != null;
+  }
+
+  private CompletionStage<Eviction> evictWithinBudgets(RoomRequest.Victim victim, PodInfo winner) {
+    return handle.writes().evict(ObjectRef.of(ResourceKind.PODS, victim.pod().pod()), null).thenApply(outcome -> {
+      if (outcome instanceof EvictionOutcome.Throttled throttled) {
+        return new Eviction.Refused("the API server asks to slow down", throttled.retryAfter(), true);
+      } else if (outcome instanceof EvictionOutcome.BlockedByBudget blocked) {
+        return new Eviction.Refused("a disruption budget refused the eviction: " + blocked.message(), Duration.ZERO, false);
+      } else if (outcome instanceof EvictionOutcome.Failed failed) {
+        return new Eviction.Refused(failed.message(), Duration.ZERO, false);
+      } else if (outcome instanceof EvictionOutcome.AlreadyGone) {
+        return new Eviction.AlreadyGone();
+      } else if (victim.cause().isPlan()) {
+        EventNote note = EventNote.normal("EvictedByPlan", "Evicting", victim.message(), victim.pod().schedulerName());
+        handle.eventRecorder().event(victim.pod(), null, note);
+      } else {
+        tell(victim.pod(), winner, victim.message());
+      }
+      return new Eviction.Accepted();
+    });
+  }
+
+  /** Deletes the victim, with the given texts for its condition and for its event. */
+  CompletionStage<Eviction> delete(PodInfo victim, PodInfo preemptor, String cause, String note) {
     PodInfo latest = handle.pod(victim.key());
     PodInfo known = latest != null && latest.uid().equals(victim.uid()) ? latest : victim;
-    CompletionStage<Eviction> takenBack = latest == known && !known.nodeName().isEmpty() ? null : takeBack(victim);
+    CompletionStage<Eviction> takenBack = latest != null && latest.uid().equals(victim.uid()) && !known.nodeName().isEmpty() ? null : takeBack(victim);
     if (takenBack != null) {
       tell(victim, preemptor, note + " (in kube-scheduler memory).");
       return takenBack;
@@ -117,7 +146,7 @@ final class Evictor {
 
   /** A conflict may mean that another pod has the name by now, or that others keep writing: the pod may still be there. */
   private static Eviction marked(WriteOutcome<Pod> outcome) {
-    return outcome instanceof WriteOutcome.Conflict ? new Eviction.Refused(outcome.describe(), Duration.ZERO) : eviction(outcome);
+    return outcome instanceof WriteOutcome.Conflict ? new Eviction.Refused(outcome.describe(), Duration.ZERO, false) : eviction(outcome);
   }
 
   /** The reference has a UID, so that a conflict means that another pod has the name by now. */
@@ -129,7 +158,7 @@ final class Evictor {
       return new Eviction.AlreadyGone();
     }
     Duration retryAfter = outcome instanceof WriteOutcome.Throttled<Pod> throttled ? throttled.retryAfter() : Duration.ZERO;
-    return new Eviction.Refused(outcome.describe(), retryAfter);
+    return new Eviction.Refused(outcome.describe(), retryAfter, outcome instanceof WriteOutcome.Throttled);
   }
 
   private void tell(PodInfo victim, PodInfo preemptor, String note) {

@@ -1,4 +1,4 @@
-package io.berth.framework.disruption;
+package io.berth.framework.disruption.internal;
 
 import java.time.Duration;
 
@@ -17,6 +17,7 @@ sealed interface Eviction {
    * It stays.
    *
    * @param retryAfter how long the cluster wants to be left alone; zero when it did not say
+   * @param throttled whether the cluster only asked to slow down
    */
-  record Refused(String message, Duration retryAfter) implements Eviction {}
+  record Refused(String message, Duration retryAfter, boolean throttled) implements Eviction {}
 }

@@ -1,0 +1,109 @@
+package io.berth.framework.disruption;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one service that makes room. Preemption, resizes, reclaims and plans each have their own search. All ask this service which pods
+ * may be evicted, and hand it their result. It nominates the winners, evicts the victims, and holds the room until the winners are bound.
+ *
+ * <pre>
+ *  open
+ *   │ the room is held, and the winners are nominated
+ *   ▼
+ *  EVICTING ─────┐ an eviction fails for good, or shows no effect for 30 s
+ *   │ every eviction is accepted
+ *   ▼            │
+ *  RELEASING ────┤ the winners are deleted, or the search gives up
+ *   │ the victims are gone, and their claims are deallocated
+ *   ▼            │
+ *  FREE ─────────┤ a preemptor loses its nomination or preempts again; a reclaim's winner is not placed for 30 s
+ *   │            │
+ *   ▼            ▼
+ *  BOUND      ABANDONED
+ * </pre>
+ *
+ * <p>Each arrow to {@code ABANDONED} can be taken from every open state, and winners that fit early lead to {@code BOUND} from each.
+ *
+ * <table>
+ *   <caption>What the cause decides</caption>
+ *   <tr><th></th><th>preemption, resize</th><th>reclaim</th><th>plan</th></tr>
+ *   <tr><th>victims leave</th><td>together, the last one last</td><td>together</td><td>one by one</td></tr>
+ *   <tr><th>after a failure</th><td>the pod searches again</td><td>five attempts</td><td>repeated only if throttled</td></tr>
+ *   <tr><th>node and devices are held against</th><td>equal and lower priorities</td><td colspan="2">all but system-critical pods</td></tr>
+ *   <tr><th>topology domains are held</th><td>no</td><td colspan="2">yes</td></tr>
+ *   <tr><th>time limits</th><td>none</td><td>as drawn</td><td>the plan's own</td></tr>
+ * </table>
+ *
+ * <p>For every cause, a group whose eviction has begun is evicted whole, and the queue plugins hold the winners' room in their queues.
+ * All state is in memory. Call the service on the scheduler's thread; only Berth implements it.
+ */
+public interface RoomService {
+  /** The outcome of {@link #open}. */
+  sealed interface Opening {
+    /** The room is held. */
+    record Opened(Reservation reservation) implements Opening {}
+
+    /**
+     * Nothing is held, and no pod is evicted.
+     *
+     * @param retryAt when the same request may pass, or {@code null} if time alone does not help
+     */
+    record Refused(Status status, @Nullable Instant retryAt) implements Opening {}
+  }
+
+  /** Returns the rules for the victims of one pod. */
+  VictimRules victimRules(EvictionCause cause, PodInfo preemptor);
+
+  /** Returns the rules for the victims of one pod, with the caller's own rules first. They replace the plugin of the same name. */
+  VictimRules victimRules(EvictionCause cause, PodInfo preemptor, PreemptionExtensions own);
+
+  /** Returns all reasons why a plan must not move a running pod, whichever pod gets its room. Empty if there is none. */
+  List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node);
+
+  /**
+   * Opens a reclaim or a plan, where {@link io.berth.framework.planning.Planning} is available. Evictions start in a later task. A
+   * winner's earlier preemption is abandoned. A PostFilter plugin that preempts uses a {@link PreemptionExecutor} instead.
+   *
+   * @param listener is called for this request only, after the other listeners
+   * @throws IllegalArgumentException if the cause is a preemption
+   */
+  Opening open(RoomRequest request, RoomListener listener);
+
+  /** Returns the open reservations, oldest first. */
+  List<Reservation> reservations();
+
+  /** Returns the reservation that holds room for this pod, or {@code null}. */
+  @Nullable Reservation reservationOf(PodInfo pod);
+
+  /** Returns the room that is held on a node, oldest first. It includes winners that are assumed and not bound yet. */
+  List<RoomRequest.Placement> placementsOn(String node);
+
+  /** Returns whether the pod was chosen as a victim and is expected to leave its node. */
+  boolean isVictim(PodInfo pod);
+
+  /** Returns whether the room of a nominated or reserving pod is held against another pod. */
+  boolean isHeldAgainst(PodInfo holder, PodInfo other);
+
+  /** Adds a listener for all requests. */
+  void addListener(RoomListener listener);
+
+  /** Returns the pod's controller as {@code Kind/namespace/name}, or {@code Pod/namespace/name} for a standalone pod. */
+  static String workloadOf(PodInfo pod) {
+    for (OwnerReference owner : requireNonNullElse(pod.pod().getMetadata().getOwnerReferences(), List.<OwnerReference>of())) {
+      if (Boolean.TRUE.equals(owner.getController())) {
+        return owner.getKind() + "/" + pod.namespace() + "/" + owner.getName();
+      }
+    }
+    return "Pod/" + pod.key();
+  }
+}

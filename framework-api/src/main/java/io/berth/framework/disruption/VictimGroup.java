@@ -1,0 +1,35 @@
+package io.berth.framework.disruption;
+
+import io.berth.framework.model.PodInfo;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Running pods that can only work together. The group may lose members down to its minimum, and then all or none.
+ *
+ * @param name identifies the group within the cluster
+ * @param members the members that have a node and are not leaving it, oldest first
+ * @param minimum the number of members that the group needs
+ */
+public record VictimGroup(String name, List<PodInfo> members, int minimum) {
+  /** Copies the list. */
+  public VictimGroup {
+    members = List.copyOf(members);
+  }
+
+  /** Returns how many members can leave without the others. */
+  public int surplus() {
+    return Math.max(0, members.size() - minimum);
+  }
+
+  /** Returns whether the pod is one of the youngest members, which the group has beyond its minimum. */
+  public boolean isElastic(PodInfo pod) {
+    return members.stream().skip(minimum).anyMatch(member -> member.uid().equals(pod.uid()));
+  }
+
+  /** Returns the member alone, or with all remaining members if the group would fall below its minimum after the earlier victims. */
+  public List<PodInfo> leavingWith(PodInfo member, Predicate<PodInfo> earlierVictims) {
+    List<PodInfo> rest = members.stream().filter(earlierVictims.negate()).toList();
+    return rest.size() > minimum ? List.of(member) : rest;
+  }
+}

@@ -1,0 +1,35 @@
+package io.berth.framework.disruption;
+
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to "may this pod be evicted, for this preemptor and this cause?". It combines all {@link PreemptionExtensions} of the
+ * preemptor's profile, and the first refusal decides. A search adds only what defines it, such as the lower priority of a preemption.
+ *
+ * <p>Valid for one decision, on the scheduler's thread. A plugin's exception is passed on.
+ *
+ * @see RoomService#victimRules
+ */
+public interface VictimRules {
+  /** The reason with which a queue refuses to give up a non-preemptible pod. A plan may be told to move such pods. */
+  String NON_PREEMPTIBLE = "pods are non-preemptible";
+
+  /** Returns whether the preemptor may cause evictions now. */
+  PreemptionEligibility mayPreempt();
+
+  /** Returns whether the rules allow this pod as a victim. The caller must also observe the pod's {@linkplain #groupOf group}. */
+  PreemptionEligibility mayEvict(PodInfo victim, NodeInfo node);
+
+  /** Returns the group of a running pod, or {@code null} if the pod can leave by itself. */
+  @Nullable VictimGroup groupOf(PodInfo pod);
+
+  /** Returns whether {@link #mayEvict} allows every pod, so that a search may cache its results. */
+  boolean allowsAll();
+
+  /** Returns the plugins that have refused something so far. Their events may change the answer. */
+  Set<String> refusedBy();
+}

@@ -1,0 +1,168 @@
+package io.berth.framework.disruption.internal;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.metrics.Counter;
+import io.berth.framework.model.PodInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops reclaims and plans that keep evicting one workload without a lasting gain. A request has no lasting gain if it is abandoned after
+ * an eviction, or if one of its winners is evicted within ten minutes. Requests that were open at the same time count as one round.
+ */
+final class Brake implements RoomListener {
+  private static final Logger LOG = LoggerFactory.getLogger(Brake.class);
+  private static final int ROUNDS = 3;
+  private static final Duration LASTING = Duration.ofMinutes(10);
+  private static final Duration MEMORY = Duration.ofHours(1);
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(10);
+  private static final int DOUBLINGS = 7;
+  private static final int REMEMBERED = 10_000;
+  private static final PreemptionEligibility BRAKED =
+      PreemptionEligibility.notEligible("workloads were evicted repeatedly without a lasting gain");
+
+  private final RoomTracker room;
+  private final Map<String, Workload> workloads = RoomTracker.boundedMap(REMEMBERED);
+  private final Map<String, Attempt> byWinner = RoomTracker.boundedMap(REMEMBERED);
+  private final Map<Reservation, Attempt> open = new HashMap<>();
+  private final Set<String> braked = new HashSet<>();
+
+  private static final class Attempt {
+    final Instant opened;
+    final Map<String, PodInfo> victimsByWorkload = new LinkedHashMap<>();
+    Instant boundAt = Instant.MAX;
+    @Nullable Instant failedAt;
+
+    Attempt(Instant opened) {
+      this.opened = opened;
+    }
+  }
+
+  private static final class Workload {
+    final Deque<Attempt> attempts = new ArrayDeque<>();
+    int brakings;
+  }
+
+  Brake(RoomTracker room) {
+    this.room = room;
+  }
+
+  PreemptionEligibility mayEvict(PodInfo pod) {
+    return !braked.isEmpty() && braked.contains(RoomService.workloadOf(pod)) ? BRAKED : PreemptionEligibility.ELIGIBLE;
+  }
+
+  @Override
+  public void opened(Reservation reservation) {
+    if (!reservation.request().cause().isPreemption()) {
+      counter();
+      open.put(reservation, new Attempt(reservation.since()));
+    }
+  }
+
+  private Counter counter() {
+    return room.handle().metrics().counter(
+        "berth_eviction_brakes_total", "Times that reclaims and plans stopped evicting a workload, because they had no lasting gain.");
+  }
+
+  /** Does not count the reservation: it ends because its winner was deleted. */
+  void excuse(Reservation reservation) {
+    open.remove(reservation);
+  }
+
+  @Override
+  public void evicted(Reservation reservation, RoomRequest.Victim victim) {
+    Instant now = room.handle().timers().now();
+    Attempt attempt = open.get(reservation);
+    String workload = RoomService.workloadOf(victim.pod());
+    if (attempt != null && attempt.victimsByWorkload.putIfAbsent(workload, victim.pod()) == null) {
+      Deque<Attempt> attempts = workloads.computeIfAbsent(workload, key -> new Workload()).attempts;
+      attempts.add(attempt);
+      while (attempts.element().opened.plus(MEMORY).isBefore(attempt.opened)) {
+        attempts.remove();
+      }
+    }
+    Attempt undone = byWinner.remove(victim.pod().uid());
+    if (undone != null && victim.cause() != EvictionCause.PLAN_MOVE && undone.boundAt.plus(LASTING).isAfter(now)) {
+      failed(undone, now);
+    }
+  }
+
+  @Override
+  public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
+    Attempt attempt = open.get(reservation);
+    if (attempt != null && bound) {
+      attempt.boundAt = room.handle().timers().now();
+      byWinner.put(placement.pod().uid(), attempt);
+    }
+  }
+
+  @Override
+  public void ended(Reservation reservation) {
+    Attempt attempt = open.remove(reservation);
+    if (attempt != null && reservation.state() == Reservation.State.ABANDONED) {
+      failed(attempt, room.handle().timers().now());
+    }
+  }
+
+  private void failed(Attempt attempt, Instant now) {
+    if (attempt.failedAt == null) {
+      attempt.failedAt = now;
+      attempt.victimsByWorkload.forEach((name, victim) -> {
+        Workload workload = workloads.get(name);
+        if (workload != null && roundsInVain(workload, now) >= ROUNDS && braked.add(name)) {
+          apply(name, workload, victim);
+        }
+      });
+    }
+  }
+
+  /** Counts the rounds since the last lasting gain. A gain that may yet last means that there is no loop so far. */
+  private static int roundsInVain(Workload workload, Instant now) {
+    int rounds = 0;
+    boolean undecided = false;
+    Instant roundEnd = Instant.MIN;
+    for (Attempt attempt : workload.attempts) {
+      if (attempt.failedAt == null) {
+        undecided = attempt.opened.plus(LASTING).isAfter(now) && (undecided || rounds > 0);
+        rounds = attempt.opened.plus(LASTING).isAfter(now) ? rounds : 0;
+      } else if (!attempt.opened.isBefore(roundEnd)) {
+        rounds++;
+        roundEnd = attempt.failedAt;
+      }
+    }
+    return undecided ? 0 : rounds;
+  }
+
+  private void apply(String name, Workload workload, PodInfo victim) {
+    Handle handle = room.handle();
+    Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(workload.brakings++, DOUBLINGS));
+    workload.attempts.clear();
+    String message = "reclaims and plans evicted pods of " + name + " " + ROUNDS + " times without a lasting gain, and leave it alone for "
+        + pause.toMinutes() + " minutes";
+    LOG.warn("{}", message);
+    counter().increment();
+    handle.eventRecorder().event(victim, null, EventNote.warning("EvictionsStopped", "Evicting", message, victim.schedulerName()));
+    room.notify(listener -> listener.brakeApplied(name, handle.timers().now().plus(pause)));
+    handle.timers().schedule(pause, () -> handle.schedulingExecutor().execute(() -> {
+      braked.remove(name);
+      room.notify(listener -> listener.brakeReleased(name));
+    }));
+  }
+}

@@ -1,0 +1,47 @@
+package io.berth.framework.disruption.internal;
+
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The groups of running pods, as plugins report them. Each group is read once, so this is valid for one decision. */
+final class Groups {
+  private final List<PreemptionExtensions> plugins;
+  private final Map<String, VictimGroup> byMember = new HashMap<>();
+
+  Groups(List<PreemptionExtensions> plugins) {
+    this.plugins = plugins;
+  }
+
+  /** Returns the group of the first plugin that lists the pod as a member, or {@code null}. */
+  @Nullable VictimGroup of(PodInfo pod) {
+    for (int i = 0; i < plugins.size() && !byMember.containsKey(pod.uid()); i++) {
+      VictimGroup group = plugins.get(i).groupOf(pod);
+      if (group != null) {
+        group.members().forEach(member -> byMember.putIfAbsent(member.uid(), group));
+      }
+    }
+    return byMember.get(pod.uid());
+  }
+
+  /** Splits victims into the units that leave together: all victims of a group that falls below its minimum, and single pods. */
+  List<List<RoomRequest.Victim>> units(List<RoomRequest.Victim> victims) {
+    Map<String, Integer> losses = new HashMap<>();
+    victims.forEach(victim -> Optional.ofNullable(of(victim.pod())).ifPresent(group -> losses.merge(group.name(), 1, Integer::sum)));
+    Map<String, List<RoomRequest.Victim>> units = new LinkedHashMap<>();
+    for (RoomRequest.Victim victim : victims) {
+      VictimGroup group = of(victim.pod());
+      boolean whole = group != null && losses.getOrDefault(group.name(), 0) > group.surplus();
+      units.computeIfAbsent(group != null && whole ? group.name() : victim.pod().uid(), key -> new ArrayList<>()).add(victim);
+    }
+    return List.copyOf(units.values());
+  }
+}

@@ -1,0 +1,394 @@
+package io.berth.framework.disruption.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.Timers;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.model.ResizeEvaluation;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.annotations.State;
+
+/** The transitions of one reservation, as {@link RoomService} draws them. Most states are derived from the pods as the watch shows them. */
+final class OpenReservation implements Reservation {
+  /** How long a victim may take to begin terminating or overrun its grace period, and how long free room waits for a reclaim's winner. */
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** How long a reclaim waits for the claims of victims that are gone. */
+  private static final Duration CLAIM_PATIENCE = Duration.ofMinutes(4);
+
+  private final RoomTracker room;
+  private final RoomRequest request;
+  private final RoomListener listener;
+  private final Handle handle;
+  private final Instant since;
+  private final Map<String, Slot> slots = new LinkedHashMap<>();
+  /** The victims, and other pods that are leaving the winners' nodes, by UID. Spared pods are removed. */
+  private final Map<String, PodInfo> leaving = new LinkedHashMap<>();
+  private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
+  final EvictionRun run;
+  /** The position in the order of opening. */
+  final long number;
+  private @Nullable State end;
+  private String reason = "";
+  private boolean reviewPosted;
+  private @Nullable Instant victimsGoneAt;
+  private @Nullable Instant freeAt;
+  private Timers.@Nullable Timer alarm;
+
+  /** The room of one winner. */
+  static final class Slot {
+    final OpenReservation reservation;
+    final RoomRequest.Placement placement;
+    /** Whether the nomination is kept whatever the pod's cycles or its status say. */
+    boolean pinned;
+    /** Whether the winner was assumed since its nomination, which ended the hold on its devices. */
+    boolean wasAssumed;
+    /** Whether a cycle of the winner has ended since the request was opened. */
+    boolean attempted;
+
+    Slot(OpenReservation reservation, RoomRequest.Placement placement) {
+      this.reservation = reservation;
+      this.placement = placement;
+    }
+
+    PodInfo pod() {
+      return placement.pod();
+    }
+
+    boolean isResize() {
+      return !pod().nodeName().isEmpty();
+    }
+  }
+
+  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle) {
+    this.room = room;
+    this.request = request;
+    this.listener = listener;
+    this.handle = handle;
+    this.number = room.nextNumber++;
+    this.since = handle.timers().now();
+    request.placements().forEach(placement -> slots.put(placement.pod().uid(), new Slot(this, placement)));
+    request.victims().forEach(victim -> leaving.put(victim.pod().uid(), victim.pod()));
+    List<RoomRequest.Victim> running = request.victims().stream().filter(victim -> !victim.pod().terminating()).toList();
+    run = new EvictionRun(this, handle, new Groups(handle.runner().preemptionExtensions()).units(running));
+  }
+
+  /** Returns whether the room is held against all priorities, and the nominations are pinned. */
+  boolean isExclusive() {
+    return !request.cause().isPreemption();
+  }
+
+  Collection<Slot> slots() {
+    return List.copyOf(slots.values());
+  }
+
+  Collection<PodInfo> leaving() {
+    return leaving.values();
+  }
+
+  void alsoAwait(PodInfo pod) {
+    leaving.putIfAbsent(pod.uid(), pod);
+  }
+
+  /** Remembers a pod that only this reservation keeps off a node, to retry it when room is released. */
+  void exclude(PodInfo pod) {
+    excluded.put(pod.uid(), pod);
+  }
+
+  void notify(Consumer<RoomListener> call) {
+    room.notify(call);
+    call.accept(listener);
+  }
+
+  @Override
+  public RoomRequest request() {
+    return request;
+  }
+
+  @Override
+  public Instant since() {
+    return since;
+  }
+
+  boolean isOpen() {
+    return end == null;
+  }
+
+  /** Returns whether further evictions serve a winner. A plan goes on for the sake of its order. */
+  boolean needsRoom() {
+    return isOpen() && (request.cause().isPlan() || slots.values().stream().anyMatch(this::isWaiting));
+  }
+
+  private boolean isWaiting(Slot slot) {
+    return slot.isResize() || !room.isPlaced(slot.pod());
+  }
+
+  @Override
+  public State state() {
+    if (end != null) {
+      return end;
+    }
+    if (!run.isOver()) {
+      return State.EVICTING;
+    }
+    return awaited().isEmpty() ? State.FREE : State.RELEASING;
+  }
+
+  @Override
+  public String reason() {
+    return reason;
+  }
+
+  @Override
+  public List<RoomRequest.Placement> placements() {
+    return slots.values().stream().map(slot -> slot.placement).toList();
+  }
+
+  @Override
+  public List<String> awaited() {
+    List<String> pods = present().map(pod -> "pod " + pod.key()).toList();
+    return !pods.isEmpty() ? pods : leaving.values().stream().flatMap(pod -> handle.runner().unreleased(pod).stream()).distinct().toList();
+  }
+
+  /** Returns the leaving pods that still have their node. Only a plan, which has its own time limit, waits for one that is overdue. */
+  private Stream<PodInfo> present() {
+    Instant now = handle.timers().now();
+    return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
+        .filter(pod -> !pod.nodeName().isEmpty() || room.isVictim(pod))
+        .filter(pod -> request.cause().isPlan() || overdueAt(pod).isAfter(now));
+  }
+
+  private static Instant overdueAt(PodInfo pod) {
+    try {
+      return pod.terminating() ? Instant.parse(pod.pod().getMetadata().getDeletionTimestamp()).plus(PATIENCE) : Instant.MAX;
+    } catch (DateTimeParseException e) {
+      return Instant.MAX;
+    }
+  }
+
+  @Override
+  public void handOver(PodInfo from, PodInfo to, boolean standIn) {
+    Slot old = slots.get(from.uid());
+    if (old != null) {
+      var slot = new Slot(this, new RoomRequest.Placement(to, old.placement.node(), standIn));
+      room.supersede(to);
+      remove(old, "");
+      slots.put(to.uid(), slot);
+      room.index(slot);
+      notify(each -> each.held(this, slot.placement));
+    }
+  }
+
+  @Override
+  public Status nominate(PodInfo winner) {
+    Slot slot = slots.get(winner.uid());
+    PodInfo pod = RoomTracker.latest(handle, winner);
+    if (slot == null || pod == null || pod.terminating() || room.isPlaced(pod)) {
+      return Status.SUCCESS;
+    }
+    slot.pinned = false;
+    Status status = handle.planning().nominate(pod, slot.placement.node(), leavingFrom(slot));
+    slot.pinned = status.isSuccess();
+    slot.wasAssumed = false;
+    return status;
+  }
+
+  private List<PodInfo> leavingFrom(Slot slot) {
+    return leaving.values().stream().filter(pod -> pod.nodeName().equals(slot.placement.node())).toList();
+  }
+
+  @Override
+  public void withdrawNomination(PodInfo winner) {
+    Slot slot = slots.get(winner.uid());
+    if (slot != null) {
+      withdraw(slot);
+    }
+  }
+
+  private void withdraw(Slot slot) {
+    slot.pinned = false;
+    if (isExclusive() && !slot.placement.standIn() && !slot.isResize()) {
+      List<PodInfo> staying = leavingFrom(slot).stream().filter(pod -> !room.hasLeft(pod)).toList();
+      handle.planning().withdraw(slot.pod(), slot.placement.node(), staying);
+    }
+  }
+
+  @Override
+  public void release(PodInfo winner, String why) {
+    Slot slot = slots.get(winner.uid());
+    if (slot != null) {
+      reason = why;
+      remove(slot, "");
+      endIfEmpty();
+    }
+  }
+
+  @Override
+  public void abandon(String why) {
+    if (isOpen()) {
+      reason = why;
+      end = State.ABANDONED;
+      slots().forEach(slot -> remove(slot, ""));
+      ended();
+    }
+  }
+
+  private void remove(Slot slot, String boundTo) {
+    slots.remove(slot.pod().uid());
+    room.unindex(slot);
+    if (boundTo.isEmpty() || !run.isOver()) {
+      withdraw(slot);
+    }
+    notify(each -> each.released(this, slot.placement, !boundTo.isEmpty()));
+    if (!excluded.isEmpty()) {
+      List<PodInfo> retried = List.copyOf(excluded.values());
+      excluded.clear();
+      handle.schedulingExecutor().execute(() -> handle.activator().activate(retried));
+    }
+  }
+
+  private void endIfEmpty() {
+    if (isOpen() && slots.isEmpty()) {
+      end = reason.isEmpty() ? State.BOUND : State.ABANDONED;
+      ended();
+    }
+  }
+
+  private void ended() {
+    setAlarm(Instant.MAX);
+    room.ended(this);
+    notify(each -> each.ended(this));
+  }
+
+  /** Records an eviction that succeeded. A bound victim of a reclaim or plan must show as terminating in time. */
+  void evicted(RoomRequest.Victim victim, Eviction outcome) {
+    PodInfo pod = victim.pod();
+    room.victims.evicted(pod, this, outcome instanceof Eviction.InMemory);
+    if (!(outcome instanceof Eviction.AlreadyGone)) {
+      notify(each -> each.evicted(this, victim));
+    }
+    if (isExclusive() && outcome instanceof Eviction.Accepted) {
+      room.victims.expectTermination(pod, this, () -> {
+        handle.runner().runNominationExtensionsVictimsSpared(request.placements().get(0).pod(), pod.nodeName(), List.of(pod));
+        spare(Map.of(victim, "its eviction showed no effect"));
+      });
+    }
+  }
+
+  /** Records the end of the run, with the victims that stay and the failure of each. The failure is empty if none was attempted. */
+  void evictionsOver(Map<RoomRequest.Victim, String> failures) {
+    spare(failures);
+    reviewLater();
+  }
+
+  private void spare(Map<RoomRequest.Victim, String> failures) {
+    failures.forEach((victim, failure) -> room.victims.remove(victim.pod(), this));
+    if (isExclusive()) {
+      failures.entrySet().stream().filter(failure -> !failure.getValue().isEmpty()).findFirst()
+          .ifPresent(failure -> abandon("pod " + failure.getKey().pod().key() + " could not be evicted: " + failure.getValue()));
+    }
+    List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
+    for (RoomRequest.Placement placement : request.placements()) {
+      if (!pods.isEmpty() && (isOpen() || !isExclusive()) && placement.pod().nodeName().isEmpty() && !placement.standIn()) {
+        handle.runner().runNominationExtensionsVictimsSpared(placement.pod(), placement.node(), pods);
+      }
+    }
+    pods.forEach(pod -> leaving.remove(pod.uid()));
+    failures.forEach((victim, failure) -> notify(each -> each.spared(this, victim, !failure.isEmpty())));
+  }
+
+  /** Reviews in a task of its own, because changes are reported while the queue or the cache is changing. */
+  void reviewLater() {
+    if (isOpen() && !reviewPosted) {
+      reviewPosted = true;
+      handle.schedulingExecutor().execute(this::review);
+    }
+  }
+
+  private void review() {
+    reviewPosted = false;
+    for (Slot slot : slots()) {
+      if (isOpen() && !slot.placement.standIn()) {
+        review(slot, RoomTracker.latest(handle, slot.pod()));
+      }
+    }
+    endIfEmpty();
+    if (isOpen() && request.cause() == EvictionCause.RECLAIM && !handle.planning().isClosed()) {
+      reviewDeadline(handle.timers().now());
+    }
+  }
+
+  private void review(Slot slot, @Nullable PodInfo pod) {
+    String node = slot.placement.node();
+    if (pod != null && (slot.isResize() ? !pod.terminating() && !ResizeEvaluation.isPending(pod) : !pod.nodeName().isEmpty())) {
+      remove(slot, pod.nodeName());
+    } else if (pod == null || pod.terminating()) {
+      if (!request.cause().isPlan()) { // a plan may give the room to another replacement
+        room.brake.excuse(this);
+        release(slot.pod(), "pod " + slot.pod().key() + " was deleted");
+      }
+    } else if (slot.attempted && isWaiting(slot)) {
+      slot.attempted = false;
+      if (slot.pinned && slot.wasAssumed && !handle.planning().isClosed()) {
+        nominate(pod);
+      } else if (!isExclusive() && (slot.isResize() ? state() == State.FREE : !node.equals(handle.nominator().nominatedNode(pod.uid())))) {
+        abandon("pod " + pod.key() + (slot.isResize() ? " still has no room" : " has lost its nomination"));
+      }
+    }
+  }
+
+  /** A winner must also wait for the victims of other reservations on its node, because their winners are counted beside it. */
+  private void reviewDeadline(Instant now) {
+    if (!run.isOver()) {
+      return;
+    }
+    Optional<Instant> overdue = present().map(OpenReservation::overdueAt).min(Comparator.naturalOrder());
+    if (overdue.isPresent()) {
+      setAlarm(overdue.get());
+      return;
+    }
+    victimsGoneAt = requireNonNullElse(victimsGoneAt, now);
+    boolean waits = slots.values().stream().flatMap(slot -> room.slotsOn(slot.placement.node()).stream())
+        .anyMatch(slot -> !slot.reservation.run.isOver() || slot.reservation.present().findAny().isPresent())
+        || (!awaited().isEmpty() && now.isBefore(victimsGoneAt.plus(CLAIM_PATIENCE)));
+    freeAt = waits ? null : requireNonNullElse(freeAt, now);
+    if (freeAt == null || !needsRoom()) {
+      setAlarm(needsRoom() ? now.plus(PATIENCE) : Instant.MAX);
+    } else if (now.isBefore(freeAt.plus(PATIENCE))) {
+      setAlarm(freeAt.plus(PATIENCE));
+    } else {
+      slots().stream().filter(this::isWaiting).forEach(slot -> release(slot.pod(), "pod " + slot.pod().key() + " was not placed in time"));
+    }
+  }
+
+  private void setAlarm(Instant time) {
+    if (alarm != null) {
+      alarm.cancel();
+    }
+    alarm = time.equals(Instant.MAX)
+        ? null
+        : handle.timers().schedule(Duration.between(handle.timers().now(), time), () -> handle.schedulingExecutor().execute(this::review));
+  }
+
+  @Override
+  public String toString() {
+    return request + " (" + state() + ")";
+  }
+}

@@ -1,0 +1,96 @@
+package io.berth.framework.disruption.internal;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The victim rules of one decision: those of the profile's plugins, then those of the service. */
+final class PluginRules implements VictimRules {
+  private static final PreemptionEligibility HAS_ROOM = PreemptionEligibility.notEligible("not eligible while room is held for the pod.");
+
+  private final RoomTracker room;
+  private final List<PreemptionExtensions> plugins;
+  private final String caller;
+  private final EvictionCause cause;
+  private final PodInfo preemptor;
+  private final List<Rule> rules = new ArrayList<>(0);
+  private final Groups groups;
+  private final Set<String> refusedBy = new TreeSet<>();
+
+  private record Rule(PreemptionExtensions plugin, VictimEligibility victims) {}
+
+  /** The caller is the plugin that asks, if it has rules of its own. A pod does not wait for that plugin's events. */
+  PluginRules(RoomTracker room, List<PreemptionExtensions> plugins, String caller, EvictionCause cause, PodInfo preemptor) {
+    this.room = room;
+    this.plugins = plugins;
+    this.caller = caller;
+    this.cause = cause;
+    this.preemptor = preemptor;
+    this.groups = new Groups(plugins);
+    for (PreemptionExtensions plugin : plugins) {
+      VictimEligibility victims = requireNonNull(plugin.victimsOf(preemptor, cause), () -> plugin.name() + ".victimsOf returned null");
+      if (victims != VictimEligibility.ALL) {
+        rules.add(new Rule(plugin, victims.forCause(cause)));
+      }
+    }
+  }
+
+  @Override
+  public PreemptionEligibility mayPreempt() {
+    for (PreemptionExtensions plugin : plugins) {
+      PreemptionEligibility answer = requireNonNull(plugin.mayPreempt(preemptor, cause), "a rule for preemptors returned null");
+      if (answer instanceof PreemptionEligibility.NotEligible not) {
+        return noted(plugin, not);
+      }
+    }
+    return room.isExclusive(preemptor) ? HAS_ROOM : PreemptionEligibility.ELIGIBLE;
+  }
+
+  @Override
+  public PreemptionEligibility mayEvict(PodInfo victim, NodeInfo node) {
+    for (Rule rule : rules) {
+      PreemptionEligibility answer =
+          requireNonNull(rule.victims.eligibleAsVictim(preemptor, victim, node), "a rule for victims returned null");
+      if (answer instanceof PreemptionEligibility.NotEligible not) {
+        return noted(rule.plugin, not);
+      }
+    }
+    return cause.isPreemption() ? PreemptionEligibility.ELIGIBLE : room.brake.mayEvict(victim);
+  }
+
+  private PreemptionEligibility noted(PreemptionExtensions plugin, PreemptionEligibility.NotEligible refusal) {
+    if (!plugin.name().equals(caller)) {
+      refusedBy.add(requireNonNullElse(refusal.plugin(), plugin.name()));
+    }
+    return refusal;
+  }
+
+  @Override
+  public @Nullable VictimGroup groupOf(PodInfo pod) {
+    return groups.of(pod);
+  }
+
+  @Override
+  public boolean allowsAll() {
+    return rules.isEmpty() && cause.isPreemption();
+  }
+
+  @Override
+  public Set<String> refusedBy() {
+    return Collections.unmodifiableSet(refusedBy);
+  }
+}

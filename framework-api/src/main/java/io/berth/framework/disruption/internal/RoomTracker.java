@@ -1,0 +1,383 @@
+package io.berth.framework.disruption.internal;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.Handle;
+import io.berth.framework.NominatingInfo;
+import io.berth.framework.NominationLoss;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.PodStatusPatch;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The open reservations of one scheduler, indexed by winner and by node. The engine reports changes of pods, and reads the holds. */
+public final class RoomTracker implements RoomService {
+  private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
+  private static final RoomListener NO_LISTENER = new RoomListener() {};
+
+  private final Function<String, Handle> profiles;
+  private final Predicate<String> placedUids;
+  private final Set<OpenReservation> open = new LinkedHashSet<>();
+  private final Map<String, OpenReservation.Slot> byWinner = new HashMap<>();
+  private final Map<String, List<OpenReservation.Slot>> byNode = new HashMap<>();
+  private final List<RoomListener> listeners = new CopyOnWriteArrayList<>();
+  private final LimitCheck limits = new LimitCheck(this);
+  private final Preemptors preemptors = new Preemptors();
+  private final HeldRoom held = new HeldRoom(this);
+  final Victims victims = new Victims(this::handle);
+  final Brake brake = new Brake(this);
+  long nextNumber;
+
+  /**
+   * Creates the service.
+   *
+   * @param profiles returns a handle of the profile with this scheduler name, or of any profile for another name
+   * @param placedUids whether the pod with this UID is assumed or bound
+   */
+  public RoomTracker(Function<String, Handle> profiles, Predicate<String> placedUids) {
+    this.profiles = profiles;
+    this.placedUids = placedUids;
+    listeners.add(brake);
+  }
+
+  /** Returns the service of the handle's scheduler, and creates one for a handle without an engine. */
+  public static RoomTracker of(Handle handle) {
+    return handle.shared(RoomTracker.class, () -> new RoomTracker(name -> handle, uid -> false));
+  }
+
+  /** Returns whether the pod's status shows that a scheduler has preempted it. */
+  public static boolean isMarked(PodInfo pod) {
+    return Evictor.isMarked(pod);
+  }
+
+  /** Returns the pod as the watch shows it now, or {@code null} if it is gone. */
+  static @Nullable PodInfo latest(Handle handle, PodInfo pod) {
+    PodInfo known = handle.pod(pod.key());
+    return known != null && known.uid().equals(pod.uid()) ? known : null;
+  }
+
+  static <V> Map<String, V> boundedMap(int size) {
+    return new LinkedHashMap<>() {
+      @Override
+      protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
+        return size() > size;
+      }
+    };
+  }
+
+  Handle handle() {
+    return profiles.apply("");
+  }
+
+  /** Returns the preemptors that wait for their evictions. */
+  public Preemptors preemptors() {
+    return preemptors;
+  }
+
+  /** Returns the room that Filter must keep beyond nominations. */
+  public HeldRoom held() {
+    return held;
+  }
+
+  private List<PreemptionExtensions> pluginsOf(PodInfo pod) {
+    return profiles.apply(pod.schedulerName()).runner().preemptionExtensions();
+  }
+
+  @Override
+  public VictimRules victimRules(EvictionCause cause, PodInfo preemptor) {
+    return new PluginRules(this, pluginsOf(preemptor), "", cause, preemptor);
+  }
+
+  @Override
+  public VictimRules victimRules(EvictionCause cause, PodInfo preemptor, PreemptionExtensions own) {
+    List<PreemptionExtensions> plugins = new ArrayList<>(List.of(own));
+    pluginsOf(preemptor).stream().filter(plugin -> !plugin.name().equals(own.name())).forEach(plugins::add);
+    return new PluginRules(this, plugins, own.name(), cause, preemptor);
+  }
+
+  @Override
+  public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
+    List<PreemptionExtensions> plugins = pluginsOf(pod);
+    List<PreemptionEligibility> answers = new ArrayList<>();
+    plugins.forEach(plugin -> answers.add(plugin.mayMove(pod, node)));
+    VictimGroup group = new Groups(plugins).of(pod);
+    if (group != null && !group.isElastic(pod)) {
+      answers.add(PreemptionEligibility.notEligible("pods are needed for the minimum of their group"));
+    }
+    answers.add(brake.mayEvict(pod));
+    return answers.stream().filter(PreemptionEligibility.NotEligible.class::isInstance).map(PreemptionEligibility.NotEligible.class::cast)
+        .toList();
+  }
+
+  @Override
+  public Opening open(RoomRequest request, RoomListener listener) {
+    if (request.cause().isPreemption()) {
+      throw new IllegalArgumentException("a " + request.cause() + " starts in PostFilter; use a PreemptionExecutor");
+    }
+    for (RoomRequest.Placement placement : request.placements()) {
+      if (isExclusive(placement.pod())) {
+        return new Opening.Refused(Status.unschedulable("room is already held for pod " + placement.pod().key()), null);
+      }
+    }
+    Opening.Refused refused = limits.refusal(request);
+    if (refused != null) {
+      return refused;
+    }
+    Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
+    var reservation = new OpenReservation(this, request, listener, handle);
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    if (request.cause() == EvictionCause.RECLAIM) {
+      request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
+          .flatMap(node -> node.pods().stream()).filter(pod -> pod.terminating() || isVictim(pod)).forEach(reservation::alsoAwait);
+    }
+    reservation.slots().forEach(slot -> supersede(slot.pod()));
+    reservation.slots().forEach(this::index);
+    Status nominated = nominateAll(reservation);
+    if (!nominated.isSuccess()) {
+      reservation.slots().forEach(this::unindex);
+      reservation.slots().forEach(slot -> reservation.withdrawNomination(slot.pod()));
+      return new Opening.Refused(nominated, null);
+    }
+    limits.opened(reservation);
+    start(handle, reservation, () -> {});
+    return new Opening.Opened(reservation);
+  }
+
+  /** The highest priority goes first, so that each winner sees the devices that are held for the others. */
+  private static Status nominateAll(OpenReservation reservation) {
+    return reservation.placements().stream().filter(placement -> !placement.standIn()).map(RoomRequest.Placement::pod)
+        .sorted(Comparator.comparingInt(PodInfo::priority).reversed()).map(reservation::nominate)
+        .filter(status -> !status.isSuccess()).findFirst().orElse(Status.SUCCESS);
+  }
+
+  /** Opens a preemption inside its pod's cycle. The cycle's result makes the nomination. */
+  public Status preempt(Handle handle, CycleState state, RoomRequest request) {
+    PodInfo pod = request.placements().get(0).pod();
+    String node = request.placements().get(0).node();
+    List<PodInfo> pods = request.victims().stream().map(RoomRequest.Victim::pod).toList();
+    if (isExclusive(pod)) {
+      return Status.unschedulable("room is already held for the pod");
+    }
+    if (pod.resizeDeferred()) { // it stays on its node, and is not nominated
+      handle.metrics().resizePreemptionVictims(pods.size());
+    } else {
+      Status status = handle.runner().runNominationExtensionsAddNominatedPod(state, pod, node, pods);
+      if (!status.isSuccess()) {
+        handle.runner().runNominationExtensionsVictimsSpared(pod, node, pods); // the plugins that did not fail have recorded the victims
+        return status;
+      }
+      handle.metrics().preemptionVictims(pods.size());
+    }
+    supersede(pod);
+    var reservation = new OpenReservation(this, request, NO_LISTENER, handle);
+    reservation.slots().forEach(this::index);
+    if (!reservation.run.isOver()) {
+      preemptors.begin(handle, reservation);
+    }
+    start(handle, reservation, () -> clearLowerNominations(handle, pod, node));
+    return Status.SUCCESS;
+  }
+
+  private void start(Handle handle, OpenReservation reservation, Runnable beforeEvictions) {
+    open.add(reservation);
+    for (PodInfo pod : reservation.leaving()) {
+      victims.add(pod, reservation);
+      if (pod.terminating()) {
+        handle.runner().runVictimExtensionsAssumeVictim(pod);
+      }
+    }
+    LOG.info("{}", reservation.request());
+    reservation.notify(listener -> listener.opened(reservation));
+    reservation.placements().forEach(placement -> reservation.notify(listener -> listener.held(reservation, placement)));
+    if (!reservation.run.isOver()) {
+      handle.schedulingExecutor().execute(() -> {
+        beforeEvictions.run();
+        reservation.run.nextWave();
+      });
+    } else if (reservation.isExclusive()) {
+      reservation.reviewLater();
+    }
+  }
+
+  /** Pods of lower priority may no longer fit beside the preemptor: they are tried elsewhere at once, not when the victims are gone. */
+  private void clearLowerNominations(Handle handle, PodInfo preemptor, String node) {
+    for (PodInfo nominated : handle.nominator().nominatedPodsForNode(node)) {
+      if (!isHeldAgainst(nominated, preemptor) && !nominated.uid().equals(preemptor.uid()) && pinnedNode(nominated.uid()) == null) {
+        handle.nominator().addNominatedPod(nominated, NominatingInfo.CLEAR);
+        handle.writes().patchPodStatus(ObjectRef.of(ResourceKind.PODS, nominated.pod()), new PodStatusPatch(List.of(), ""))
+            .whenComplete((outcome, thrown) -> {
+              if (thrown != null || !outcome.isDone()) {
+                Object cause = thrown == null ? outcome.describe() : thrown;
+                LOG.warn("the nomination of pod {} to node {} was not cleared: {}", nominated.key(), node, cause);
+              }
+            });
+      }
+    }
+  }
+
+  /** Evicts one victim without a reservation; see {@link PreemptionExecutor#evict}. */
+  public static CompletionStage<Optional<Duration>> evict(Handle handle, String plugin, PodInfo victim, PodInfo preemptor, String message) {
+    return new Evictor(handle, plugin).delete(victim, preemptor, message, message)
+        .exceptionally(thrown -> new Eviction.Refused(thrown.toString(), Duration.ZERO, false))
+        .thenApplyAsync(eviction -> {
+          if (eviction instanceof Eviction.Refused refused) {
+            LOG.warn("pod {} could not be evicted for pod {}: {}", victim.key(), preemptor.key(), refused.message());
+            return Optional.of(refused.retryAfter());
+          }
+          handle.runner().runVictimExtensionsAssumeVictim(victim);
+          return Optional.empty();
+        }, handle.schedulingExecutor());
+  }
+
+  void supersede(PodInfo pod) {
+    OpenReservation.Slot earlier = byWinner.get(pod.uid());
+    if (earlier != null) {
+      earlier.reservation.release(pod, "pod " + pod.key() + " has made another request");
+    }
+  }
+
+  void index(OpenReservation.Slot slot) {
+    byWinner.put(slot.pod().uid(), slot);
+    byNode.computeIfAbsent(slot.placement.node(), node -> new ArrayList<>()).add(slot);
+    held.add(slot);
+  }
+
+  void unindex(OpenReservation.Slot slot) {
+    byWinner.remove(slot.pod().uid(), slot);
+    byNode.computeIfPresent(slot.placement.node(), (node, slots) -> slots.remove(slot) && slots.isEmpty() ? null : slots);
+    held.remove(slot);
+  }
+
+  void ended(OpenReservation reservation) {
+    open.remove(reservation);
+    victims.ended(reservation);
+    if (reservation.state() == Reservation.State.ABANDONED) {
+      LOG.info("abandoned, because {}: {}", reservation.reason(), reservation.request());
+    }
+  }
+
+  void notify(Consumer<RoomListener> call) {
+    listeners.forEach(call);
+  }
+
+  boolean isPlaced(PodInfo pod) {
+    return placedUids.test(pod.uid());
+  }
+
+  /** Returns whether the victim's eviction has been accepted, or it is terminating or gone. */
+  boolean hasLeft(PodInfo pod) {
+    PodInfo latest = latest(handle(), pod);
+    return latest == null || latest.terminating() || victims.isEvicted(pod);
+  }
+
+  /** Returns whether a reclaim or a plan holds room for the pod. */
+  boolean isExclusive(PodInfo pod) {
+    OpenReservation.Slot slot = slotOf(pod);
+    return slot != null && slot.reservation.isExclusive();
+  }
+
+  OpenReservation.@Nullable Slot slotOf(PodInfo pod) {
+    return byWinner.get(pod.uid());
+  }
+
+  List<OpenReservation.Slot> slotsOn(String node) {
+    return byNode.getOrDefault(node, List.of());
+  }
+
+  @Override
+  public List<Reservation> reservations() {
+    return List.copyOf(open);
+  }
+
+  @Override
+  public @Nullable Reservation reservationOf(PodInfo pod) {
+    OpenReservation.Slot slot = slotOf(pod);
+    return slot == null ? null : slot.reservation;
+  }
+
+  @Override
+  public List<RoomRequest.Placement> placementsOn(String node) {
+    return slotsOn(node).stream().map(slot -> slot.placement).toList();
+  }
+
+  @Override
+  public boolean isVictim(PodInfo pod) {
+    return victims.contains(pod);
+  }
+
+  @Override
+  public boolean isHeldAgainst(PodInfo holder, PodInfo other) {
+    OpenReservation.Slot slot = slotOf(holder);
+    return !holder.uid().equals(other.uid())
+        && (holder.priority() >= other.priority() || (slot != null && held.excludes(slot, other, false)));
+  }
+
+  @Override
+  public void addListener(RoomListener listener) {
+    listeners.add(listener);
+  }
+
+  /** Returns the node to which the pod stays nominated whatever its cycles or its status say, or {@code null}. */
+  public @Nullable String pinnedNode(String podUid) {
+    OpenReservation.Slot slot = byWinner.get(podUid);
+    return slot != null && slot.pinned ? slot.placement.node() : null;
+  }
+
+  /** Reports that the watch has shown a change or the deletion of a pod. */
+  public void podChanged(PodInfo pod) {
+    victims.podChanged(pod);
+    OpenReservation.Slot slot = slotOf(pod);
+    if (slot != null) {
+      slot.reservation.reviewLater();
+    }
+  }
+
+  /** Reports that a pod has lost its nomination. */
+  public void nominationLost(PodInfo pod, NominationLoss loss) {
+    OpenReservation.Slot slot = slotOf(pod);
+    if (slot != null && loss == NominationLoss.BOUND) {
+      slot.wasAssumed = true;
+    } else {
+      attemptFailed(pod);
+    }
+  }
+
+  /** Reports that an attempt has left the pod without a node, or without room for its resize. */
+  public void attemptFailed(PodInfo pod) {
+    OpenReservation.Slot slot = slotOf(pod);
+    if (slot != null) {
+      slot.attempted = true;
+      slot.reservation.reviewLater();
+    }
+  }
+}

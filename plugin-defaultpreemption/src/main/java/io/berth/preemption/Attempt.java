@@ -1,0 +1,145 @@
+package io.berth.preemption;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.Snapshot;
+import io.berth.framework.VictimOrder;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** One attempt of a pod to preempt: which pods it may evict from a node, and in which units. */
+final class Attempt {
+  private static final String NO_GROUP = "";
+
+  final PodInfo preemptor;
+  final VictimRules rules;
+  private final PreemptionEvaluator.PossibleVictims possible;
+  private final VictimOrder order;
+  private final Snapshot snapshot;
+  private final Map<String, Boolean> mayLeaveWhole = new HashMap<>(0);
+  private boolean sawGroups;
+
+  /**
+   * Pods that are spared or evicted together: one pod, or the core of a group, which is all that remains beside the elastic members on the
+   * node. The elastic members go whenever their core does.
+   *
+   * @param pods the most important first
+   * @param onNode those of the pods that are on the node that is tried
+   */
+  record Unit(List<PodInfo> pods, List<PodInfo> onNode, String group, boolean isCore) {
+    static Unit of(PodInfo pod, String group) {
+      List<PodInfo> alone = List.of(pod);
+      return new Unit(alone, alone, group, false);
+    }
+  }
+
+  Attempt(PodInfo preemptor, VictimRules rules, PreemptionEvaluator.PossibleVictims possible, VictimOrder order, Snapshot snapshot) {
+    this.preemptor = preemptor;
+    this.rules = rules;
+    this.possible = possible;
+    this.order = order;
+    this.snapshot = snapshot;
+  }
+
+  /** Returns whether the victims depend on priorities alone, so that dry runs can be cached. */
+  boolean isUpstream() {
+    return rules.allowsAll() && order.equals(VictimOrder.UPSTREAM) && possible.equals(PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY);
+  }
+
+  /** Returns whether the node of the last call of {@link #units} has a member of a group. */
+  boolean sawGroups() {
+    return sawGroups;
+  }
+
+  List<PodInfo> possibleVictims(NodeInfo node) {
+    return possible.on(preemptor, node);
+  }
+
+  /** Returns what may be evicted from the node, and adds the reasons of refusals to the set. */
+  List<Unit> units(NodeInfo node, Set<String> vetoes) {
+    List<Unit> units = new ArrayList<>();
+    Map<String, List<PodInfo>> members = new LinkedHashMap<>(0);
+    for (PodInfo pod : possibleVictims(node)) {
+      if (!pod.uid().equals(preemptor.uid()) && isAllowed(pod, node, vetoes)) {
+        VictimGroup group = rules.groupOf(pod);
+        if (group == null) {
+          units.add(Unit.of(pod, NO_GROUP));
+        } else {
+          members.computeIfAbsent(group.name(), name -> new ArrayList<>()).add(pod);
+        }
+      }
+    }
+    sawGroups = !members.isEmpty();
+    members.values().forEach(pods -> addGroup(pods, units, vetoes));
+    return units;
+  }
+
+  private boolean isAllowed(PodInfo pod, NodeInfo node, Set<String> vetoes) {
+    if (rules.mayEvict(pod, node) instanceof PreemptionEligibility.NotEligible not) {
+      vetoes.add(not.reason());
+      return false;
+    }
+    return true;
+  }
+
+  /** The group's surplus is taken from its least important members on the node. */
+  private void addGroup(List<PodInfo> here, List<Unit> units, Set<String> vetoes) {
+    VictimGroup group = requireNonNull(rules.groupOf(here.get(0)));
+    here.sort(this::compareImportance);
+    int needed = Math.max(0, here.size() - group.surplus());
+    List<PodInfo> elastic = here.subList(needed, here.size());
+    elastic.forEach(pod -> units.add(Unit.of(pod, group.name())));
+    if (needed == 0) {
+      return;
+    }
+    if (mayLeaveWhole.computeIfAbsent(group.name(), name -> group.members().stream().allMatch(this::isVictimOnItsNode))) {
+      Set<String> apart = elastic.stream().map(PodInfo::uid).collect(Collectors.toSet());
+      List<PodInfo> core = group.members().stream().filter(pod -> !apart.contains(pod.uid())).sorted(this::compareImportance).toList();
+      units.add(new Unit(core, here.subList(0, needed), group.name(), true));
+    } else {
+      vetoes.add("a group cannot be evicted as a whole");
+    }
+  }
+
+  private boolean isVictimOnItsNode(PodInfo member) {
+    NodeInfo node = snapshot.node(member.nodeName());
+    return node != null
+        && !member.uid().equals(preemptor.uid())
+        && possibleVictims(node).stream().anyMatch(pod -> pod.uid().equals(member.uid()))
+        && rules.mayEvict(member, node) instanceof PreemptionEligibility.Eligible;
+  }
+
+  /** Moves each core before the first elastic member of its group, so that the core's fate is known first. */
+  static void putCoresBeforeTheirMembers(List<Unit> units) {
+    for (int i = 0; i < units.size(); i++) {
+      Unit core = units.get(i);
+      if (core.isCore) {
+        int first = 0;
+        while (!units.get(first).group.equals(core.group)) {
+          first++;
+        }
+        Collections.rotate(units.subList(first, i + 1), 1);
+      }
+    }
+  }
+
+  int compareImportance(Unit a, Unit b) {
+    return compareImportance(a.pods.get(0), b.pods.get(0));
+  }
+
+  int compareImportance(PodInfo a, PodInfo b) {
+    int byOrder = order.compare(a, b);
+    return byOrder != 0 ? byOrder : a.uid().compareTo(b.uid());
+  }
+}
