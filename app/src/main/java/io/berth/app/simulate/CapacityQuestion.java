@@ -2,6 +2,7 @@ package io.berth.app.simulate;
 
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problems;
+import java.util.List;
 import java.util.Map;
 
 /** A question that is answered by changing a settled simulation and letting its controllers and its scheduler react. */
@@ -15,6 +16,11 @@ interface CapacityQuestion {
    * @param fields the same facts for programs
    */
   record Answer(String headline, String details, Map<String, Object> fields) {
+
+    /** Returns the answer with the loops that its simulations have run into. */
+    Answer with(List<Loop> loops) {
+      return new Answer(headline, Loop.section(loops) + details, Loop.addTo(fields, loops));
+    }
 
     String text() {
       return (Printable.line(headline) + "\n\n" + details).stripTrailing() + "\n";

@@ -16,12 +16,21 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.File;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The input of a {@link CapacityQuestion}, from which any number of independent simulations can be started. */
-record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Console console, Problems problems) {
+/**
+ * The input of a {@link CapacityQuestion}, from which any number of independent simulations can be started.
+ *
+ * @param loops the loops of all these simulations by subject, each as the latest simulation that had it has seen it
+ */
+record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Console console, Problems problems, Map<String, Loop> loops) {
+
+  Inquiry(SimulationInput input, SchedulerConfiguration configuration, Console console, Problems problems) {
+    this(input, configuration, console, problems, new LinkedHashMap<>());
+  }
 
   /** Ends a question whose errors have been reported. */
   private static final class UnanswerableException extends RuntimeException {
@@ -31,7 +40,7 @@ record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Cons
   /** Returns the answer; empty after reporting errors. */
   Optional<CapacityQuestion.Answer> ask(CapacityQuestion question) {
     try {
-      return Optional.of(question.answer(this)).filter(answer -> !problems.hasErrors());
+      return Optional.of(question.answer(this).with(List.copyOf(loops.values()))).filter(answer -> !problems.hasErrors());
     } catch (UnanswerableException reported) {
       return Optional.empty();
     }
@@ -41,6 +50,7 @@ record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Cons
   Simulation start() {
     Simulation simulation = Simulation.load(input, World.of(configuration, input), console, problems);
     if (simulation != null) {
+      simulation.afterSettling(() -> simulation.world().loops().forEach(loop -> loops.put(loop.subject(), loop)));
       simulation.start();
       simulation.controlPlane().finishTerminations();
       simulation.settle();
@@ -54,7 +64,7 @@ record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Cons
 
   /** Starts another simulation, without repeating the warnings of the first. */
   Simulation restart() {
-    return new Inquiry(input, configuration, console, new Problems()).start();
+    return new Inquiry(input, configuration, console, new Problems(), loops).start();
   }
 
   /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
@@ -64,7 +74,7 @@ record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Cons
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
         .map(Profile.Builder::build)
         .toList();
-    return new Inquiry(input, base.withProfiles(profiles), console, problems);
+    return new Inquiry(input, base.withProfiles(profiles), console, problems, loops);
   }
 
   /** Warns if the applied manifests have left workloads short of pods, which an answer about running pods would hide. */

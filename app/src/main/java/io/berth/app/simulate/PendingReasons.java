@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +106,7 @@ final class PendingReasons {
     List<Rejection> known = byGroup.get(group);
     if (known == null) {
       known = all || byGroup.size() < GROUPS_FOR_A_TABLE ? world.explain(key).map(PendingReasons::rejections).orElse(List.of()) : List.of();
+      known = Stream.concat(known.stream(), world.lateRejections(key).stream()).toList();
       byGroup.put(group, known);
     }
     return known;

@@ -39,6 +39,7 @@ record Plan(Script script, @Nullable Duration until, Consumer<String> steps) {
       world.goTo(start.plus(step.at()));
       look.run();
       steps.accept(step.text());
+      world.userChanged();
       player.play(step);
     }
     if (until == null) {

@@ -36,6 +36,14 @@ final class SimulatedPlans {
   private Consumer<Note> notes = note -> {};
   private @Nullable Opsche plugin;
 
+  private final Loops loops;
+
+  /** The plans that have failed, and the number of all runs, since {@link Loops#changes} had the value {@code changes}. */
+  private Loop series;
+
+  private int runs;
+  private long changes;
+
   /** A plan from the end of its validation to its latest state. */
   private record Life(Duration from, Duration to, PlanEvent last) {
     List<String> steps() {
@@ -51,8 +59,10 @@ final class SimulatedPlans {
     }
   }
 
-  SimulatedPlans(InMemoryCluster cluster, VirtualTime time) {
+  SimulatedPlans(InMemoryCluster cluster, VirtualTime time, Loops loops) {
     this.time = time;
+    this.loops = loops;
+    this.series = new Loop(Loop.Kind.PLANS, loops.now());
     this.start = time.now();
     this.replacements = new Replacements(cluster, time);
   }
@@ -77,9 +87,9 @@ final class SimulatedPlans {
     return plugin != null;
   }
 
-  /** Returns whether a plan is under way or about to be sought. */
+  /** Returns whether a plan is under way or about to be sought. Runs that keep changing nothing do not count. */
   boolean isDue() {
-    return plugin != null && plugin.isPlanDue();
+    return plugin != null && plugin.isPlanDue() && (changes != loops.changes() || runs < Loop.ROUNDS);
   }
 
   void record(Consumer<Note> sink) {
@@ -112,9 +122,26 @@ final class SimulatedPlans {
       note = note.showing(Card.of(name, life.span() + ", " + life.status(), life.steps()));
     }
     notes.accept(note);
+    if (state.isEnd()) {
+      countRun(event, life);
+    }
     if (state == PlanState.EVICTING) {
       event.plan().victims().forEach(step -> replacements.expect(step.pod().info()));
       event.plan().steps().forEach(step -> notes.accept(Note.of(TOPIC, "planStep", name + ": " + step).about(step.pod().info().key())));
+    }
+  }
+
+  private void countRun(PlanEvent event, Life life) {
+    if (changes != loops.changes()) {
+      changes = loops.changes();
+      runs = 0;
+      series = new Loop(Loop.Kind.PLANS, life.from);
+    }
+    runs++;
+    if (!event.plan().isEmpty() && tone(event.state()) == Tone.BAD) {
+      series.plugins.add(Opsche.NAME);
+      event.plan().steps().forEach(step -> series.pods.add(step.pod().info().key()));
+      loops.round(series, life.status(), series.rounds() + 1 >= Loop.ROUNDS);
     }
   }
 

@@ -52,6 +52,7 @@ final class Simulation {
   private List<Replica> initial = List.of();
 
   private @Nullable Map<Replica, Pod> baseline;
+  private Runnable afterSettling = () -> {};
 
   private Simulation(SimulationInput input, World world, ControlPlane plane, Console console, Problems problems) {
     this.input = input;
@@ -131,6 +132,12 @@ final class Simulation {
   /** Lets time pass until nothing changes any more. */
   void settle() {
     world.settle(this::showProgress);
+    afterSettling.run();
+  }
+
+  /** Sets a task that runs at the end of each {@link #settle}. */
+  void afterSettling(Runnable task) {
+    afterSettling = task;
   }
 
   /** Makes the present state the one that {@link #differences} compares with. */

@@ -140,7 +140,7 @@ public final class SimulationRun {
     if (report == null) {
       return false;
     }
-    return output.write(report::text, report::tree, problems);
+    return output.write(() -> Loop.section(world.loops()) + report.text(), () -> Loop.addTo(report.tree(), world.loops()), problems);
   }
 
   private @Nullable World world(Problems problems) {

@@ -15,6 +15,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.NodeRanking;
+import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerInvariants;
@@ -79,6 +80,10 @@ final class World {
 
   private final Departures departures;
 
+  private final Loops loops;
+  private final EvictionLoops evictionLoops;
+  private final LoopGuard loopGuard;
+
   /** Absent in replays of traces and recordings, which create their pods themselves. */
   private @Nullable ControlPlane controlPlane;
 
@@ -116,11 +121,14 @@ final class World {
                     .podMaxBackoff(configuration.podMaxBackoff())
                     .manualCycles(watching)
                     .build());
-    plans = new SimulatedPlans(cluster, time);
+    loops = new Loops(time);
+    evictionLoops = new EvictionLoops(loops);
+    loopGuard = new LoopGuard(loops, time);
+    plans = new SimulatedPlans(cluster, time, loops);
     requests = configuration.effectiveRequests();
     resizes = new ResizeSimulation(cluster, time, requests);
     configuration.profiles().stream().map(resizes.shares()::watched)
-        .forEach(profile -> builder.profile(heldDevices.watched(watching ? profile : plans.watched(profile))));
+        .forEach(profile -> builder.profile(heldDevices.watched(watching ? profile : loopGuard.guarded(plans.watched(profile)))));
     scheduler = builder.build();
     kinds().forEach(cluster::register);
     preemptions = new Preemptions(cluster, time);
@@ -181,6 +189,9 @@ final class World {
 
   private void told(RecordedEvent event) {
     preemptions.told(event);
+    if (event.reason().equals("Preempted")) {
+      evictionLoops.evicts(event.regardingUid(), event.note().contains(" because ") ? "FairShare" : "DefaultPreemption", List.of(event.related()));
+    }
   }
 
   /** What is held for nominated pods now. */
@@ -208,11 +219,13 @@ final class World {
     @Override
     public void cycleBegins(PodInfo pod, int attempt) {
       observer.cycleBegins(pod, attempt);
+      loopGuard.cycleBegins(pod);
     }
 
     @Override
     public void attemptFailed(PodInfo pod, boolean unschedulable, String message) {
       observer.attemptFailed(pod, unschedulable, Caveats.withoutNotFound(message));
+      loopGuard.attemptFailed(pod, rejectedBy(pod.key()), Caveats.withoutNotFound(message));
     }
   }
 
@@ -222,6 +235,7 @@ final class World {
     preemptions.record(recorder);
     resizes.record(recorder::note);
     plans.record(recorder::note);
+    loops.record(recorder::note);
     heldDevices.listen(recorder);
     recorder.watch(cluster);
   }
@@ -239,14 +253,23 @@ final class World {
     return plans;
   }
 
-  /** Returns the sections that plans, resizes and queues add to a report. */
+  /** Returns the sections that loops, plans, resizes and queues add to a report. */
   String sections() {
-    return plans.text() + resizes.text();
+    return Loop.section(loops()) + plans.text() + resizes.text();
   }
 
   /** Returns the tree of a report with the same sections added. */
   Map<String, Object> withSections(Map<String, Object> report) {
-    return resizes.addTo(plans.addTo(report));
+    return resizes.addTo(plans.addTo(Loop.addTo(report, loops())));
+  }
+
+  List<Loop> loops() {
+    return loops.all();
+  }
+
+  /** Notes a step of the user. What has been a loop so far may end by it. */
+  void userChanged() {
+    evictionLoops.reset();
   }
 
   SchedulerConfiguration configuration() {
@@ -281,37 +304,48 @@ final class World {
     beforeStart.run();
     resizes.watch(kinds(), configuration.profiles());
     plans.start(controlPlane == null);
+    evictionLoops.start(cluster, controlPlane);
     scheduler.start();
   }
 
   /**
    * Lets time pass until no pod is being tried any more, or those that are tried again and again (since a plugin fails, or there are no
    * nodes) have all been tried since the last binding: nothing else changes here. A pod whose binding waits for something, such as its
-   * devices, is waited for, and so are a plan and a controller that will act later.
+   * devices, is waited for, and so are a plan and a controller that will act later. Nothing that is part of a loop is waited for.
    *
    * @param look called now and then
    */
   void settle(Runnable look) {
+    userChanged();
     Instant quietSince = time.now();
+    long changes = loops.changes();
     while (true) {
       int before = bound();
       runDue(look);
-      int under = departures.underWay() + (controlPlane != null && controlPlane.isWaiting() ? 1 : 0) + (plans.isDue() ? 1 : 0);
-      if (bound() > before || under > 0) {
+      boolean awaited = isAnythingAwaited();
+      boolean progress = loops.isActive() ? loops.changes() > changes : bound() > before;
+      changes = loops.changes();
+      if (progress || awaited) {
         quietSince = time.now();
       }
       Optional<Instant> next = time.nextEvent();
       boolean binding = !SchedulerInvariants.unrest(scheduler).isEmpty();
       Duration limit = binding ? LONGEST_BINDING : patience;
       boolean quiet = idle() && !binding || next.isEmpty() || next.get().isAfter(quietSince.plus(limit));
-      if (next.isEmpty() || under == 0 && quiet) {
+      if (next.isEmpty() || !awaited && quiet) {
         return;
       }
       goTo(next.get());
-      if (under > 0) { // the awaited event may have been long in coming
+      if (awaited) { // the awaited event may have been long in coming
         quietSince = time.now();
       }
     }
+  }
+
+  private boolean isAnythingAwaited() {
+    return departures.isUnderWayExcept(evictionLoops::contains)
+        || (controlPlane != null && controlPlane.isWaitingSince(loops.isActive() ? loops.lastChange() : Long.MAX_VALUE))
+        || plans.isDue();
   }
 
   /** Runs what is due now, and calls {@code look} now and then. */
@@ -332,7 +366,9 @@ final class World {
 
   private boolean idle() {
     var queue = scheduler.queue();
-    return queue.count(Place.ACTIVE) + queue.count(Place.BACKOFF) + queue.count(Place.IN_FLIGHT) == 0 && !resizes.shares().isRoundDue();
+    return queue.count(Place.ACTIVE) + queue.count(Place.BACKOFF) + queue.count(Place.IN_FLIGHT) == 0
+        && !resizes.shares().isRoundDue()
+        && !loopGuard.hasPausedPods();
   }
 
   /** How many pods have been bound. */
@@ -362,6 +398,18 @@ final class World {
   /** Returns the hold on the pod with this {@code namespace/name}, if plugins hold it. */
   Optional<PodWait> holdOf(String key) {
     return scheduler.queue().waitOf(key).filter(PodWait::isHeld);
+  }
+
+  private Set<String> rejectedBy(String key) {
+    return scheduler.queue().pod(key).map(PendingPod::rejectedBy).orElse(Set.of());
+  }
+
+  /** Returns the rejections by Reserve, Permit and PreBind plugins in the pod's last attempt. An explanation does not ask those. */
+  List<Report.Rejection> lateRejections(String key) {
+    List<String> reasons = List.of("rejected after the node was reserved");
+    return loopGuard.nodeGivenBack(key).stream()
+        .flatMap(node -> rejectedBy(key).stream().map(plugin -> new Report.Rejection(plugin, "Unschedulable", reasons, List.of(node))))
+        .toList();
   }
 
   /** The names of the schedulers that are simulated. */

@@ -5,6 +5,7 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.cluster.Cluster;
+import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.simulator.Controller;
@@ -221,7 +222,22 @@ public final class ControlPlane {
 
   /** Returns whether a controller will act later, such as after a backoff or when a toleration ends. */
   public boolean isWaiting() {
-    return loop.isWaiting();
+    return isWaitingSince(Long.MAX_VALUE);
+  }
+
+  /** As above, but counts only timers that were set by the given {@link VirtualTime#nanoTime}. */
+  public boolean isWaitingSince(long nanoTime) {
+    return loop.isWaitingSince(nanoTime);
+  }
+
+  /** Stops the controllers for a while. */
+  public void pause(Duration duration) {
+    loop.pause(duration);
+  }
+
+  /** Returns the events that the controllers see. A new sink is called after the {@link #history}. */
+  public ClusterEvents events() {
+    return informers;
   }
 
   SharedInformers informers() {

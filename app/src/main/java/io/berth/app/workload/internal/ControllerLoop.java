@@ -21,6 +21,7 @@ final class ControllerLoop implements Executor, Timers {
 
   private long lastChange;
   private boolean posted;
+  private boolean paused;
 
   ControllerLoop(VirtualTime time) {
     this.time = time;
@@ -35,8 +36,19 @@ final class ControllerLoop implements Executor, Timers {
    * Returns whether a controller waits for a time at which it may act. A timer that was set after the last change does not count: it
    * retries a request that has been refused in the present state, such as an eviction against a budget.
    */
-  boolean isWaiting() {
-    return !pendingTimers.isEmpty() && pendingTimers.firstKey() <= lastChange;
+  boolean isWaitingSince(long nanoTime) {
+    return !pendingTimers.isEmpty() && pendingTimers.firstKey() <= Math.min(lastChange, nanoTime);
+  }
+
+  /** Runs no tasks for this long. */
+  void pause(Duration duration) {
+    if (!paused) {
+      paused = true;
+      schedule(duration, () -> {
+        paused = false;
+        runTasks();
+      });
+    }
   }
 
   @Override
@@ -49,7 +61,7 @@ final class ControllerLoop implements Executor, Timers {
   }
 
   private void runTasks() {
-    while (!tasks.isEmpty()) {
+    while (!paused && !tasks.isEmpty()) {
       tasks.remove().run();
     }
     posted = false;

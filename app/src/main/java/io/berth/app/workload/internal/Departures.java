@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Removes terminating pods when their grace period is over, as their kubelets would at the latest. Pods that were terminating when they
@@ -32,6 +33,11 @@ public final class Departures {
   /** Returns the number of pods whose grace period is running. */
   public int underWay() {
     return leaving.size();
+  }
+
+  /** Returns whether the grace period of a pod is running whose UID does not match. */
+  public boolean isUnderWayExcept(Predicate<String> uids) {
+    return !leaving.stream().allMatch(uids);
   }
 
   private void updated(Pod before, Pod pod) {

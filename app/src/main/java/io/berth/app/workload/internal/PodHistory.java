@@ -79,6 +79,11 @@ public final class PodHistory {
     return byFormerKey.get(key);
   }
 
+  /** Returns the replica whose latest pod has this UID. */
+  public @Nullable Replica replica(String uid) {
+    return byUid.get(uid);
+  }
+
   private void added(Pod pod) {
     ArrayDeque<Replica> vacant = loading ? null : vacancies.get(slot(pod));
     Replica replica = vacant == null ? null : vacant.pollLast();
