@@ -5,6 +5,7 @@ import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.TopologyRule;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -184,7 +185,28 @@ final class Assignment {
       }
       affected.addAll(model.rules.counting(change.pod()));
     }
-    return affected.stream().allMatch(this::holdsInOrderOfArrival);
+    return affected.stream().allMatch(this::holdsInOrderOfArrival) && respectsRefusals();
+  }
+
+  /** Returns whether no placed pod has a victim that is protected from it. A pod in transit counts as moved. */
+  boolean respectsRefusals() {
+    if (model.protections.isEmpty()) {
+      return true;
+    }
+    List<Change> changes = outcome();
+    for (Change placement : changes) {
+      Model.Protection protection = placement.to() < 0 ? null : model.protections.get(placement.pod());
+      if (protection != null) {
+        work.spend(changes.size());
+        for (Change victim : changes) {
+          BitSet refused = victim.to() == Model.NOWHERE ? protection.notEvicted : protection.notMoved;
+          if (refused.get(victim.pod()) && (protection.everywhere || model.home[victim.pod()] == placement.to())) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
   }
 
   private boolean holdsInOrderOfArrival(TopologyRule rule) {

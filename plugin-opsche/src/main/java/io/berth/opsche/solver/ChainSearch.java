@@ -46,6 +46,7 @@ final class ChainSearch {
   private long bestCost;
   private long deadline;
   private int start;
+  private Model.Protection protection = new Model.Protection(false);
 
   ChainSearch(Model model, Assignment state, WorkBudget work, OpenNodes nodes) {
     this.model = model;
@@ -61,6 +62,7 @@ final class ChainSearch {
       return false;
     }
     reach = allowed;
+    protection = model.protectedFrom(pod);
     best = List.of();
     bestCost = Long.MAX_VALUE;
     deadline = allowed.isDirect() ? Long.MAX_VALUE : work.used() + steps;
@@ -152,7 +154,7 @@ final class ChainSearch {
     for (int i = first; depth > 0 && i < blockers.length && !isPruned(); i++) {
       int blocker = blockers[i];
       work.spend(depth);
-      if (mayDisturb(blocker, reach.highestMoved())
+      if (mayDisturb(blocker, reach.highestMoved()) && !protection.notMoved.get(blocker)
           && (reach.evicts() || (canFreeEnough(pod, node, blockers, i, depth) && (depth > 1 || hasRoomElsewhere(blocker))))
           && !model.shape(blocker).equals(model.shape(pod))) {
         var displaced = new Displaced(blocker, state.position(blocker), rest);
@@ -202,7 +204,7 @@ final class ChainSearch {
     int mark = state.mark();
     List<Integer> victims = new ArrayList<>();
     for (int blocker : blockers) {
-      if (mayDisturb(blocker, reach.highestMoved() - 1)) {
+      if (mayDisturb(blocker, reach.highestMoved() - 1) && !protection.notEvicted.get(blocker)) {
         victims.add(blocker);
       }
     }

@@ -84,8 +84,11 @@ final class EmptyingSearch {
     /** A node that a pending pod can use once it is empty is needed. */
     private void offerToPendingPods(int node) {
       for (int pod : pending) {
-        if (state.position(pod) == Model.NOWHERE && state.tryPut(pod, node)) {
+        int mark = state.mark();
+        if (state.position(pod) == Model.NOWHERE && state.tryPut(pod, node) && state.respectsRefusals()) {
           nodes.setClosed(node, false);
+        } else {
+          state.undoTo(mark);
         }
       }
     }

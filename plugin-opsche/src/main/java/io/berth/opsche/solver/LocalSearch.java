@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fast, incomplete solver: direct placement, chains of one to three moves, evictions of lower priorities, then a tabu search for longer
  * rearrangements. It respects all resources, node-local devices, node affinity, taints, host ports, required pod affinity and
- * anti-affinity, hard topology spread, disruption budgets and cuts.
+ * anti-affinity, hard topology spread, disruption budgets, cuts and refusals.
  *
  * <p>It reads no clock. The time limit is converted to a number of search steps, so the same problem gives the same plan on every
  * machine, unless the search is stopped. Immutable and thread-safe.

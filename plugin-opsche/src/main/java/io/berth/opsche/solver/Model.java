@@ -3,7 +3,9 @@ package io.berth.opsche.solver;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.plan.Cut;
+import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Refusal;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Constraints;
 import io.berth.opsche.snapshot.PodDevices.Demand;
@@ -18,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,6 +57,11 @@ final class Model {
   /** The nodes that the goal names, which receive no pod. */
   final BitSet excludedNodes = new BitSet();
 
+  /** The refusal of each pending pod that has one. */
+  final Map<Integer, Protection> protections = new HashMap<>();
+
+  private final Protection none = new Protection(false);
+  private final Protection fromAnyPod = new Protection(false);
   private final Constraints constraints;
   private final Map<Integer, Map<Integer, List<int[]>>> cuts = new HashMap<>();
   private final Map<List<Object>, Shape> shapes = new HashMap<>();
@@ -62,6 +70,17 @@ final class Model {
   private final Shape[] shapeOfPod;
   private final double[] weights;
   private final long[] disruptionCosts;
+
+  /** A {@link Refusal} by pod index. Compared by identity. */
+  static final class Protection {
+    final BitSet notMoved = new BitSet();
+    final BitSet notEvicted = new BitSet();
+    final boolean everywhere;
+
+    Protection(boolean everywhere) {
+      this.everywhere = everywhere;
+    }
+  }
 
   /** The class of pods that fit in exactly the same places; compared by identity. */
   static final class Shape {
@@ -101,6 +120,28 @@ final class Model {
     if (!problem.cuts().isEmpty()) {
       indexCuts(nodeIndex);
     }
+    if (!problem.refusals().isEmpty()) {
+      indexRefusals();
+    }
+  }
+
+  private void indexRefusals() {
+    Map<String, Integer> podIndex = index(pods.stream().map(SnapshotPod::uid));
+    for (Refusal refusal : problem.refusals()) {
+      var protection = new Protection(refusal.everywhere());
+      refusal.notMoved().stream().map(podIndex::get).filter(Objects::nonNull).forEach(protection.notMoved::set);
+      refusal.notEvicted().stream().map(podIndex::get).filter(Objects::nonNull).forEach(protection.notEvicted::set);
+      refusal.pods().stream().map(podIndex::get).filter(Objects::nonNull).forEach(pod -> protections.put(pod, protection));
+      if (problem.goal().equals(Goal.PLACE_PENDING)) {
+        fromAnyPod.notMoved.or(protection.notMoved);
+        fromAnyPod.notEvicted.or(protection.notEvicted);
+      }
+    }
+  }
+
+  /** Returns the pods that must not make room for this one. A victim that seeks a node may serve any of the pending pods. */
+  Protection protectedFrom(int pod) {
+    return home[pod] == NOWHERE ? protections.getOrDefault(pod, none) : fromAnyPod;
   }
 
   private void indexCuts(Map<String, Integer> nodeIndex) {
@@ -129,7 +170,8 @@ final class Model {
         }
       });
       int family = families.computeIfAbsent(
-          List.of(allowed, rules.checkedFor(pod), rules.counting(pod), cuts.containsKey(pod) ? pod : -1), absent -> families.size());
+          List.of(allowed, rules.checkedFor(pod), rules.counting(pod), cuts.containsKey(pod) ? pod : -1, protections.getOrDefault(pod, none)),
+          absent -> families.size());
       List<Object> key = List.of(family, given.requests(), given.devices().demands());
       shapeOfPod[pod] = shapes.computeIfAbsent(key, absent -> new Shape(allowed, family));
     }

@@ -58,6 +58,7 @@ final class Repacking {
   static boolean seesAllOf(Model model) {
     int pods = model.pods.size();
     return model.nodes.size() <= MAX_NODES && pods <= FEW_PODS && model.problem.cuts().isEmpty() && model.problem.maxMoves() >= pods
+        && model.protections.isEmpty()
         && IntStream.range(0, pods).allMatch(pod -> model.needsOnlyRoom(pod) && model.budget[pod] == Model.NO_BUDGET);
   }
 
@@ -127,7 +128,7 @@ final class Repacking {
     }
   }
 
-  /** Copies the packing to the assignment, or returns to the last accepted one if it violates a budget, a limit or a cut. */
+  /** Copies the packing to the assignment, or returns to the last accepted one if it violates a budget, limit, cut or refusal. */
   private boolean commit() {
     boolean valid = state.tryAll(changes());
     if (valid) {

@@ -8,6 +8,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Refusal;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Constraints;
 import io.berth.opsche.snapshot.PlanSnapshot;
@@ -77,6 +78,7 @@ final class Formulation {
     rules.forEach(rule -> TopologyConstraints.add(model, variables, rule));
     addLimits(model, variables);
     addCuts(model, variables);
+    problem.refusals().forEach(refusal -> addRefusal(model, variables, refusal));
     addPreemptionPolicy(model, variables, incumbent);
     objectives.forEach(each -> model.addLessOrEqual(each.expression(variables), each.valueOf(incumbent, problem)));
     model.minimize(current.expression(variables));
@@ -86,7 +88,7 @@ final class Formulation {
   /** Returns whether a new node for the pod cannot matter before its own tier. Its departure still counts against the limits. */
   private boolean canWait(SnapshotPod pod, Objective current) {
     return problem.goal().equals(Goal.PLACE_PENDING) && pod.info().priority() < current.lowest()
-        && !members.contains(pod) && nonPreempting.isEmpty();
+        && !members.contains(pod) && nonPreempting.isEmpty() && problem.refusals().isEmpty();
   }
 
   private void addLimits(CpModel model, Variables variables) {
@@ -112,6 +114,27 @@ final class Formulation {
         Stream<Literal> departures =
             cut.unlessGone().stream().flatMap(uid -> Stream.ofNullable(byUid.get(uid))).map(other -> other.stays().not());
         model.addBoolOr(Stream.concat(Stream.of(arrives.not()), departures).toList());
+      }
+    }
+  }
+
+  /** One literal for each node, or for the cluster, says that a pod of the refusal arrives there. */
+  private static void addRefusal(CpModel model, Variables variables, Refusal refusal) {
+    Set<String> pending = Set.copyOf(refusal.pods());
+    Set<String> notMoved = Set.copyOf(refusal.notMoved());
+    Set<String> notEvicted = Set.copyOf(refusal.notEvicted());
+    Literal anywhere = model.newBoolVar("");
+    for (Variables.Host host : variables.hosts()) {
+      Literal binds = refusal.everywhere() ? anywhere : model.newBoolVar("");
+      host.arrivals().stream().filter(each -> pending.contains(each.pod().uid()))
+          .forEach(each -> model.addImplication(each.chosen(), binds));
+      for (PodVariables victim : host.residents()) {
+        if (notMoved.contains(victim.pod().uid())) {
+          model.addBoolOr(List.of(binds.not(), victim.stays(), victim.unplaced()));
+        }
+        if (notEvicted.contains(victim.pod().uid())) {
+          model.addImplication(binds, victim.unplaced().not());
+        }
       }
     }
   }
