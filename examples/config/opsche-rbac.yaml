@@ -1,4 +1,4 @@
-# The right that OPSche needs beyond the role system:kube-scheduler. Name your scheduler's service account as the subject.
+# The rights that OPSche needs beyond the role system:kube-scheduler. Name your scheduler's service account as the subject.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -7,6 +7,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
+  # Optional, for movable: [jobs]. Without it, a plan cannot see a Job's template or whether the Job has a retry left.
+  - apiGroups: [batch]
+    resources: [jobs]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

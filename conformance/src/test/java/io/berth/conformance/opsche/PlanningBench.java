@@ -2,6 +2,7 @@ package io.berth.conformance.opsche;
 
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
+import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.SnapshotReader;
@@ -29,12 +30,16 @@ final class PlanningBench {
   private SnapshotReader reader;
 
   PlanningBench(List<? extends HasMetadata> objects) {
+    this(objects, () -> "NoRules");
+  }
+
+  PlanningBench(List<? extends HasMetadata> objects, Plugin rules) {
     cluster.createAll(objects);
     Profile profile = DefaultProfile.builder(Profile.DEFAULT_SCHEDULER_NAME).enable("Probe", given -> {
       handle = given;
       reader = new SnapshotReader(given, name -> true, Set.of(Pin.STANDALONE));
       return () -> "Probe";
-    }).build();
+    }).enable(rules.name(), given -> rules).build();
     scheduler = Scheduler.builder().cluster(cluster).singleThreaded(time, time.executor()).profile(profile)
         .featureGates(FeatureGates.defaults().with(FeatureGates.DRA_PREEMPTION, true))
         .options(SchedulerOptions.builder().manualCycles(true).build())

@@ -3,6 +3,7 @@ package io.berth.opsche.plan;
 import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
@@ -24,10 +25,14 @@ import java.util.stream.Stream;
  * V1  moved pods are on their source nodes     V6      no victim is protected or pinned
  * V2  placed pods are pending                  V7      the run is not cancelled
  * V3  evicted pods are on their nodes or gone  V8      the budgets allow all evictions
- * V4  the nodes are usable                     Filter  each pod's profile accepts its destination
+ * V4  the nodes are usable                     V9      the victim rules allow each victim
+ *                                              Filter  each pod's profile accepts its destination
  * </pre>
  */
 public final class Validator {
+  /** The name of the check that asks the victim rules. */
+  public static final String VICTIM_RULES = "V9";
+
   private final Handle handle;
   private final SnapshotReader reader;
 
@@ -53,9 +58,27 @@ public final class Validator {
     return check("V4", current.steps().stream().flatMap(step -> unusableNode(step, goal, fresh)))
         .or(() -> check("V5", overcommitments(current, fresh)))
         .or(() -> check("V6", current.victims().stream().map(Step::pod).flatMap(Validator::pinned)))
+        .or(() -> unorderedMoves(current, goal, fresh))
         .or(() -> check("V7", Stream.ofNullable(run.reason()).map(reason -> "the run was cancelled: " + reason)))
         .or(() -> check("V8", exceededBudgets(current.victims().stream().map(Step::pod).toList(), fresh)))
+        .or(() -> new VictimCheck(handle.room(), fresh).check(current, goal))
         .orElseGet(() -> handle.planning().trial(trial -> new FilterCheck(trial, fresh, current).run()));
+  }
+
+  /** Asks the victim rules for every movable pod of the snapshot, with this pending pod as the preemptor. */
+  public Refusal refusalFor(SnapshotPod pending, PlanSnapshot snapshot) {
+    return new VictimCheck(handle.room(), snapshot).refusalFor(pending);
+  }
+
+  /** A lower member that leaves is not ready, so the replacement would be late or never come. A plan that empties nodes may wait. */
+  private static Optional<Verdict> unorderedMoves(Plan plan, Goal goal, PlanSnapshot fresh) {
+    List<Step> victims = goal.equals(Goal.PLACE_PENDING) ? plan.victims() : List.of();
+    List<SnapshotPod> late = victims.stream()
+        .filter(step -> step.isMove() && victims.stream().anyMatch(other -> step.pod().isReplacedAfter(other.pod())))
+        .map(Step::pod)
+        .toList();
+    List<Cut> cuts = late.stream().flatMap(pod -> fresh.nodes().stream().map(node -> new Cut(pod.uid(), node.name(), List.of()))).toList();
+    return late.stream().findFirst().map(pod -> new Verdict.Rejected("V6", "pod " + pod + " " + Pin.ORDERED_SET.description(), cuts));
   }
 
   private static Optional<Verdict> check(String name, Stream<String> failures) {

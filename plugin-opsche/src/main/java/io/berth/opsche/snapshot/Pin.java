@@ -1,5 +1,6 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.disruption.VictimRules;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -10,6 +11,8 @@ import java.util.stream.Collectors;
  * @param description a phrase that follows the pod's name in a message
  */
 public record Pin(String name, String description) {
+  private static final String VICTIM_RULES = "victim-rules";
+
   public static final Pin NODE_AGENT = new Pin("node-agent", "is a DaemonSet pod or a static pod");
   public static final Pin PROTECTED = new Pin("protected", "is protected (kube-system, system-critical, or labelled as protected)");
   public static final Pin TERMINATING = new Pin("terminating", "is terminating");
@@ -38,9 +41,21 @@ public record Pin(String name, String description) {
   public static final Pin TEMPLATE_GATES = new Pin("template-gates", "has a template with scheduling gates");
   public static final Pin TEMPLATE_CHANGED =
       new Pin("template-changed", "has a template with another priority class, runtime class or resource claim");
+  public static final Pin GPU_FRACTION = new Pin("gpu-fraction", "shares a GPU through KAI's annotations, or reserves one for such pods");
+  public static final Pin NON_PREEMPTIBLE = new Pin("non-preemptible", "is non-preemptible in its queue");
 
   /** The reasons that an option can lift. Lifting one also lifts the other reasons of the same name. */
-  public static final List<Pin> LIFTABLE = List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE);
+  public static final List<Pin> LIFTABLE = List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE);
+
+  /** Returns the reason for an answer of the victim rules. */
+  static Pin ofRefusal(String reason) {
+    return reason.equals(VictimRules.NON_PREEMPTIBLE) ? NON_PREEMPTIBLE : new Pin(VICTIM_RULES, "may not move: " + reason);
+  }
+
+  /** Returns whether a plugin, a pod group or the brake gave this reason, and no option lifts it. */
+  public boolean isVictimRule() {
+    return name.equals(VICTIM_RULES);
+  }
 
   /**
    * Returns the liftable reason of this name.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The classification of a pod by its own fields. Thread-safe. */
@@ -24,6 +25,8 @@ public final class Pods {
   private static final String DO_NOT_DISRUPT = "karpenter.sh/do-not-disrupt";
   /** The spellings of Go's strconv.ParseBool, which KAI uses. */
   private static final Set<String> FALSE = Set.of("false", "False", "FALSE", "f", "F", "0");
+  private static final Pattern GPU_SHARE =
+      Pattern.compile("gpu-fraction|gpu-memory|nvidia\\.com/container\\..+\\.gpu-memory\\.(request|limit)");
   private static final int SYSTEM_CRITICAL_PRIORITY = 2_000_000_000;
   private static final int NEW_POD_COST = 1000;
   private static final int COST_PER_LOG_SECOND = 55;
@@ -55,6 +58,9 @@ public final class Pods {
     if (!pod.nodeName().equals(pod.pod().getSpec().getNodeName())) {
       return List.of(Pin.BINDING);
     }
+    if (sharesGpu(pod)) {
+      return List.of(Pin.GPU_FRACTION);
+    }
     List<Pin> pins = new ArrayList<>();
     OwnerReference owner = controller(pod);
     if (owner == null) {
@@ -72,6 +78,13 @@ public final class Pods {
     }
     pins.addAll(volumePins(pod));
     return pins;
+  }
+
+  /** Berth neither counts nor allocates such shares, so it could not give a replacement one. */
+  private static boolean sharesGpu(PodInfo pod) {
+    Map<String, String> annotations = pod.pod().getMetadata().getAnnotations();
+    return "kai-resource-reservation".equals(pod.labels().get("app"))
+        || (annotations != null && annotations.keySet().stream().anyMatch(key -> GPU_SHARE.matcher(key).matches()));
   }
 
   static List<Pin> volumePins(PodInfo pod) {

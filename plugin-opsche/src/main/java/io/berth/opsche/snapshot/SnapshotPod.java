@@ -13,6 +13,7 @@ public final class SnapshotPod {
   private final PodInfo info;
   private final PodInfo replacement;
   private final int ordinal;
+  private final boolean nonPreemptible;
   private final @Nullable Pin pin;
   private final @Nullable String budget;
   private final int moveCost;
@@ -20,11 +21,12 @@ public final class SnapshotPod {
 
   /** Creates a pod that is pending, or pinned for the given reason. */
   SnapshotPod(PodInfo info, @Nullable Pin pin, PodDevices devices) {
-    this(info, info, pin, null, 0, OrderedSets.NONE, devices);
+    this(info, info, pin, null, 0, OrderedSets.NONE, false, devices);
   }
 
-  SnapshotPod(
-      PodInfo info, PodInfo replacement, @Nullable Pin pin, @Nullable String budget, int moveCost, int ordinal, PodDevices devices) {
+  SnapshotPod(PodInfo info, PodInfo replacement, @Nullable Pin pin, @Nullable String budget, int moveCost, int ordinal,
+      boolean nonPreemptible, PodDevices devices) {
+    this.nonPreemptible = nonPreemptible;
     this.info = info;
     this.replacement = replacement;
     this.ordinal = ordinal;
@@ -85,6 +87,11 @@ public final class SnapshotPod {
   /** Returns why the pod must stay on its node, or {@code null} if it is movable or pending. */
   public @Nullable Pin pin() {
     return pin;
+  }
+
+  /** Returns whether the pod is movable only because {@link Pin#NON_PREEMPTIBLE} is lifted. A plan must give it another node. */
+  public boolean isNonPreemptible() {
+    return nonPreemptible;
   }
 
   /** Returns whether the pod must leave before its node counts as empty. Node agents and terminating pods need not. */

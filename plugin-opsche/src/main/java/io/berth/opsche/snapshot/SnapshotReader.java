@@ -6,6 +6,8 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -16,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,14 +68,21 @@ public final class SnapshotReader {
     owners = new Owners(handle, lifted.contains(Pin.JOB));
   }
 
-  /** Returns the unprotected pods that wait for a node and that no other plugin holds back. Reads no node. */
+  /** Returns the unprotected pods that wait for a node and that no other plugin holds back or makes room for. Reads no node. */
   public List<PodInfo> pending() {
     return handle.podWaits().stream()
         .filter(wait -> wait.stage() != PodWait.Stage.BIND && (!wait.isHeld() || wait.holds().keySet().equals(Set.of(PLUGIN))))
         .map(PodWait::pod)
         .filter(pod -> pod.schedulingGates().isEmpty())
         .filter(pod -> ownScheduler.test(pod.schedulerName()) && !pod.terminating() && !Pods.isProtected(pod))
+        .filter(pod -> !isServedOtherwise(handle.room().reservationOf(pod)))
         .toList();
+  }
+
+  /** A preemptor whose room is free and that is still pending has lost that room, so a plan may help it. */
+  private static boolean isServedOtherwise(@Nullable Reservation reservation) {
+    return reservation != null && !reservation.request().plugin().equals(PLUGIN)
+        && !(reservation.state() == Reservation.State.FREE && reservation.request().cause().isPreemption());
   }
 
   /** Takes a snapshot of the cluster as it is now. */
@@ -122,6 +132,7 @@ public final class SnapshotReader {
   private final class Reading {
     private final Instant now;
     private final OrderedSets orderedSets;
+    private final Set<String> holders = new HashSet<>();
     private final Map<String, Integer> jobSizes = new HashMap<>();
     /** The retries of each Job that has fewer retries than running pods. They limit a plan as a disruption budget does. */
     private final Map<String, Integer> retries = new HashMap<>();
@@ -138,8 +149,12 @@ public final class SnapshotReader {
     List<SnapshotPod> podsOf(NodeInfo node) {
       List<SnapshotPod> pods = new ArrayList<>();
       node.pods().forEach(pod -> pods.add(running(pod, node)));
-      for (PodInfo pod : handle.nominator().nominatedPodsForNode(node.name())) {
-        if (node.pod(pod.uid()) == null && awaitsVictims(pod, node)) {
+      Stream<PodInfo> winners = handle.room().placementsOn(node.name()).stream()
+          .map(RoomRequest.Placement::pod)
+          .filter(pod -> isServedOtherwise(handle.room().reservationOf(pod)));
+      Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node.name()).stream().filter(pod -> awaitsVictims(pod, node));
+      for (PodInfo pod : Stream.concat(winners, nominated).toList()) {
+        if (node.pod(pod.uid()) == null && holders.add(pod.uid())) {
           pods.add(pinned(pod.withNodeName(node.name()), Pin.NOMINATED));
         }
       }
@@ -149,6 +164,11 @@ public final class SnapshotReader {
 
     private SnapshotPod running(PodInfo pod, NodeInfo node) {
       Pin pin = pin(pod, node);
+      if (pin != null) {
+        return pinned(pod, pin);
+      }
+      List<Pin> refusals = handle.room().refusalsToMove(pod, node).stream().map(refusal -> Pin.ofRefusal(refusal.reason())).toList();
+      pin = firstNotLifted(refusals);
       if (pin != null) {
         return pinned(pod, pin);
       }
@@ -170,11 +190,12 @@ public final class SnapshotReader {
         }
       }
       PodInfo replacement = owners.predict(pod).replacement();
-      return new SnapshotPod(pod, replacement, null, budget, Pods.moveCost(pod, now), orderedSets.position(pod), devices.devices(pod));
+      return new SnapshotPod(pod, replacement, null, budget, Pods.moveCost(pod, now), orderedSets.position(pod),
+          refusals.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod));
     }
 
     private @Nullable Pin pin(PodInfo pod, NodeInfo node) {
-      Pin pin = firstNotLifted(Pods.pins(pod, now));
+      Pin pin = handle.room().isVictim(pod) ? Pin.TERMINATING : firstNotLifted(Pods.pins(pod, now));
       if (pin != null || !ownScheduler.test(pod.schedulerName())) {
         return pin != null ? pin : Pin.OTHER_SCHEDULER;
       }

@@ -170,7 +170,8 @@ final class Model {
         }
       });
       int family = families.computeIfAbsent(
-          List.of(allowed, rules.checkedFor(pod), rules.counting(pod), cuts.containsKey(pod) ? pod : -1, protections.getOrDefault(pod, none)),
+          List.of(allowed, rules.checkedFor(pod), rules.counting(pod), cuts.containsKey(pod) ? pod : -1,
+              protections.getOrDefault(pod, none)),
           absent -> families.size());
       List<Object> key = List.of(family, given.requests(), given.devices().demands());
       shapeOfPod[pod] = shapes.computeIfAbsent(key, absent -> new Shape(allowed, family));

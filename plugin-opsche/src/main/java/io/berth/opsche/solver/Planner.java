@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The loop that produces a valid plan: solve, validate against a fresh snapshot, and solve again with the cuts of a plan that the Filter
- * plugins rejected. A stale plan is discarded, never repaired. Call it on the scheduler's thread.
+ * The loop that produces a valid plan: solve, validate against a fresh snapshot, and solve again with what the Filter plugins or the
+ * victim rules have rejected. A stale plan is discarded, never repaired. Call it on the scheduler's thread.
  */
 public final class Planner {
   /** The largest number of solver runs for one plan. */
@@ -90,6 +90,7 @@ public final class Planner {
   private final class Run {
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private final Map<String, Integer> rejections = new HashMap<>();
+    private final Refusals refusals = new Refusals(validator);
     private final Cancellation cancellation;
     private final Runnable onSolving;
     private final Runnable onValidating;
@@ -156,6 +157,9 @@ public final class Planner {
         lastRejection = rejected.check() + ": " + rejected.reason();
         if (rounds == MAX_ROUNDS || new HashSet<>(problem.cuts()).containsAll(rejected.cuts())) {
           end(Kind.REJECTED, lastRejection);
+        } else if (rejected.check().equals(Validator.VICTIM_RULES)) {
+          boolean learned = refusals.learn(rejected.cuts(), problem.snapshot());
+          solve(problem.withRefusals(refusals.list()).plusCuts(learned ? List.of() : widened(rejected.cuts(), plan, problem.snapshot())));
         } else {
           solve(problem.plusCuts(widened(rejected.cuts(), plan, problem.snapshot())));
         }

@@ -51,6 +51,14 @@ class SnapshotReaderTest {
   }
 
   @Test
+  void noOptionMovesAPodThatSharesAGpuThroughKai() {
+    for (PodFixture pod : List.of(p().annotation("gpu-fraction", "0.5"), p().annotation("gpu-memory", "2000"),
+        p().annotation("nvidia.com/container.main.gpu-memory.request", "2Gi"), p().label("app", "kai-resource-reservation"))) {
+      assertThat(pinOf(pod, Pin.LIFTABLE.toArray(Pin[]::new))).isEqualTo(Pin.GPU_FRACTION);
+    }
+  }
+
+  @Test
   void liftingOneReasonKeepsTheOthers() {
     assertThat(pinOf(p().annotation(SAFE, "false").volumes(SCRATCH), Pin.NOT_SAFE_TO_EVICT)).isEqualTo(Pin.LOCAL_VOLUME);
   }

@@ -8,6 +8,7 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.PodWait;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Refusal;
 import io.berth.opsche.snapshot.SnapshotReader;
 import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.Problem;
@@ -75,6 +76,21 @@ class CpSatSolverTest {
     assertThat(proven(problem.plusCuts(List.of(new Cut("pod4", "n2", List.of()))))).isEmpty();
     assertThat(proven(problem.plusCuts(List.of(new Cut("pod4", "n2", List.of("pod2")))))).hasSize(4).contains("pod2>n1");
     assertThat(proven(pending(replica("pod4", 7).priority(-1)))).as("a higher tier is not moved").isEmpty();
+  }
+
+  @Test
+  void aRefusalProtectsAPodFromMovesOrEvictionsOnOneNodeOrOnAll() {
+    addNode("n1", 6, replica("a", 5));
+    addNode("n2", 5, replica("b", 4).priority(-1));
+    addNode("n3", 4);
+    Problem problem = pending(replica("p", 6));
+    List<String> p = List.of("p");
+    List<String> b = List.of("b");
+    assertThat(proven(problem.withRefusals(List.of(new Refusal(p, b, b, false))))).containsExactlyInAnyOrder("p>n1", "a>n2", "b>n3");
+    assertThat(proven(problem.withRefusals(List.of(new Refusal(p, List.of(), b, true))))).contains("b>n3");
+    assertThat(proven(problem.withRefusals(List.of(new Refusal(p, b, List.of(), true))))).containsExactlyInAnyOrder("p>n1", "a>n2", "b>");
+    assertThat(proven(problem.withRefusals(List.of(new Refusal(p, b, b, true))))).isEmpty();
+    assertThat(proven(problem.withRefusals(List.of(new Refusal(p, List.of("a"), List.of(), false))))).isEmpty();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
+import io.berth.opsche.plan.Validator;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
@@ -112,6 +113,10 @@ record PlanReport(
     if (goal.equals(Goal.PLACE_PENDING) ? !pending.isEmpty() : !kept.isEmpty()) {
       addLimits(notes);
     }
+    int rejection = result.reason().indexOf(Validator.VICTIM_RULES + ": ");
+    if (rejection >= 0) {
+      notes.add("Refused by the victim rules" + result.reason().substring(rejection + Validator.VICTIM_RULES.length()));
+    }
     if (!drain.isEmpty()) {
       notes.add("With kubectl drain instead, " + drain.get("answer"));
     }
@@ -127,6 +132,10 @@ record PlanReport(
     if (withoutClaim > 0) {
       notes.add("Not moved without their resourceclaims in the input: " + count(withoutClaim, "pod"));
     }
+    relevant.stream().flatMap(pod -> Stream.ofNullable(pod.pin()))
+        .filter(pin -> kept.isEmpty() && pin.isVictimRule())
+        .collect(Collectors.groupingBy(Pin::description, TreeMap::new, Collectors.counting()))
+        .forEach((description, pods) -> notes.add(count(pods, "pod") + " " + description));
     for (Pin pin : Pin.LIFTABLE) {
       long pods = relevant.stream().filter(pod -> pod.pin() != null && pod.pin().name().equals(pin.name())).count();
       if (pods > 0) {

@@ -40,7 +40,7 @@ final class QuestionOptions {
       names = "--also-move",
       paramLabel = "KIND",
       split = ",",
-      description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone.")
+      description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone, non-preemptible.")
   private List<String> alsoMove = new ArrayList<>();
 
   @Option(

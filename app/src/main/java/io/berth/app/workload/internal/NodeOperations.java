@@ -96,9 +96,9 @@ public final class NodeOperations {
     runOncePods.add(pod);
   }
 
-  /** Returns whether the node is being drained or is unreachable. */
+  /** Returns whether the node is being drained, unreachable or deleted. */
   boolean isTakenAway(String name) {
-    return draining.contains(name) || Kubelets.isUnreachable(cluster.node(name));
+    return draining.contains(name) || cluster.node(name) == null || Kubelets.isUnreachable(cluster.node(name));
   }
 
   static boolean isCordoned(@Nullable Node node) {

@@ -42,7 +42,7 @@ final class StandInController {
   }
 
   private void updated(Pod pod) {
-    if (pod.isMarkedForDeletion() && !PodStates.keepsName(pod)) {
+    if (pod.isMarkedForDeletion() && (!PodStates.keepsName(pod) || endsForGood(pod))) {
       replace(pod);
     }
   }
@@ -54,13 +54,18 @@ final class StandInController {
     }
     boolean lostNode = PodStates.isBound(pod) && cluster.node(PodStates.node(pod)) == null;
     if ((lostNode || PodStates.condition(pod, "DisruptionTarget").equals("True")) && replaced.add(pod.getMetadata().getUid())) {
-      String policy = String.valueOf(pod.getSpec().getRestartPolicy());
-      if (RUN_ONCE.contains(policy) && Workloads.kind(owner).isEmpty() && (lostNode || nodes.isTakenAway(PodStates.node(pod)))) {
+      if (endsForGood(pod)) {
         nodes.noteRunOncePod(pod);
       } else {
         creator.create(copyOf(pod, owner));
       }
     }
+  }
+
+  private boolean endsForGood(Pod pod) {
+    OwnerReference owner = Workloads.controllerOf(pod);
+    return RUN_ONCE.contains(String.valueOf(pod.getSpec().getRestartPolicy())) && owner != null && Workloads.kind(owner).isEmpty()
+        && PodStates.isBound(pod) && nodes.isTakenAway(PodStates.node(pod));
   }
 
   /** The copy has a UID, so that it does not pass admission a second time. */
