@@ -35,6 +35,7 @@ import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.SharedGpus;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   /** The plugin's name in a profile. */
   public static final String NAME = "QueueCapacity";
 
+  private static final Status NO_GPU_LEFT = Status.unschedulable("node(s) had no GPU with enough left");
   private static final PreemptionEligibility OTHER_QUEUE = new PreemptionEligibility.NotEligible("pods belong to another queue", NAME);
   private static final PreemptionEligibility PROTECTED = new PreemptionEligibility.NotEligible("pods are non-preemptible", NAME);
 
@@ -61,6 +63,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   private final QueueAccounting accounting;
   private final CapacityCheck capacity;
   private final HeldPods held;
+  private final SharedGpus sharedGpus;
   private boolean preEnqueueEnabled;
 
   private record Factory(boolean writeQueueStatus, JobRules rules) implements PluginFactory {
@@ -85,6 +88,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     this.accounting = queues.accounting();
     this.capacity = queues.planned().newCapacityCheck();
     this.held = queues.held();
+    this.sharedGpus = new SharedGpus(accounting);
   }
 
   /** Returns the plugin's factory with default arguments. It makes {@code perContainer} the scheduler's default request rule. */
@@ -141,7 +145,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
 
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
-    return Set.of(ResourceKind.RESOURCE_CLAIMS);
+    return Set.of(ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
   }
 
   /** A nominated pod passes, because only a failed cycle releases the node's room that its nomination holds. */
@@ -161,8 +165,9 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   @Override
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
     QueuePod pending = pending(pod);
+    PreFilterDecision otherwise = sharedGpus.concerns(pod) ? PreFilterDecision.ALL_NODES : PreFilterDecision.SKIP;
     if (pending == null || queues.isSuspended()) {
-      return PreFilterDecision.SKIP;
+      return otherwise;
     }
     Hold hold = capacity.hold(pending);
     if ((hold != null || held.contains(pod)) && isInItsCycle(pod)) {
@@ -174,7 +179,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     if (hold != null) {
       return PreFilterDecision.reject(status(hold));
     }
-    return pending.demandDependsOnNode() ? PreFilterDecision.ALL_NODES : PreFilterDecision.SKIP;
+    return accounting.demandDependsOnNode(pending) ? PreFilterDecision.ALL_NODES : otherwise;
   }
 
   private boolean isNominated(PodInfo pod) {
@@ -187,11 +192,12 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     return wait != null && wait.stage() == PodWait.Stage.SCHEDULING;
   }
 
-  /** Runs only for pods that request GPU memory, which is a larger share of a smaller GPU. */
+  /** Runs only for pods whose number of GPUs depends on the node, and for those that compete with fractions of GPUs. */
   @Override
   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
     QueuePod pending = pending(pod);
-    return status(pending == null ? null : capacity.hold(pending, node.name()));
+    Hold hold = pending == null || queues.isSuspended() ? null : capacity.hold(pending, node.name());
+    return hold == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node) ? NO_GPU_LEFT : status(hold);
   }
 
   /** Returns the pod to check, or {@code null} if it does not use queues or is charged already. */
@@ -228,7 +234,11 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   public List<ClusterEventWithHint<?>> eventsToRegister() {
     return List.of(
         unlessHeld(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE), QueuePod::of),
-        unlessHeld(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL), NodeInfo::labels),
+        unlessHeld(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL).or(ActionType.UPDATE_NODE_ALLOCATABLE),
+            node -> List.of(node.labels(), node.allocatable())),
+        unlessHeld(ResourceKind.RESOURCE_CLAIMS.events(), ActionType.UPDATE.or(ActionType.DELETE),
+            claim -> claim.getStatus() != null && claim.getStatus().getAllocation() != null),
+        unlessHeld(ResourceKind.RESOURCE_SLICES.events(), ActionType.ALL, slice -> slice.getSpec()),
         unlessHeld(KaiQueue.KIND.events(), ActionType.ALL, KaiQueue::getSpec),
         unlessHeld(KaiPodGroup.KIND.events(), ActionType.ALL, group -> Arrays.asList(group.getSpec(), group.getStatus())),
         unlessHeld(QueueAccounting.PRIORITY_CLASSES.events(), ActionType.ALL, priorityClass -> priorityClass),

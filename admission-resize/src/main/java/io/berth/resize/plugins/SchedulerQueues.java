@@ -68,6 +68,7 @@ final class SchedulerQueues implements QueueListener {
     follow(handle.informer(KaiPodGroup.KIND));
     follow(handle.informer(QueueAccounting.PRIORITY_CLASSES));
     follow(handle.informer(ResourceKind.RESOURCE_CLAIMS));
+    follow(handle.informer(ResourceKind.RESOURCE_SLICES));
     follow(handle.informer(ResourceKind.NODES));
     // The trimmed pod is the key, so the books report every change that matters to a queue.
     books = handle.usage(this::read, pod -> Resources.EMPTY);

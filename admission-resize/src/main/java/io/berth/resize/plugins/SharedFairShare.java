@@ -16,6 +16,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ final class SharedFairShare implements QueueListener {
   private record PodState(boolean queued, boolean terminating, boolean gated, String unqueuedOn) {
     static PodState of(PodInfo pod, boolean queued) {
       return new PodState(queued, pod.terminating(), pod.nodeName().isEmpty() && !pod.schedulingGates().isEmpty(),
-          queued ? "" : pod.nodeName());
+          queued || SharedGpus.isReservation(pod.pod()) ? "" : pod.nodeName());
     }
   }
 

@@ -35,7 +35,7 @@ public final class CapacityCheck {
     return hold(pod, "");
   }
 
-  /** Returns why a pending pod cannot be placed on one node, or {@code null}. See {@link QueuePod#demandDependsOnNode}. */
+  /** Returns why a pending pod cannot be placed on one node, or {@code null}. See {@link QueueAccounting#demandDependsOnNode}. */
   public @Nullable Hold hold(QueuePod pod, String node) {
     PodJob job = accounting.job(pod);
     if (pod.ended() || !job.usesQueues()) {
@@ -47,6 +47,8 @@ public final class CapacityCheck {
       return Hold.of(member.queue(), mistake);
     }
     QueueAmounts demand = accounting.demand(pod, node);
+    QueueAmounts againstQuota =
+        member.preemptible() || pod.gpus().claims().isEmpty() ? demand : accounting.demand(pod, node, member.queue(), true);
     Breach overQuota = null;
     for (QueueInfo queue : tree.path(member.queue())) {
       if (!queue.bounds(member.preemptible())) {
@@ -59,6 +61,10 @@ public final class CapacityCheck {
           return Hold.of(breach);
         }
         overQuota = requireNonNullElse(overQuota, breach);
+      }
+      if (overQuota == null && !againstQuota.equals(demand)) {
+        overQuota = Breach.ofPlacement(queue, usage, againstQuota, false).stream().filter(breach -> breach.bound() == Bound.QUOTA)
+            .findFirst().orElse(null);
       }
     }
     return overQuota == null ? null : Hold.of(overQuota);

@@ -1,12 +1,20 @@
 package io.berth.resize.queues;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.resource.ExactQuantity;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,23 +23,55 @@ import org.jspecify.annotations.Nullable;
  * @param fraction the share of each device, or zero
  * @param memoryMiB the memory of each device, or zero; only used without a fraction
  * @param devices the number of shared devices
- * @param claims the keys of the claims that were generated for the pod
+ * @param claims the keys of the pod's claims, named or generated
  * @param error why the annotations are invalid and count as zero, or {@code null}
  */
 record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String> claims, @Nullable String error) {
   static final Pattern COUNT = Pattern.compile("[1-9]\\d{0,17}");
   private static final Pattern FRACTION = Pattern.compile("0?\\.\\d{1,20}|[01]|1\\.0{1,20}");
+  private static final Pattern CONTAINER_MEMORY = Pattern.compile("nvidia\\.com/container\\.(.+)\\.gpu-memory\\.(request|limit)");
+  private static final Pattern MEMORY = Pattern.compile("\\d{1,15}(\\.\\d{1,9})?([KMGT]i|[kMGT])?");
+  private static final BigDecimal MIB = BigDecimal.valueOf(1 << 20);
   private static final GpuRequest NONE = new GpuRequest(BigDecimal.ZERO, 0, 1, List.of(), null);
 
   static GpuRequest of(Pod pod, String namespace) {
     List<String> errors = new ArrayList<>(0);
     BigDecimal fraction = number(pod, "gpu-fraction", FRACTION, "a decimal number between 0 and 1", errors);
     long memory = number(pod, "gpu-memory", COUNT, "a positive whole number of MiB", errors).longValueExact();
+    memory = Math.max(memory, containerMemory(pod, errors));
     long devices = number(pod, "gpu-fraction-num-devices", COUNT, "a positive whole number", errors).longValueExact();
     var request = errors.isEmpty()
         ? new GpuRequest(fraction, fraction.signum() > 0 ? 0 : memory, Math.max(1, devices), claims(pod, namespace), null)
         : new GpuRequest(BigDecimal.ZERO, 0, 1, claims(pod, namespace), String.join("; ", errors));
     return request.equals(NONE) ? NONE : request;
+  }
+
+  static boolean asksForFraction(String annotation) {
+    return annotation.equals("gpu-fraction") || annotation.equals("gpu-memory")
+        || (annotation.startsWith("nvidia.com/") && CONTAINER_MEMORY.matcher(annotation).matches());
+  }
+
+  boolean isFraction() {
+    return memoryMiB > 0 || fraction.signum() > 0;
+  }
+
+  /** Returns the MiB that the annotations of containers ask for together. A limit stands in for a missing request. */
+  private static long containerMemory(Pod pod, List<String> errors) {
+    Map<String, String> annotations = requireNonNullElse(pod.getMetadata().getAnnotations(), Map.of());
+    BigDecimal bytes = BigDecimal.ZERO;
+    for (String key : annotations.keySet()) {
+      if (!key.startsWith("nvidia.com/") || !asksForFraction(key)
+          || (key.endsWith(".limit") && annotations.containsKey(key.replaceFirst("limit$", "request")))) {
+        continue;
+      }
+      String text = QueuePod.value(annotations, key);
+      if (MEMORY.matcher(text).matches()) {
+        bytes = bytes.add(new BigDecimal(ExactQuantity.of(new Quantity(text)).exactMilliValueCeil(), 3));
+      } else {
+        errors.add("annotation " + Finding.quote(key) + " is " + Finding.quote(text) + "; set it to an amount of memory such as 8Gi");
+      }
+    }
+    return bytes.divide(MIB, 0, RoundingMode.UP).min(BigDecimal.valueOf(Long.MAX_VALUE)).longValue();
   }
 
   private static BigDecimal number(Pod pod, String annotation, Pattern syntax, String expected, List<String> errors) {
@@ -47,11 +87,14 @@ record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String
   }
 
   private static List<String> claims(Pod pod, String namespace) {
+    List<PodResourceClaim> declared = pod.getSpec() == null ? null : pod.getSpec().getResourceClaims();
     List<PodResourceClaimStatus> statuses = pod.getStatus() == null ? null : pod.getStatus().getResourceClaimStatuses();
-    if (statuses == null || statuses.isEmpty()) {
+    if ((declared == null || declared.isEmpty()) && (statuses == null || statuses.isEmpty())) {
       return List.of();
     }
-    return statuses.stream().map(PodResourceClaimStatus::getResourceClaimName).filter(Objects::nonNull)
-        .distinct().map(name -> namespace + "/" + name).toList();
+    return Stream.concat(
+            Stream.ofNullable(declared).flatMap(List::stream).map(PodResourceClaim::getResourceClaimName),
+            Stream.ofNullable(statuses).flatMap(List::stream).map(PodResourceClaimStatus::getResourceClaimName))
+        .filter(Objects::nonNull).distinct().map(name -> namespace + "/" + name).toList();
   }
 }

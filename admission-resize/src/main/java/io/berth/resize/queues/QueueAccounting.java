@@ -12,7 +12,9 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -50,11 +52,17 @@ public final class QueueAccounting {
   private final PodIndex byProject = new PodIndex();
   private final PodIndex byClaim = new PodIndex();
   private final PodIndex byGpuNode = new PodIndex();
+  private final ClaimPayers payers = new ClaimPayers();
+  private int placedFractions;
   private JobRules rules = JobRules.defaults();
 
   private record Charge(QueuePod pod, PodJob job, QueueUsage usage, Inputs inputs) {
     String queue() {
       return job.membership().queue();
+    }
+
+    boolean isPlacedFraction() {
+      return pod.placed() && pod.gpus().isFraction();
     }
   }
 
@@ -123,9 +131,38 @@ public final class QueueAccounting {
     }
   }
 
-  /** Returns the amounts that a pod is charged on a node. For the empty name, assumes the node with the largest GPUs. */
+  /**
+   * Returns the amounts that a pod is charged on a node, without the claims that its queue is charged for another pod. For the empty name,
+   * assumes the node on which they are smallest.
+   */
   public QueueAmounts demand(QueuePod pod, String node) {
-    return pod.requests().plusGpus(gpus.count(pod.gpus(), node));
+    return demand(pod, node, pod.gpus().claims().isEmpty() ? "" : membership(pod).queue(), false);
+  }
+
+  /** With {@code forQuota}, a claim that only preemptible pods share so far counts too. */
+  QueueAmounts demand(QueuePod pod, String node, String queue, boolean forQuota) {
+    GpuRequest request = pod.gpus();
+    BigDecimal count = request.isFraction() ? gpus.share(request, node).multiply(BigDecimal.valueOf(request.devices())) : BigDecimal.ZERO;
+    for (String claim : request.claims()) {
+      String payer = payers.payer(claim, queue);
+      if (payer == null || payer.equals(pod.key()) || (forQuota && !payers.countsAgainstQuota(claim, queue))) {
+        count = count.add(gpus.claimed(claim, node));
+      }
+    }
+    return pod.requests().plusGpus(count);
+  }
+
+  /** Returns whether the pod's demand depends on its node: it requests GPU memory, or all devices by a claim that is not allocated. */
+  public boolean demandDependsOnNode(QueuePod pod) {
+    return gpus.dependsOnNode(pod.gpus());
+  }
+
+  GpuCatalog gpus() {
+    return gpus;
+  }
+
+  boolean hasPlacedFractions() {
+    return placedFractions > 0;
   }
 
   /** Returns the counted pods of this pod's PodGroup, or just the pod if it names none. */
@@ -227,6 +264,10 @@ public final class QueueAccounting {
         recharge(byGpuNode.get(name));
         recharge(byGpuNode.get(""));
       }
+    } else if (object instanceof ResourceSlice slice) {
+      if (gpus.setSlice(name, exists ? slice : null)) {
+        byGpuNode.keys().stream().sorted().toList().forEach(node -> recharge(byGpuNode.get(node)));
+      }
     } else {
       setOwner(object, exists);
     }
@@ -320,7 +361,7 @@ public final class QueueAccounting {
     for (String key : keys) {
       Charge before = requireNonNull(charges.get(key));
       PodJob job = resolve(before.pod());
-      book(key, charge(before.pod(), job));
+      update(before.pod(), job);
       if (!job.isScheduledLike(before.job())) {
         listener.jobChanged(before.pod());
       }
@@ -328,13 +369,44 @@ public final class QueueAccounting {
   }
 
   private void setPod(String key, @Nullable QueuePod pod) {
-    book(key, pod == null || pod.ended() ? null : charge(pod, job(pod)));
+    if (pod != null && !pod.ended()) {
+      update(pod, job(pod));
+      return;
+    }
+    List<String> handedOver = payers.move(key, uses(charges.get(key)), List.of());
+    chargeOtherUsers(handedOver, key);
+    book(key, null);
+  }
+
+  private void update(QueuePod pod, PodJob job) {
+    List<String> handedOver = payers.move(pod.key(), uses(charges.get(pod.key())), uses(pod, job));
+    book(pod.key(), charge(pod, job));
+    chargeOtherUsers(handedOver, pod.key());
+  }
+
+  private void chargeOtherUsers(List<String> claims, String except) {
+    claims.stream().flatMap(claim -> byClaim.get(claim).stream()).filter(key -> !key.equals(except)).distinct().toList().forEach(key -> {
+      Charge known = requireNonNull(charges.get(key));
+      book(key, charge(known.pod(), known.job()));
+    });
+  }
+
+  private static List<ClaimPayers.Use> uses(@Nullable Charge charge) {
+    return charge == null ? List.of() : uses(charge.pod(), charge.job());
+  }
+
+  private static List<ClaimPayers.Use> uses(QueuePod pod, PodJob job) {
+    Membership member = job.membership();
+    return !pod.placed() || pod.gpus().claims().isEmpty()
+        ? List.of()
+        : pod.gpus().claims().stream().map(claim -> new ClaimPayers.Use(claim, member.queue(), member.preemptible())).toList();
   }
 
   private void book(String key, @Nullable Charge after) {
     Charge before = after == null ? charges.remove(key) : charges.put(key, after);
     Inputs old = before == null ? Inputs.NONE : before.inputs();
     Inputs now = after == null ? Inputs.NONE : after.inputs();
+    placedFractions += (after != null && after.isPlacedFraction() ? 1 : 0) - (before != null && before.isPlacedFraction() ? 1 : 0);
     byGroup.move(key, old.group, now.group);
     byOwner.move(key, old.owners, now.owners);
     byProject.move(key, old.project, now.project);
@@ -357,14 +429,14 @@ public final class QueueAccounting {
   }
 
   private Charge charge(QueuePod pod, PodJob job) {
-    QueueAmounts demand = demand(pod, pod.node());
+    QueueAmounts demand = demand(pod, pod.node(), job.membership().queue(), false);
     List<Owners.Owner> chain = job.owners().owners();
     var inputs = new Inputs(
         pod.job().podGroup().isEmpty() ? List.of() : List.of(pod.job().groupKey()),
         chain.isEmpty() ? List.of() : chain.stream().map(owner -> owner.ref().key()).toList(),
         job.project().isEmpty() ? List.of() : List.of(job.project()),
         pod.gpus().claims(),
-        pod.demandDependsOnNode() ? List.of(pod.node()) : List.of());
+        demandDependsOnNode(pod) ? List.of(pod.node()) : List.of());
     return new Charge(
         pod, job, pod.placed() ? QueueUsage.placed(demand, job.membership().preemptible()) : QueueUsage.pending(demand), inputs);
   }

@@ -20,6 +20,8 @@ public final class QueueAmounts {
   public static final QueueAmounts ZERO = new QueueAmounts(Resources.EMPTY, BigDecimal.ZERO);
 
   private static final String NVIDIA_GPU = "nvidia.com/gpu";
+  /** The prefix of the resource by which a container requests devices of a class without a claim. */
+  private static final String DEVICE_CLASS = "deviceclass.resource.kubernetes.io/";
   private static final Pattern MIG_DEVICE = Pattern.compile("nvidia\\.com/mig-(\\d{1,9})g\\..*");
 
   private final Resources resources;
@@ -34,7 +36,7 @@ public final class QueueAmounts {
   public static QueueAmounts of(Resources resources) {
     BigDecimal gpus = BigDecimal.ZERO;
     for (ResourceName name : resources.names()) {
-      if (name.isExtended()) {
+      if (name.isExtended() || name.name().startsWith(DEVICE_CLASS)) {
         gpus = gpus.add(new BigDecimal(resources.getExact(name)).multiply(gpusPerUnit(name.name())));
       }
     }
@@ -55,7 +57,7 @@ public final class QueueAmounts {
   }
 
   private static BigDecimal gpusPerUnit(String resource) {
-    if (resource.endsWith("/gpu")) {
+    if (resource.endsWith("/gpu") || (resource.startsWith(DEVICE_CLASS) && GpuClaim.isGpu(resource))) {
       return BigDecimal.ONE;
     }
     Matcher mig = MIG_DEVICE.matcher(resource);

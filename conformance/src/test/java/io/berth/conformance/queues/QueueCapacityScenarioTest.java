@@ -245,8 +245,8 @@ final class QueueCapacityScenarioTest {
   @Test
   void gpuMemoryGoesToANodeWhereItsShareIsWithinTheLimit() {
     Outcome outcome = cluster("64", Q.withLimit("gpu", 0.5),
-        node("small").cpu("64").label("nvidia.com/gpu.memory", "10000").obj(),
-        node("large").cpu("1").label("nvidia.com/gpu.memory", "20000").obj())
+        node("small").cpu("64").resource("nvidia.com/gpu", "1").label("nvidia.com/gpu.memory", "10000").obj(),
+        node("large").cpu("1").resource("nvidia.com/gpu", "1").label("nvidia.com/gpu.memory", "20000").obj())
         .schedule(in("job", "a", "1").annotation("gpu-memory", "6000"));
 
     assertThat(outcome).isOn("large");
