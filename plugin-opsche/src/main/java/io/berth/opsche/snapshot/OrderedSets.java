@@ -1,7 +1,6 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.model.PodInfo;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,10 +22,12 @@ final class OrderedSets {
   private static final Pattern ORDINAL = Pattern.compile(".*-(\\d{1,9})");
 
   private final Owners owners;
+  private final PodFacts.Cache facts;
   private final Map<String, NavigableMap<Integer, Boolean>> readiness = new HashMap<>();
   private final Map<String, Integer> firstUnready = new HashMap<>();
 
-  OrderedSets(Owners owners, Stream<PodInfo> pods) {
+  OrderedSets(Owners owners, PodFacts.Cache facts, Stream<PodInfo> pods) {
+    this.facts = facts;
     this.owners = owners;
     pods.filter(pod -> position(pod) != NONE)
         .forEach(pod -> readiness.computeIfAbsent(Pods.workload(pod), set -> new TreeMap<>()).put(ordinal(pod), isReady(pod)));
@@ -44,13 +45,13 @@ final class OrderedSets {
 
   /** Returns the pod's ordinal in an ordered set, or {@link #NONE}. */
   int position(PodInfo pod) {
-    OwnerReference reference = Pods.controller(pod);
-    if (reference == null || !"StatefulSet".equals(reference.getKind())) {
+    int ordinal = facts.of(pod).ordinal();
+    if (ordinal == NONE) {
       return NONE;
     }
     return owners.of(pod) instanceof StatefulSet set && set.getSpec() != null && "Parallel".equals(set.getSpec().getPodManagementPolicy())
         ? NONE
-        : ordinal(pod);
+        : ordinal;
   }
 
   /** Returns whether a lower member of the pod's ordered set is missing or not ready. */

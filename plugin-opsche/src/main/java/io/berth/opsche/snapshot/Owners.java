@@ -14,10 +14,12 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,22 +34,24 @@ final class Owners {
   private static final String INFERRED = "berth.io/inferred";
   private static final int DEFAULT_BACKOFF_LIMIT = 6;
 
-  /** The replacement of one version of a pod under one version of its owner, or the reason why none can be planned. */
-  record Prediction(PodInfo pod, @Nullable HasMetadata owner, PodInfo replacement, @Nullable Pin pin) {}
+  /** The replacement of one version of a pod under one version of its owner, and the reasons against planning it. */
+  record Prediction(PodInfo pod, @Nullable HasMetadata owner, PodInfo replacement, List<Pin> pins) {}
 
   private final EffectiveRequests formula;
+  private final PodFacts.Cache facts;
   private final Map<String, Lister<? extends HasMetadata>> listers = new HashMap<>();
   private final Map<String, Prediction> predictions = new HashMap<>();
 
   /** Opens the watches. Jobs are watched only if their pods may move, since kube-scheduler's role does not include them. */
-  Owners(Handle handle, boolean movesJobs) {
+  Owners(Handle handle, PodFacts.Cache facts, boolean movesJobs) {
+    this.facts = facts;
     formula = handle.effectiveRequests();
     KINDS.stream().filter(kind -> movesJobs || !kind.equals(JOBS)).forEach(kind -> listers.put(kind.kind(), handle.lister(kind)));
   }
 
   /** Returns the pod's controller, or {@code null} if it is missing, unreadable or of an unknown kind. */
   @Nullable HasMetadata of(PodInfo pod) {
-    OwnerReference reference = Pods.controller(pod);
+    OwnerReference reference = facts.of(pod).controller();
     Lister<? extends HasMetadata> lister = reference == null ? null : listers.get(reference.getKind());
     HasMetadata owner = reference == null || lister == null ? null : lister.get(pod.namespace(), reference.getName());
     if (reference == null || owner == null || isInferred(owner.getMetadata())) {
@@ -83,15 +87,20 @@ final class Owners {
 
   private Prediction compute(PodInfo pod, @Nullable HasMetadata owner) {
     if (owner != null && !replaces(owner, pod)) {
-      return new Prediction(pod, owner, pod.withNodeName(""), Pin.NOT_REPLACED);
+      return new Prediction(pod, owner, pod.withNodeName(""), List.of(Pin.NOT_REPLACED));
     }
+    List<Pin> pins = new ArrayList<>(owner != null && Pods.forbidsDisruption(owner.getMetadata()) ? List.of(Pin.NO_DISRUPTION) : List.of());
     PodTemplateSpec given = template(owner, pod);
     if (owner == null || given == null || given.getSpec() == null || given.getSpec().getContainers().isEmpty()
         || isInferred(given.getMetadata())) {
-      return new Prediction(pod, owner, pod.withNodeName(""), Pods.showsResize(pod) ? Pin.RESIZED : null);
+      pins.addAll(Pods.showsResize(pod) ? List.of(Pin.RESIZED) : List.of());
+      return new Prediction(pod, owner, pod.withNodeName(""), List.copyOf(pins));
     }
     var template = new Template(pod, given, isUnchanged(owner, pod));
-    return new Prediction(pod, owner, template.replacement(formula), template.pin());
+    PodInfo replacement = template.replacement(formula);
+    Optional.ofNullable(template.pin()).ifPresent(pins::add);
+    Pods.volumePins(replacement).stream().filter(Pin.VOLUME_CLAIM::equals).forEach(pins::add);
+    return new Prediction(pod, owner, replacement, List.copyOf(pins));
   }
 
   private static boolean replaces(HasMetadata owner, PodInfo pod) {
@@ -133,8 +142,8 @@ final class Owners {
   }
 
   /** Returns how many evictions the pod's Job survives; no limit for other pods. Source: pkg/controller/job, v1.38.0-rc.0. */
-  int retriesLeft(PodInfo pod) {
-    if (!(of(pod) instanceof Job job) || job.getSpec() == null) {
+  static int retriesLeft(PodInfo pod, @Nullable HasMetadata owner) {
+    if (!(owner instanceof Job job) || job.getSpec() == null) {
       return Integer.MAX_VALUE;
     }
     String action = Stream.ofNullable(job.getSpec().getPodFailurePolicy())

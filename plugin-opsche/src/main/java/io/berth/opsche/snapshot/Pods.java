@@ -48,7 +48,7 @@ public final class Pods {
   }
 
   /** Returns the reasons, liftable ones included, that keep a pod on its node. */
-  static List<Pin> pins(PodInfo pod, Instant now) {
+  static List<Pin> pins(PodInfo pod) {
     if (pod.terminating()) {
       return List.of(Pin.TERMINATING);
     }
@@ -73,7 +73,7 @@ public final class Pods {
     if (annotation(pod, SAFE_TO_EVICT).equals("false")) {
       pins.add(Pin.NOT_SAFE_TO_EVICT);
     }
-    if (forbidsDisruption(pod.pod().getMetadata()) || isInProtectedPeriod(pod, now)) {
+    if (forbidsDisruption(pod.pod().getMetadata())) {
       pins.add(Pin.NO_DISRUPTION);
     }
     pins.addAll(volumePins(pod));
@@ -105,10 +105,14 @@ public final class Pods {
   }
 
   /** Karpenter's annotation may also be a duration, counted from the pod's start. */
-  private static boolean isInProtectedPeriod(PodInfo pod, Instant now) {
+  static Instant protectedUntil(PodInfo pod) {
     String text = annotation(pod, DO_NOT_DISRUPT);
     Duration period = text.isEmpty() ? null : GoDurations.parse(text);
-    return period != null && now.isBefore(Objects.requireNonNullElse(pod.startTime(), now).plus(period));
+    if (period == null || period.isNegative() || period.isZero()) {
+      return Instant.MIN;
+    }
+    Instant start = pod.startTime();
+    return start == null ? Instant.MAX : start.plus(period);
   }
 
   /** Returns whether the pod's spec has changed since its creation. A finished resize leaves no other trace. */

@@ -12,7 +12,6 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,6 +46,7 @@ public final class SnapshotReader {
   private final DisruptionBudgets budgets;
   private final Lister<Namespace> namespaces;
   private final DeviceReader devices;
+  private final PodFacts.Cache facts = new PodFacts.Cache();
   private final Owners owners;
 
   /**
@@ -65,7 +65,7 @@ public final class SnapshotReader {
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
     devices = new DeviceReader(handle);
-    owners = new Owners(handle, lifted.contains(Pin.JOB));
+    owners = new Owners(handle, facts, lifted.contains(Pin.JOB));
   }
 
   /** Returns the unprotected pods that wait for a node and that no other plugin holds back or makes room for. Reads no node. */
@@ -100,7 +100,9 @@ public final class SnapshotReader {
     waiting.forEach(pod -> requested.addAll(pod.resources().incoming().names()));
     var reading = new Reading(infos, now);
     List<List<SnapshotPod>> pods = infos.stream().map(reading::podsOf).toList();
-    pods.forEach(ofNode -> ofNode.forEach(pod -> requested.addAll(pod.arriving().resources().incoming().names())));
+    pods.stream().flatMap(List::stream)
+        .filter(pod -> !pod.arriving().resources().equals(pod.info().resources()))
+        .forEach(pod -> requested.addAll(pod.arriving().resources().incoming().names()));
     List<SnapshotNode> nodes = new ArrayList<>();
     for (NodeInfo node : infos) {
       Resources allocatable = devices.allocatable(node, requested);
@@ -108,6 +110,7 @@ public final class SnapshotReader {
     }
     Set<String> placed = nodes.stream().flatMap(node -> node.pods().stream()).map(SnapshotPod::uid).collect(Collectors.toSet());
     owners.retain(placed);
+    facts.retain(placed);
     List<SnapshotPod> pending = waiting.stream()
         .filter(pod -> !placed.contains(pod.uid()))
         .map(pod -> new SnapshotPod(pod, null, devices.devices(pod)))
@@ -140,7 +143,7 @@ public final class SnapshotReader {
     Reading(List<NodeInfo> nodes, Instant now) {
       this.now = now;
       List<PodInfo> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
-      orderedSets = new OrderedSets(owners, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
+      orderedSets = new OrderedSets(owners, facts, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
       if (lifted.contains(Pin.JOB.name())) {
         running.forEach(pod -> jobSizes.merge(String.valueOf(Pods.workload(pod)), 1, Integer::sum));
       }
@@ -163,12 +166,14 @@ public final class SnapshotReader {
     }
 
     private SnapshotPod running(PodInfo pod, NodeInfo node) {
-      Pin pin = pin(pod, node);
+      Pin pin = ownPin(pod, node);
       if (pin != null) {
         return pinned(pod, pin);
       }
-      List<Pin> refusals = handle.room().refusalsToMove(pod, node).stream().map(refusal -> Pin.ofRefusal(refusal.reason())).toList();
-      pin = firstNotLifted(refusals);
+      Owners.Prediction next = owners.predict(pod);
+      List<Pin> pins = new ArrayList<>(next.pins());
+      handle.room().refusalsToMove(pod, node).forEach(refusal -> pins.add(Pin.ofRefusal(refusal.reason())));
+      pin = ownScheduler.test(next.replacement().schedulerName()) ? firstNotLifted(pins) : Pin.OTHER_SCHEDULER;
       if (pin != null) {
         return pinned(pod, pin);
       }
@@ -177,7 +182,7 @@ public final class SnapshotReader {
         return pinned(pod, Pin.SEVERAL_BUDGETS);
       }
       String budget = covering.isEmpty() || !covering.get(0).chargesEvictionOf(pod.pod()) ? null : covering.get(0).key();
-      int retriesLeft = owners.retriesLeft(pod);
+      int retriesLeft = Owners.retriesLeft(pod, next.owner());
       if (retriesLeft < Integer.MAX_VALUE) {
         String job = String.valueOf(Pods.workload(pod));
         int atStake = Math.min(jobSizes.getOrDefault(job, 1), budget == null ? Integer.MAX_VALUE : covering.get(0).evictionsAllowed());
@@ -189,33 +194,29 @@ public final class SnapshotReader {
           retries.put(job, retriesLeft);
         }
       }
-      PodInfo replacement = owners.predict(pod).replacement();
-      return new SnapshotPod(pod, replacement, null, budget, Pods.moveCost(pod, now), orderedSets.position(pod),
-          refusals.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod));
+      return new SnapshotPod(pod, next.replacement(), null, budget, Pods.moveCost(pod, now), orderedSets.position(pod),
+          pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod));
     }
 
-    private @Nullable Pin pin(PodInfo pod, NodeInfo node) {
-      Pin pin = handle.room().isVictim(pod) ? Pin.TERMINATING : firstNotLifted(Pods.pins(pod, now));
+    private @Nullable Pin ownPin(PodInfo pod, NodeInfo node) {
+      PodFacts own = facts.of(pod);
+      Pin pin = handle.room().isVictim(pod) ? Pin.TERMINATING : firstNotLifted(own.pins());
       if (pin != null || !ownScheduler.test(pod.schedulerName())) {
         return pin != null ? pin : Pin.OTHER_SCHEDULER;
       }
-      Owners.Prediction next = owners.predict(pod);
-      HasMetadata owner = next.owner();
-      List<@Nullable Pin> pins = new ArrayList<>();
-      pins.add(devices.pin(pod));
-      pins.add(next.pin());
-      pins.add(ownScheduler.test(next.replacement().schedulerName()) ? null : Pin.OTHER_SCHEDULER);
-      pins.add(orderedSets.waitsForLowerMember(pod) ? Pin.ORDERED_SET : null);
-      pins.add(owner != null && Pods.forbidsDisruption(owner.getMetadata()) ? Pin.NO_DISRUPTION : null);
-      pins.add(isUndisrupted(node) ? Pin.NO_DISRUPTION_OF_NODE : null);
-      pins.add(Pods.volumePins(next.replacement()).contains(Pin.VOLUME_CLAIM) ? Pin.VOLUME_CLAIM : null);
-      return firstNotLifted(pins);
+      if (now.isBefore(own.protectedUntil()) && !lifted.contains(Pin.NO_DISRUPTION.name())) {
+        return Pin.NO_DISRUPTION;
+      }
+      if (orderedSets.waitsForLowerMember(pod)) {
+        return Pin.ORDERED_SET;
+      }
+      return isUndisrupted(node) ? Pin.NO_DISRUPTION_OF_NODE : devices.pin(pod);
     }
   }
 
-  private @Nullable Pin firstNotLifted(List<? extends @Nullable Pin> pins) {
+  private @Nullable Pin firstNotLifted(List<Pin> pins) {
     for (Pin pin : pins) {
-      if (pin != null && !lifted.contains(pin.name())) {
+      if (!lifted.contains(pin.name())) {
         return pin;
       }
     }
