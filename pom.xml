@@ -34,6 +34,7 @@
     <module>admission-webhook</module>
     <module>metrics-micrometer</module>
     <module>app</module>
+    <module>distribution</module>
     <module>examples</module>
     <module>conformance</module>
     <module>benchmarks</module>
@@ -103,6 +104,19 @@
   </dependencyManagement>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${project.basedir}/..</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin>

@@ -10,6 +10,7 @@
   <name>Berth benchmarks</name>
   <description>JMH benchmarks and comparisons.</description>
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <berth.module.name>io.berth.benchmarks</berth.module.name>
   </properties>

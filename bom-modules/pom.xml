@@ -7,6 +7,12 @@
   <packaging>pom</packaging>
   <name>Berth modules' bill of materials</name>
   <description>The versions of Berth's own modules only, for builds in which a platform such as Spring Boot manages the libraries.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
 
   <dependencyManagement>
     <dependencies>

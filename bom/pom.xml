@@ -7,6 +7,12 @@
   <packaging>pom</packaging>
   <name>Berth bill of materials</name>
   <description>The versions of all Berth modules and of the libraries that they need. Import it before other BOMs.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
   <properties>
     <antlr.version>4.13.2</antlr.version>
     <cel.version>0.14.0</cel.version>

@@ -10,6 +10,7 @@
   <name>Berth conformance</name>
   <description>Parity with upstream, scenario and architecture tests.</description>
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <berth.module.name>io.berth.conformance</berth.module.name>
   </properties>

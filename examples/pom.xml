@@ -10,6 +10,7 @@
   <name>Berth examples</name>
   <description>Runnable samples, each with a test.</description>
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <berth.module.name>io.berth.examples</berth.module.name>
   </properties>

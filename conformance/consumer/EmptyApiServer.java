@@ -5,7 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** An API server on loopback that has no objects. It prints its kubeconfig and runs until it is stopped. */
+/** An API server on loopback that has one node and no other objects. It prints its kubeconfig and runs until it is stopped. */
 public final class EmptyApiServer {
   private EmptyApiServer() {}
 
@@ -27,7 +27,9 @@ public final class EmptyApiServer {
     exchange.getResponseHeaders().add("Content-Type", "application/json");
     exchange.sendResponseHeaders(200, 0);
     if (!uri.contains("watch=true")) {
-      String body = uri.startsWith("/version") ? "{\"major\":\"1\",\"minor\":\"37\"}" : "{\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[]}";
+      String items = uri.startsWith("/api/v1/nodes") ? "{\"kind\":\"Node\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"n1\"}}" : "";
+      String list = "{\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[" + items + "]}";
+      String body = uri.startsWith("/version") ? "{\"major\":\"1\",\"minor\":\"37\"}" : list;
       exchange.getResponseBody().write(body.getBytes(UTF_8));
       exchange.close();
     }

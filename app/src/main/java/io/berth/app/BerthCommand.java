@@ -51,6 +51,7 @@ public final class BerthCommand implements Runnable {
     COMMANDS.put("queues", QueuesCommand::new);
     COMMANDS.put("resize", (console, plugins) -> ResizeCommand.create(console, plugins));
     COMMANDS.put("webhook", (console, plugins) -> WebhookCommand.create(console, plugins));
+    COMMANDS.put(CompletionCommand.NAME, (console, plugins) -> new CompletionCommand());
   }
 
   @Spec private CommandSpec spec;
@@ -114,7 +115,7 @@ public final class BerthCommand implements Runnable {
     if (asked.equals("--version")) {
       return List.of();
     }
-    var wanted = COMMANDS.containsKey(asked) ? List.of(COMMANDS.get(asked)) : COMMANDS.values();
+    var wanted = COMMANDS.containsKey(asked) && !asked.equals(CompletionCommand.NAME) ? List.of(COMMANDS.get(asked)) : COMMANDS.values();
     return wanted.stream().map(command -> command.apply(console, plugins)).toList();
   }
 
