@@ -18,17 +18,18 @@ public interface FilterPlugin extends Plugin {
   Status filter(CycleState state, PodInfo pod, NodeInfo node);
 
   /**
-   * What answers depend on beside the node: where two cycles have equal objects here, {@link #filter} says the same of the same {@link
-   * NodeInfo} in both of them, and so it does after the same pods have been added and removed by the plugin's {@link PreFilterExtensions}.
-   * A node that turned a pod down, or on which preemption was tried for it, then need not be looked at again while nothing has changed.
+   * Returns a cache key: everything except the node that {@link #filter} depends on. For equal keys and the same {@link NodeInfo},
+   * {@code filter} must return equal statuses, also after the same calls of the plugin's {@link PreFilterExtensions}. The scheduler then
+   * reuses rejections and the results of preemption's dry runs, and successes if {@link #isFilterPure}, until the node changes.
    *
-   * <p>What the plugin knows of single nodes beside that is no part of the object: it tells {@link Handle#nodeChanges} of each change of it,
-   * whether or not a cycle is under way. Asked after PreFilter, several times a cycle; not where PreFilter returned skip.
+   * <p>If the result depends on other data, such as a lister's objects, either put the values into the key, or call {@link
+   * Handle#nodeChanges} whenever they change. Otherwise pods are placed by outdated results; scenarios and the contract kits find that.
+   * Called after PreFilter, several times a cycle, unless PreFilter returned skip.
    *
    * <p>The idea is that of SignPlugin, kube-scheduler/framework/interface.go, v1.38.0-rc.0.
    *
-   * @return an immutable object that is compared by {@code equals}; {@code null}, as without a plugin's word, if answers depend on more than
-   *     can be told: on other nodes, on other objects of the cluster, on time; or on what was so when the cycle began and has changed since
+   * @return an immutable object with {@code equals} and {@code hashCode}; {@code null}, the default, turns caching off, and is right if
+   *     the result depends on other nodes or on time
    */
   default @Nullable Object filterSignature(CycleState state, PodInfo pod) {
     return null;

@@ -191,6 +191,7 @@ final class Engine {
         parts.cache(),
         queue,
         parts.nodeChanges(),
+        parts.guards().staleResults(),
         parts.pods(),
         parts.health(),
         parts.waitingPods(),

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,11 @@ final class Guards {
 
   Timers timers(Timers timers) {
     return strict ? thread.foreignTimers(timers) : timers;
+  }
+
+  /** Returns the receiver of wrong cached results, or {@code null} if the cache is not to be checked. */
+  @Nullable Consumer<String> staleResults() {
+    return strict ? failures::add : null;
   }
 
   List<String> failures() {

@@ -21,7 +21,7 @@ final class NodeRanker {
 
   NodeRanker(EngineParts parts) {
     this.parts = parts;
-    this.cache = new NodeResultCache(parts.nodeChanges());
+    this.cache = new NodeResultCache(parts.nodeChanges(), null);
   }
 
   NodeRanking rank(ProfileRunner runner, PodInfo pod, ClusterSnapshot snapshot) {

@@ -137,7 +137,8 @@ public final class SchedulerBuilder {
 
   /**
    * Turns the warnings about late listers and calls from a wrong thread into exceptions, which {@link SchedulerInvariants} also reports.
-   * Tasks of the timers and the work executor then count as other threads even if one thread runs everything. For tests.
+   * Tasks of the timers and the work executor then count as other threads even if one thread runs everything. Cached Filter and
+   * Score results are computed again, and the invariants name a plugin whose signature is wrong. For tests.
    */
   public SchedulerBuilder strict() {
     strict = true;

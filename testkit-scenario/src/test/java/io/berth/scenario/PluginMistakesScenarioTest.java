@@ -3,14 +3,17 @@ package io.berth.scenario;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
+import io.berth.framework.NodeChanges;
 import io.berth.framework.PermitDecision;
 import io.berth.framework.PermitPlugin;
 import io.berth.framework.PluginFactory;
+import io.berth.framework.ScorePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
@@ -19,8 +22,13 @@ import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A scenario fails for a plugin's mistake, even though the engine catches the plugin's exceptions. */
 class PluginMistakesScenarioTest {
@@ -143,5 +151,66 @@ class PluginMistakesScenarioTest {
     assertThatThrownBy(() -> Scenario.withNodes(node("n1").cpu("1")).using("Restless", Restless::new).schedule(pod("p")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageMatching("(?s).*and no end.*pod default/p was tried \\d+ times; rejected by Restless: .*not yet.*");
+  }
+
+  /** Reads a switch that its signatures leave out. */
+  private record Switched(boolean pure, AtomicBoolean rejects, AtomicLong score) implements FilterPlugin, ScorePlugin {
+    @Override
+    public String name() {
+      return "Switched";
+    }
+
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      return rejects.get() ? Status.unschedulable("frozen") : Status.SUCCESS;
+    }
+
+    @Override
+    public Object filterSignature(CycleState state, PodInfo pod) {
+      return pod.namespace();
+    }
+
+    @Override
+    public boolean isFilterPure() {
+      return pure;
+    }
+
+    @Override
+    public long score(CycleState state, PodInfo pod, NodeInfo node) {
+      return score.get();
+    }
+
+    @Override
+    public Object scoreSignature(CycleState state, PodInfo pod) {
+      return pod.namespace();
+    }
+  }
+
+  private static Outcome scheduleAfterSwitching(boolean pure, boolean before, boolean after, long score, boolean announced) {
+    var plugin = new Switched(pure, new AtomicBoolean(before), new AtomicLong());
+    var changes = new AtomicReference<NodeChanges>();
+    return Scenario.withNodes(node("n1").cpu("1"), node("n2").cpu("1"), node("n3").cpu("1")).inThisOrderOnly()
+        .using("Switched", handle -> {
+          changes.set(handle.nodeChanges());
+          return plugin;
+        })
+        .arrives(pod("first"))
+        .when("the switch changes", stage -> {
+          plugin.rejects().set(after);
+          plugin.score().set(score);
+          if (announced) {
+            changes.get().allChanged();
+          }
+        })
+        .schedule(pod("second"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false, true, 0, filter", "true, true, false, 0, filter", "false, true, false, 0, filter", "true, false, false, 7, score"})
+  void aWrongSignatureFailsUnlessTheChangeIsAnnounced(boolean pure, boolean before, boolean after, long score, String method) {
+    assertThatThrownBy(() -> scheduleAfterSwitching(pure, before, after, score, false))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContainingAll("plugin Switched has a wrong " + method + "Signature", "default/second", "handle.nodeChanges()");
+    assertThatCode(() -> scheduleAfterSwitching(pure, before, after, score, true)).doesNotThrowAnyException();
   }
 }

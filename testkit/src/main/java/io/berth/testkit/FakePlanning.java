@@ -65,16 +65,19 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
   @Override
   public Status nominate(PodInfo pod, String nodeName, List<PodInfo> victims) {
     guard.checkThread("Planning.nominate");
-    CycleState state = new CycleState();
-    Status status = filter(state, pod, nodeName);
     if (currentSnapshot().node(nodeName) == null) {
-      return status;
+      return unknownNode(nodeName);
     }
     if (handle.cache().pod(pod.uid()) != null) {
       return Status.unresolvable("pod " + pod.key() + " already has a node");
     }
-    if (!status.isError()) {
-      status = handle.runner().runNominationExtensionsAddNominatedPod(state, pod, nodeName, victims);
+    CycleState state = new CycleState();
+    Status status;
+    try {
+      status = preFilter(state, pod, nodeName);
+      status = status.isError() ? status : handle.runner().runNominationExtensionsAddNominatedPod(state, pod, nodeName, victims);
+    } catch (RuntimeException e) {
+      status = Status.error(e);
     }
     if (status.isSuccess()) {
       handle.nominator().addNominatedPod(pod, NominatingInfo.override(nodeName));
@@ -96,11 +99,17 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
   }
 
   private Status filter(CycleState state, PodInfo pod, String nodeName) {
+    NodeInfo node = currentSnapshot().node(nodeName);
+    Status status = node == null ? unknownNode(nodeName) : preFilter(state, pod, nodeName);
+    return node != null && status.isSuccess() ? handle.runner().runFilterPluginsWithNominatedPods(state, pod, node) : status;
+  }
+
+  private static Status unknownNode(String name) {
+    return Status.unresolvable("node " + name + " does not exist");
+  }
+
+  private Status preFilter(CycleState state, PodInfo pod, String nodeName) {
     Snapshot snapshot = currentSnapshot();
-    NodeInfo node = snapshot.node(nodeName);
-    if (node == null) {
-      return Status.unresolvable("node " + nodeName + " does not exist");
-    }
     Set<String> skipped = new HashSet<>();
     for (PreFilterPlugin plugin : all(PreFilterPlugin.class)) {
       PreFilterDecision decision = plugin.preFilter(state, pod, snapshot);
@@ -115,7 +124,7 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
       }
     }
     state.skipFilterPlugins(skipped);
-    return handle.runner().runFilterPluginsWithNominatedPods(state, pod, node);
+    return Status.SUCCESS;
   }
 
   private <P> List<P> all(Class<P> type) {

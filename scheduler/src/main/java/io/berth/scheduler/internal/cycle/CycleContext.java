@@ -15,6 +15,8 @@ import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.berth.scheduler.internal.runtime.WaitingPods;
 import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all cycles of a scheduler share.
@@ -23,6 +25,7 @@ import java.time.Duration;
  * @param cache what is on which node
  * @param queue who waits
  * @param nodeChanges tells that Filter may say something else of a node
+ * @param staleResults receives a message for each wrong cached result; {@code null} to trust the cache
  * @param pods what the cluster last told of pods
  * @param health whether what the scheduler knows is still true
  * @param waitingPods pods in the permit phase
@@ -40,6 +43,7 @@ public record CycleContext(
     SchedulerCache cache,
     SchedulingQueue queue,
     NodeChanges nodeChanges,
+    @Nullable Consumer<String> staleResults,
     PodStore pods,
     Health health,
     WaitingPods waitingPods,

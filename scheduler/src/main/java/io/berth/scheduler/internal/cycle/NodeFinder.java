@@ -26,19 +26,16 @@ final class NodeFinder {
   private static final int MIN_FEASIBLE_NODES_PERCENTAGE_TO_FIND = 5;
 
   private final int percentageOfNodesToScore;
-  private final @Nullable KnownRejections rejections;
   private final @Nullable NodeResultCache cache;
   private int nextStartNodeIndex;
 
   /**
    * Finds nodes.
    *
-   * @param rejections what searches before have come to; {@code null} to ask the plugins about every node
-   * @param cache the results of plugins that have a signature; {@code null} likewise
+   * @param cache the results of plugins that have a signature; {@code null} to ask the plugins about every node
    */
-  NodeFinder(int percentageOfNodesToScore, @Nullable KnownRejections rejections, @Nullable NodeResultCache cache) {
+  NodeFinder(int percentageOfNodesToScore, @Nullable NodeResultCache cache) {
     this.percentageOfNodesToScore = percentageOfNodesToScore;
-    this.rejections = rejections;
     this.cache = cache;
   }
 
@@ -129,22 +126,15 @@ final class NodeFinder {
         filter.cacheIn(cache);
       }
       Status result = Status.SUCCESS;
-      KnownRejections.OfPod known =
-          rejections == null || only != null || !hasFilters ? null : rejections.of(profile, state, pod, snapshot);
       int at = count == 0 ? 0 : nextStartNodeIndex % count;
       for (int i = 0; i < count && feasible.size() < wanted; i++) {
         int index = only == null ? at : only[at];
         at = at + 1 == count ? 0 : at + 1;
         NodeInfo node = snapshot.nodes().get(index);
-        Status status = known == null ? null : known.find(index, node);
-        if (status != null) {
-          diagnosis.nodes().set(index, status);
-          continue;
-        }
         if (cache != null) {
           cache.observe(index, node);
         }
-        status = hasFilters ? filter.test(index, node) : Status.SUCCESS;
+        Status status = hasFilters ? filter.test(index, node) : Status.SUCCESS;
         if (status.isSuccess()) {
           feasible.found(index);
         } else if (status.isError()) {
@@ -152,13 +142,10 @@ final class NodeFinder {
           break;
         } else {
           diagnosis.nodes().set(index, status);
-          if (known != null) {
-            known.put(index, node, status);
-          }
         }
       }
-      if (known == null && rejections != null && only == null && feasible.isEmpty() && result.isSuccess()) {
-        rejections.learn(profile, state, pod, snapshot, diagnosis.nodes());
+      if (only == null && feasible.isEmpty() && result.isSuccess()) {
+        filter.rememberRejections(snapshot.nodes(), index -> diagnosis.nodes().table()[index]);
       }
       profile.filtered(result.code(), start);
       return result;

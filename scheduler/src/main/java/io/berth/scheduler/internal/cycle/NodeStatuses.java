@@ -118,7 +118,8 @@ final class NodeStatuses implements NodeToStatus {
     return nodes;
   }
 
-  private @Nullable Status[] table() {
+  /** Returns the statuses by node index, which the caller must not change. */
+  @Nullable Status[] table() {
     @Nullable Status[] table = byNode;
     if (table == null) {
       table = new Status[snapshot.nodes().size()];

@@ -59,8 +59,7 @@ public final class SchedulingCycle {
     this.context = context;
     this.profiles = profiles;
     this.snapshots = snapshots;
-    KnownRejections rejections = new KnownRejections(context.queue().nominator(), context.nodeChanges());
-    this.finder = new NodeFinder(percentageOfNodesToScore, rejections, new NodeResultCache(context.nodeChanges()));
+    this.finder = new NodeFinder(percentageOfNodesToScore, new NodeResultCache(context.nodeChanges(), context.staleResults()));
     this.picker = new NodePicker(random);
     this.statuses = new PodStatusWriter(new PodPatches(context.cluster(), context.thread()), context.timers());
     this.failures = new FailureHandler(context, statuses);

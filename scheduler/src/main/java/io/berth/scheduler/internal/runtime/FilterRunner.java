@@ -10,6 +10,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,23 @@ final class FilterRunner {
 
   boolean hasNominatedPods(NodeInfo node) {
     return !nominator.isEmpty() && !nominator.nominatedPodsForNode(node.name()).isEmpty();
+  }
+
+  boolean isNominatedTo(PodInfo pod, NodeInfo node) {
+    return !nominator.isEmpty() && node.name().equals(nominator.nominatedNode(pod.uid()));
+  }
+
+  /** Returns the result of a run that does not count as evaluations. */
+  Status uncounted(Supplier<Status> run) {
+    long[] before = evaluations.clone();
+    Status status = run.get();
+    System.arraycopy(before, 0, evaluations, 0, before.length);
+    return status;
+  }
+
+  /** Returns the name of the first plugin whose answer differs between two runs, of which at least one is a rejection. */
+  String firstToDiffer(Status a, Status b) {
+    return Stream.of(names).filter(name -> name.equals(a.plugin()) || name.equals(b.plugin())).findFirst().orElse("(unknown)");
   }
 
   /** Returns whether a reclaim or a plan holds the node, or one of its domains, against the pod. */

@@ -3,11 +3,13 @@ package io.berth.scheduler.internal.runtime;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * and recycling a table are O(1), and a hit reads only arrays, never the node. Confined to the scheduling thread.
  */
 public final class NodeResultCache implements NodeChanges.Listener {
-  /** A pod uses one table for Filter and one for each Score plugin. A table takes 20 bytes a node. */
+  /** A pod uses up to two tables for Filter and one for each Score plugin. A table takes 20 bytes a node. */
   private static final int MAX_ENTRIES = 1_000_000;
   private static final int FEWEST_TABLES = 64;
   private static final int MOST_TABLES = 1024;
 
   private final Map<Key, Table> tables = new LinkedHashMap<>(FEWEST_TABLES, 0.75f, true);
+  private final @Nullable Consumer<String> staleResults;
   private ClusterSnapshot snapshot = ClusterSnapshot.EMPTY;
   private NodeInfo[] observed = new NodeInfo[0];
   private long[] changedAt = new long[0];
@@ -31,9 +34,27 @@ public final class NodeResultCache implements NodeChanges.Listener {
 
   private record Key(Object owner, Object signature) {}
 
-  /** Creates an empty cache that listens to the changes which a node's own object does not show. */
-  public NodeResultCache(NodeChanges changes) {
+  /**
+   * Creates an empty cache that listens to the changes which a node's own object does not show.
+   *
+   * @param staleResults if present, each hit is computed again, and this receives a message for each that differs
+   */
+  public NodeResultCache(NodeChanges changes, @Nullable Consumer<String> staleResults) {
+    this.staleResults = staleResults;
     changes.addListener(this);
+  }
+
+  boolean verifiesHits() {
+    return staleResults != null;
+  }
+
+  /** Reports a hit that differs from the plugin's present result. The method is {@code filter} or {@code score}. */
+  void reportStale(String plugin, String method, PodInfo pod, NodeInfo node, Object cached, Object fresh) {
+    if (staleResults != null) {
+      staleResults.accept(("plugin %s has a wrong %2$sSignature: for pod %3$s on node %4$s the cached result is %5$s, but %2$s returns %6$s. "
+          + "Add what the result depends on to the signature, or call handle.nodeChanges() when it changes")
+          .formatted(plugin, method, pod.key(), node.name(), cached, fresh));
+    }
   }
 
   /** Starts a search: indexes refer to this snapshot from now on. */
@@ -70,7 +91,11 @@ public final class NodeResultCache implements NodeChanges.Listener {
     allChangedAt = ++clock;
   }
 
-  /** Returns the owner's results for a signature. The table is valid until the next call, which may recycle it. */
+  boolean hasTable(Object owner, Object signature) {
+    return tables.containsKey(new Key(owner, signature));
+  }
+
+  /** Returns the owner's results for a signature. Later calls may recycle the table, but not the next few. */
   Table table(Object owner, Object signature) {
     Key key = new Key(owner, signature);
     Table table = tables.get(key);

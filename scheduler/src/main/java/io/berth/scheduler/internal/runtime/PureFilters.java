@@ -6,6 +6,9 @@ import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +43,14 @@ record PureFilters(List<Object> signature, Active.Selection<FilterPlugin> others
       }
     }
     return new PureFilters(signature, new Active.Selection<>(selection.skipped(), Arrays.copyOf(plugins, others), indexes), last);
+  }
+
+  /** Returns the cacheable plugins of the selection that was split. */
+  Active.Selection<FilterPlugin> cacheable(Active.Selection<FilterPlugin> all) {
+    Set<Integer> uncached = Arrays.stream(others.indexes(), 0, others.plugins().length).boxed().collect(Collectors.toSet());
+    int[] positions = IntStream.range(0, all.plugins().length).filter(i -> !uncached.contains(all.indexes()[i])).toArray();
+    return new Active.Selection<>(all.skipped(), Arrays.stream(positions).mapToObj(i -> all.plugins()[i]).toArray(FilterPlugin[]::new),
+        Arrays.stream(positions).map(i -> all.indexes()[i]).toArray());
   }
 
   private static @Nullable Object signatureOf(FilterPlugin plugin, CycleState state, PodInfo pod) {

@@ -122,6 +122,11 @@ final class ScoreRunner {
       int node = nodes.snapshotIndex(i);
       if (!cached.contains(node)) {
         cached.put(node, score(index, state, pod, nodes.get(i), calls++));
+      } else if (cache.verifiesHits()) {
+        long fresh = plugins[index].score(state, pod, nodes.get(i));
+        if (fresh != cached.score(node)) {
+          cache.reportStale(names[index], "score", pod, nodes.get(i), cached.score(node), fresh);
+        }
       }
       scores[i] = cached.score(node);
     }
