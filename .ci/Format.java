@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import org.eclipse.jdt.core.ToolFactory;
 import org.eclipse.jdt.core.formatter.CodeFormatter;
 import org.eclipse.jface.text.BadLocationException;
@@ -16,6 +17,9 @@ import org.eclipse.text.edits.TextEdit;
 final class Format {
   /** Wrapping one line can change the layout of the next, so a file is formatted until it is stable. */
   private static final int MOST_PASSES = 5;
+
+  /** The formatter would move {@code @Nullable}, which belongs to a type, and {@code @Mixin} to lines of their own. */
+  private static final Pattern ANNOTATION_AT_END = Pattern.compile("@\\w+$");
 
   private Format() {}
 
@@ -57,6 +61,12 @@ final class Format {
       before = document.get();
       TextEdit edit = formatter.format(CodeFormatter.K_COMPILATION_UNIT, before, 0, before.length(), 0, "\n");
       if (edit != null) {
+        for (TextEdit change : edit.getChildren()) {
+          if (ANNOTATION_AT_END.matcher(before.substring(before.lastIndexOf('\n', change.getOffset() - 1) + 1, change.getOffset())).find()
+              && before.startsWith(" ", change.getOffset())) {
+            edit.removeChild(change);
+          }
+        }
         edit.apply(document);
       }
     }
