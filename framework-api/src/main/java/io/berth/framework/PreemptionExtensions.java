@@ -2,8 +2,10 @@ package io.berth.framework;
 
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * refusal decides. A pod that a refusal keeps pending is retried on the events that the plugin registers.
  *
  * <p>Called on the scheduler's thread, once for each search. An exception fails the search. The preemptor is the pod that gets the room;
- * a plan that only empties nodes has none, and asks only {@link #mayMove} and {@link #groupOf}.
+ * a plan that only empties nodes has none, and asks only {@link #refusalsToMove} and {@link #groupOf}.
  *
  * @see io.berth.framework.disruption.VictimRules
  */
@@ -36,9 +38,9 @@ public interface PreemptionExtensions extends Plugin {
     return victimsOf(preemptor);
   }
 
-  /** Returns whether a plan may move this pod of the plugin's profile, whichever pod gets its room. */
-  default PreemptionEligibility mayMove(PodInfo pod, NodeInfo node) {
-    return PreemptionEligibility.ELIGIBLE;
+  /** Returns the reasons why a plan must not move this pod of the plugin's profile, whichever pod gets its room. */
+  default List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
+    return List.of();
   }
 
   /**
@@ -46,6 +48,14 @@ public interface PreemptionExtensions extends Plugin {
    * report the node to {@link Handle#nodeChanges}.
    */
   default @Nullable VictimGroup groupOf(PodInfo pod) {
+    return null;
+  }
+
+  /**
+   * Returns the pod's importance if that is not its own priority, or {@code null}. The first plugin with an answer decides. A plugin that
+   * ranks pods must also return a rule other than {@link VictimEligibility#ALL}, or cached dry runs may miss a changed rank.
+   */
+  default @Nullable VictimRank rankOf(PodInfo pod) {
     return null;
   }
 }

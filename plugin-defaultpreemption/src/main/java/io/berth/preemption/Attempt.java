@@ -6,11 +6,13 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Snapshot;
 import io.berth.framework.VictimOrder;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +65,11 @@ final class Attempt {
   }
 
   List<PodInfo> possibleVictims(NodeInfo node) {
-    return possible.on(preemptor, node);
+    if (!possible.equals(PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY)) {
+      return possible.on(preemptor, node);
+    }
+    int priority = rules.rankOf(preemptor).priority();
+    return node.pods().stream().filter(pod -> rules.rankOf(pod).priority() < priority).toList();
   }
 
   /** Returns what may be evicted from the node, and adds the reasons of refusals to the set. */
@@ -96,8 +102,8 @@ final class Attempt {
   /** The group's surplus is taken from its least important members on the node. */
   private void addGroup(List<PodInfo> here, List<Unit> units, Set<String> vetoes) {
     VictimGroup group = requireNonNull(rules.groupOf(here.get(0)));
-    here.sort(this::compareImportance);
-    int needed = Math.max(0, here.size() - group.surplus());
+    here.sort(Comparator.comparing((PodInfo pod) -> !group.isLeader(pod)).thenComparing(this::compareImportance));
+    int needed = (int) Math.max(here.stream().filter(group::isLeader).count(), here.size() - group.surplus());
     List<PodInfo> elastic = here.subList(needed, here.size());
     elastic.forEach(pod -> units.add(Unit.of(pod, group.name())));
     if (needed == 0) {
@@ -139,7 +145,8 @@ final class Attempt {
   }
 
   int compareImportance(PodInfo a, PodInfo b) {
-    int byOrder = order.compare(a, b);
+    int byRank = order.equals(VictimOrder.UPSTREAM) ? VictimRank.MOST_IMPORTANT_FIRST.compare(rules.rankOf(a), rules.rankOf(b)) : 0;
+    int byOrder = byRank != 0 ? byRank : order.compare(a, b);
     return byOrder != 0 ? byOrder : a.uid().compareTo(b.uid());
   }
 }

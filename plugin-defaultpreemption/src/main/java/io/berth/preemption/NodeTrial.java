@@ -113,7 +113,7 @@ final class NodeTrial {
     }
     victims.sort(attempt::compareImportance);
     var candidate = new Candidate(node.name(), victims, (int) victims.stream().filter(protectedPods::contains).count());
-    return new Result.Fits(candidate, PreemptionCost.of(candidate));
+    return new Result.Fits(candidate, PreemptionCost.of(candidate, attempt.rules));
   }
 
   /** Puts each unit back that leaves the preemptor enough; the others become victims. False when something failed. */

@@ -45,7 +45,7 @@ public final class PreemptionEvaluator {
   /** The pods of a node that a preemptor may take, before the profile's victim rules are asked. */
   @FunctionalInterface
   public interface PossibleVictims {
-    /** The pods of lower priority, as in kube-scheduler. */
+    /** The pods of lower priority, as in kube-scheduler. The evaluator compares {@linkplain VictimRules#rankOf ranks}. */
     PossibleVictims LOWER_PRIORITY =
         (preemptor, node) -> node.pods().stream().filter(pod -> pod.priority() < preemptor.priority()).toList();
 

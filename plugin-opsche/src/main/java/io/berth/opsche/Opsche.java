@@ -20,6 +20,7 @@ import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -181,6 +182,11 @@ public final class Opsche
   @Override
   public void unreserve(CycleState state, PodInfo pod, String nodeName) {
     enforcer.unreserve(pod);
+  }
+
+  @Override
+  public PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {
+    return cause.isPlan() ? PreemptionEligibility.ELIGIBLE : mayPreempt(preemptor);
   }
 
   @Override

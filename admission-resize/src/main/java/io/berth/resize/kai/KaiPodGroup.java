@@ -2,6 +2,7 @@ package io.berth.resize.kai;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.berth.framework.cluster.ResourceKind;
@@ -112,6 +113,12 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
     KaiPodGroup copy = withSpec(spec);
     copy.status = new Status(new SchedulingState(List.of(names)));
     return copy;
+  }
+
+  /** Returns whether plans may move the group's pods: unless it has the annotation {@code kai.scheduler/safe-to-disrupt: "false"}. */
+  @JsonIgnore
+  public boolean isSafeToDisrupt() {
+    return metadata.getAnnotations() == null || !"false".equals(metadata.getAnnotations().get("kai.scheduler/safe-to-disrupt"));
   }
 
   /** Returns a copy with another spec. */

@@ -2,6 +2,7 @@ package io.berth.resize.plugins;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.queues.Hold;
@@ -55,7 +56,7 @@ final class Backlog {
   /**
    * Adds a pod that found no node. Returns why it could not reclaim, which may be empty, or {@code null} if it has yet to ask. A refusal
    * under a queue's bound expires when the pod is released. A pod that was told that it needs no reclaim may have lost its room to another,
-   * and asks again. It does so only once, because a round does not see every obstacle, such as an extender.
+   * and asks again. It does so only once, because a round does not see every obstacle.
    */
   @Nullable String add(PodInfo pod) {
     shared.ticker.request();
@@ -105,11 +106,11 @@ final class Backlog {
       QueuePod counted = queues.counted(entry.pod);
       if (counted == null || (counted.placed() && !queues.planned().isReserved(counted) && entry.retryAt.equals(Instant.MAX))) {
         byUid.remove(entry.pod.uid());
-      } else if (shared.args.reclaim() && !counted.placed() && !queues.planned().isReserved(counted) && !served.contains(counted.uid())) {
+      } else if (shared.args.reclaim() && !counted.placed() && !awaitsRoom(entry.pod) && !served.contains(counted.uid())) {
         asker(counted).ifPresentOrElse(askers::add, () -> refuse(entry.pod, ""));
       }
     }
-    askers.sort(Comparator.comparingInt((Asker asker) -> asker.pod().priority()).reversed());
+    askers.sort(Comparator.comparingInt((Asker asker) -> queues.priority(asker.pod())).reversed());
     boolean complete = new ReclaimRound(shared, handle, this::refuse).run(askers);
     if (complete) {
       served.clear();
@@ -118,6 +119,12 @@ final class Backlog {
       shared.ticker.request();
     }
     requestsAtPause = shared.ticker.requests();
+  }
+
+  /** Returns whether the pod has a request for room that is still under way. A preemptor whose victims are gone may ask again. */
+  boolean awaitsRoom(PodInfo pod) {
+    Reservation reservation = handle.room().reservationOf(pod);
+    return reservation != null && (!reservation.request().cause().isPreemption() || reservation.state() != Reservation.State.FREE);
   }
 
   private void retryIfDue(Entry entry, Instant now) {

@@ -3,7 +3,6 @@ package io.berth.resize.plugins;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Snapshot;
-import io.berth.framework.VictimOrder;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
@@ -19,13 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** An index of the pods that a reclaim might evict, built at most once in a round. */
 final class Candidates {
-  private static final Comparator<Candidate> LEAST_IMPORTANT_FIRST =
-      Comparator.comparing(Candidate::pod, VictimOrder.UPSTREAM::compare).thenComparing(candidate -> candidate.pod().key()).reversed();
-
+  private final Comparator<Candidate> leastImportantFirst;
   private final Map<String, Candidate> byUid = new HashMap<>();
   private final Map<QueueShare, List<Candidate>> byQueue = new HashMap<>();
 
   Candidates(Snapshot snapshot, SchedulerQueues queues, Map<String, QueueShare> shares) {
+    leastImportantFirst = Comparator.comparing(Candidate::pod, queues.victimOrder());
     for (NodeInfo node : snapshot.nodes()) {
       for (PodInfo pod : node.pods()) {
         QueuePod counted = queues.counted(pod);
@@ -34,7 +32,7 @@ final class Candidates {
         }
       }
     }
-    byQueue.values().forEach(pods -> pods.sort(LEAST_IMPORTANT_FIRST));
+    byQueue.values().forEach(pods -> pods.sort(leastImportantFirst));
   }
 
   private void add(PodInfo pod, QueuePod counted, QueueAccounting accounting, Map<String, QueueShare> shares) {
@@ -56,7 +54,7 @@ final class Candidates {
     return byQueue.getOrDefault(queue, List.of());
   }
 
-  static Comparator<Candidate> order(Map<QueueShare, Integer> donorRanks) {
-    return Comparator.comparing((Candidate pod) -> requireNonNull(donorRanks.get(pod.queue()))).thenComparing(LEAST_IMPORTANT_FIRST);
+  Comparator<Candidate> order(Map<QueueShare, Integer> donorRanks) {
+    return Comparator.comparing((Candidate pod) -> requireNonNull(donorRanks.get(pod.queue()))).thenComparing(leastImportantFirst);
   }
 }

@@ -21,10 +21,10 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.Snapshot;
-import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -37,14 +37,17 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,10 +62,6 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
   /** The plugin's name in a profile. */
   public static final String NAME = "FairShare";
 
-  private static final StateKey.Immutable<Map<String, List<PodInfo>>> RESERVED = StateKey.ofImmutable(NAME);
-  private static final StateKey.Immutable<ReservedDomains> DOMAINS = StateKey.ofImmutable(NAME + "Domains");
-  private static final Status DOMAIN_RESERVED = Status.unresolvable("node(s) had their topology domain reserved for a reclaim");
-  private static final Status ROOM_RESERVED = Status.unschedulable("node(s) had their room reserved for a reclaim");
   private static final PreemptionEligibility RECLAIM_FIRST = PreemptionEligibility.notEligible("reclaim from other queues comes first.");
   private static final PreemptionEligibility JUST_WON = PreemptionEligibility.notEligible("pods have just reclaimed their room");
   private static final PreemptionEligibility TOO_YOUNG = PreemptionEligibility.notEligible("jobs have not reached their preemptMinRuntime");
@@ -93,7 +92,8 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
 
   /**
    * Returns the plugin's factory. The arguments are {@code reclaim}, {@code defaultReclaimMinRuntime}, {@code defaultPreemptMinRuntime},
-   * {@code queuePriorityInQuotaReclaim}, {@code reclaimerSaturationMultiplier}, {@code usageWindow} and {@code kValue}.
+   * {@code queuePriorityInQuotaReclaim}, {@code reclaimerSaturationMultiplier}, {@code usageWindow}, {@code kValue},
+   * {@code respectBudgets}, {@code maxEvictionsPerMinute} and {@code reportOnly}.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
@@ -125,7 +125,7 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
 
   @Override
   public boolean less(QueuedPodInfo a, QueuedPodInfo b) {
-    int order = Integer.compare(b.pod().priority(), a.pod().priority());
+    int order = Integer.compare(queues.priority(b.pod()), queues.priority(a.pod()));
     return order < 0 || (order == 0 && a.timestamp().isBefore(b.timestamp()));
   }
 
@@ -134,10 +134,9 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
   public List<String> groupPath(PodInfo pod) {
     QueuePod counted = pending(pod);
     List<String> path = new ArrayList<>();
-    if (counted != null && shared.reservations.of(pod) == null) {
+    if (counted != null && shared.reclaims.of(pod) == null) {
       accounting.tree().path(accounting.membership(counted).queue()).forEach(queue -> path.add(queue.name()));
       Collections.reverse(path);
-      shared.demandOf(pod); // computed now, while the pod's data is in the processor's cache
     }
     return path;
   }
@@ -170,49 +169,19 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
     if (!queues.isSuspended()) {
       shared.backlog.tried(pod);
     }
-    if (shared.reservations.isEmpty()) {
-      return PreFilterDecision.SKIP;
-    }
-    var domains = new ReservedDomains(pod, queues.isSuspended() ? List.of() : shared.reservations.aheadOf(pod), snapshot);
-    Map<String, List<PodInfo>> reserved = shared.reservations.beyondNominations(pod);
-    if (reserved.isEmpty() && domains.isEmpty()) {
-      return PreFilterDecision.SKIP;
-    }
-    state.write(RESERVED, reserved);
-    state.write(DOMAINS, domains);
-    return PreFilterDecision.ALL_NODES;
+    return PreFilterDecision.SKIP;
   }
 
-  /** A nomination holds room only against equal or lower priorities, but priorities do not count across queues. */
+  /** Accepts every node: the engine keeps other pods from the room of a reclaim. */
   @Override
   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
-    ReservedDomains domains = state.find(DOMAINS);
-    if (domains != null && domains.contains(node)) {
-      return DOMAIN_RESERVED;
-    }
-    Map<String, List<PodInfo>> reserved = state.find(RESERVED);
-    List<PodInfo> arriving = reserved == null ? null : reserved.get(node.name());
-    if (arriving == null) {
-      return Status.SUCCESS;
-    }
-    CycleState beside = state.copy();
-    beside.delete(RESERVED);
-    NodeInfo.Edit edit = node.edit();
-    for (PodInfo other : arriving) {
-      edit.add(other);
-      Status added = handle.runner().runPreFilterExtensionAddPod(beside, pod, other, edit.view());
-      if (!added.isSuccess()) {
-        return added;
-      }
-    }
-    Status status = handle.runner().runFilterPlugins(beside, pod, edit.view());
-    return status.isRejected() ? ROOM_RESERVED : status;
+    return Status.SUCCESS;
   }
 
   /** Enters the pod for the next round of reclaims, and reports the last round's answer. */
   @Override
   public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
-    Reclaim reclaim = shared.reservations.of(pod);
+    Reclaim reclaim = shared.reclaims.of(pod);
     if (reclaim != null) {
       Status status = Status.of(Code.SUCCESS, "reclaim: waiting for room on node " + reclaim.node());
       return CompletableFuture.completedStage(new PostFilterResult(status, NominatingInfo.override(reclaim.node())));
@@ -222,16 +191,42 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
         refusal.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusal));
   }
 
+  /** Does nothing: a reclaim ends when the watch shows the binding. */
   @Override
-  public void postBind(CycleState state, PodInfo pod, String nodeName) {
-    shared.reservations.bound(pod, nodeName);
-  }
+  public void postBind(CycleState state, PodInfo pod, String nodeName) {}
 
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor) {
     boolean waits = shared.args.reclaim() && pending(preemptor) != null
-        && (shared.reservations.of(preemptor) != null || shared.backlog.add(preemptor) == null);
-    return waits ? RECLAIM_FIRST : PreemptionEligibility.ELIGIBLE;
+        && (shared.reclaims.of(preemptor) != null || (!shared.backlog.awaitsRoom(preemptor) && shared.backlog.add(preemptor) == null));
+    return waits && !preemptor.isSystemCritical() ? RECLAIM_FIRST : PreemptionEligibility.ELIGIBLE;
+  }
+
+  /** A plan is made for all pending pods at once, and does not wait for the next round. */
+  @Override
+  public PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {
+    return cause.isPreemption() ? mayPreempt(preemptor) : PreemptionEligibility.ELIGIBLE;
+  }
+
+  @Override
+  public VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
+    return cause == EvictionCause.RECLAIM || cause == EvictionCause.PLAN_MOVE ? VictimEligibility.ALL : victimsOf(preemptor);
+  }
+
+  /** A move restarts the pod, so a queue without {@code consolidationMinRuntime} protects it as from preemption. */
+  @Override
+  public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
+    QueuePod counted = queues.counted(pod);
+    Instant end = counted == null ? null : protectedUntil(new RunningJobs(queues, handle), counted, pod,
+        queue -> Optional.ofNullable(queue.consolidationMinRuntime()).orElse(queue.preemptMinRuntime()));
+    return end == null ? List.of() : List.of(new PreemptionEligibility.NotEligible("jobs have not reached their minimum run time", NAME));
+  }
+
+  private @Nullable Instant protectedUntil(
+      RunningJobs jobs, QueuePod counted, PodInfo pod, Function<QueueInfo, @Nullable Duration> setting) {
+    String queue = accounting.membership(counted).queue();
+    Duration minimum = jobs.minRuntime(queue, setting, shared.args.defaultPreemptMinRuntime());
+    return minimum.isZero() || jobs.of(counted).group().isElastic(pod) ? null : jobs.protectedUntil(jobs.of(counted), minimum);
   }
 
   @Override
@@ -239,17 +234,15 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
     var jobs = new RunningJobs(queues, handle);
     return (unused, victim, node) -> {
       QueuePod counted = queues.counted(victim);
-      if (counted == null || victim.terminating()) {
+      if (counted == null || victim.terminating() || preemptor.isSystemCritical()) {
         return PreemptionEligibility.ELIGIBLE;
       }
       if (shared.replaced.isWinner(victim) && asksForMore(QueuePod.of(preemptor), counted)) {
         shared.replaced.refusedToPreempt(preemptor);
         return JUST_WON;
       }
-      RunningJobs.Job job = jobs.of(counted);
-      String queue = accounting.membership(counted).queue();
-      Instant end = jobs.protectedUntil(job, queue, QueueInfo::preemptMinRuntime, shared.args.defaultPreemptMinRuntime());
-      if (end == null || job.isElastic(victim)) {
+      Instant end = protectedUntil(jobs, counted, victim, QueueInfo::preemptMinRuntime);
+      if (end == null) {
         return PreemptionEligibility.ELIGIBLE;
       }
       shared.backlog.retryAt(preemptor, end);
@@ -265,7 +258,6 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
   @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
     return List.of(
-        ClusterEventWithHint.of(Reservations.EVENTS, ActionType.DELETE),
         ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE_POD_SCALE_DOWN)),
         ClusterEventWithHint.of(EventResource.TARGET_POD, ActionType.UPDATE_POD_SCALE_DOWN),
         ClusterEventWithHint.of(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_ALLOCATABLE)),

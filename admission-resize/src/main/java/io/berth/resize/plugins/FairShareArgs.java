@@ -2,6 +2,7 @@ package io.berth.resize.plugins;
 
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.GoDurations;
+import io.berth.framework.disruption.EvictionLimits;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Map;
@@ -14,7 +15,9 @@ record FairShareArgs(
     boolean queuePriorityInQuotaReclaim,
     BigDecimal reclaimerSaturationMultiplier,
     Duration usageWindow,
-    BigDecimal kValue) {
+    BigDecimal kValue,
+    boolean respectBudgets,
+    EvictionLimits limits) {
 
   static FairShareArgs read(Map<String, ?> values) {
     ArgsReader reader = ArgsReader.of(FairShare.NAME + "Args", values);
@@ -25,7 +28,9 @@ record FairShareArgs(
         reader.bool("queuePriorityInQuotaReclaim", false),
         factor(reader, "reclaimerSaturationMultiplier", 1),
         duration(reader, "usageWindow"),
-        factor(reader, "kValue", 0));
+        factor(reader, "kValue", 0),
+        reader.bool("respectBudgets", false),
+        EvictionLimits.read(reader));
     if (reader.has("kValue") && !reader.has("usageWindow")) {
       reader.problems().add(reader.path("kValue"), "has no effect without usageWindow; set that to a duration such as 24h");
     }

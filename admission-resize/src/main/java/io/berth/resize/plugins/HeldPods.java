@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldPods {
   private static final Duration SECOND_ROUND_DELAY = Duration.ofSeconds(1);
-  private static final Comparator<Held> WAKE_ORDER =
-      Comparator.comparingInt((Held held) -> held.pod().priority()).reversed().thenComparingLong(Held::sequence);
 
   private final Handle handle;
   private final QueueAccounting accounting;
   private final PlannedUsage planned;
+  private final Comparator<Held> wakeOrder;
   private final Map<String, Held> byKey = new HashMap<>();
   private final Map<String, Set<String>> keysByQueue = new HashMap<>();
   private final Batch changedQueues;
@@ -44,7 +44,8 @@ final class HeldPods {
 
   private record Held(PodInfo pod, Hold hold, long sequence) {}
 
-  HeldPods(Handle handle, QueueAccounting accounting, PlannedUsage planned) {
+  HeldPods(Handle handle, QueueAccounting accounting, PlannedUsage planned, ToIntFunction<PodInfo> priority) {
+    this.wakeOrder = Comparator.comparingInt((Held held) -> priority.applyAsInt(held.pod())).reversed().thenComparingLong(Held::sequence);
     this.planned = planned;
     this.handle = handle;
     this.accounting = accounting;
@@ -61,7 +62,7 @@ final class HeldPods {
   /** Returns the pods that an ancestor of their queue holds, in the order of waking. */
   List<PodInfo> heldByAncestors() {
     return keysByQueue.entrySet().stream().filter(entry -> !accounting.tree().children(entry.getKey()).isEmpty())
-        .flatMap(entry -> entry.getValue().stream()).map(byKey::get).sorted(WAKE_ORDER).map(Held::pod).toList();
+        .flatMap(entry -> entry.getValue().stream()).map(byKey::get).sorted(wakeOrder).map(Held::pod).toList();
   }
 
   boolean contains(PodInfo pod) {
@@ -108,7 +109,7 @@ final class HeldPods {
     CapacityCheck alone = planned.newCapacityCheck();
     Map<String, CapacityCheck> rations = new HashMap<>();
     List<PodInfo> woken = new ArrayList<>();
-    for (Held held : keys.stream().flatMap(key -> Stream.ofNullable(byKey.get(key))).sorted(WAKE_ORDER).toList()) {
+    for (Held held : keys.stream().flatMap(key -> Stream.ofNullable(byKey.get(key))).sorted(wakeOrder).toList()) {
       QueuePod pod = accounting.pod(held.pod().key());
       if (pod == null || pod.placed()) {
         set(held.pod(), null);

@@ -1,5 +1,6 @@
 package io.berth.resize.plugins;
 
+import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -28,7 +29,7 @@ final class NodeReclaim {
   private final SchedulerQueues queues;
   private final ReclaimRound round;
   private final Asker asker;
-  private final VictimRules rules;
+  private final ReclaimRules rules;
   private final NodeInfo node;
   private final VictimSet none;
   private final List<PodInfo> leaving;
@@ -38,14 +39,14 @@ final class NodeReclaim {
   private List<Candidate> candidates = List.of();
   private @Nullable Boolean fitsWithoutCandidates;
 
-  NodeReclaim(SchedulerQueues queues, ReclaimRound round, Asker asker, VictimRules rules, NodeInfo node) {
+  NodeReclaim(SchedulerQueues queues, ReclaimRound round, Asker asker, ReclaimRules rules, NodeInfo node) {
     this.queues = queues;
     this.round = round;
     this.asker = asker;
     this.rules = rules;
     this.node = node;
     this.leaving = node.pods().stream().filter(queues.planned()::isLeaving).toList();
-    this.requested = node.requested().plus(requests(round.arrivingOn(node.name()))).minus(requests(leaving.stream()));
+    this.requested = node.requested().plus(requests(round.arrivingOn(node, asker.pod()))).minus(requests(leaving.stream()));
     QueueAmounts demand = queues.accounting().demand(asker.counted(), node.name());
     this.none = VictimSet.empty(round.check(asker, demand));
     for (QueueShare level : asker.queue().path()) {
@@ -168,7 +169,8 @@ final class NodeReclaim {
     List<PodInfo> removed = Stream.concat(leaving.stream(), gone.map(Candidate::pod)).toList();
     return queues.nodeTrial(trial -> {
       removed.forEach(trial::remove);
-      return trial.fits(asker.pod(), node.name());
+      Status earlier = round.placeAssumed(trial, asker.pod(), node.name());
+      return earlier.isSuccess() ? trial.fits(asker.pod(), node.name()) : earlier;
     }).isSuccess();
   }
 

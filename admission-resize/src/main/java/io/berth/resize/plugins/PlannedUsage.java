@@ -11,17 +11,19 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueUsage;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The usage of queues once the reclaims in progress are complete: without terminating pods and victims, and with the pods that they make
- * room for. Pods behind scheduling gates request nothing. Equal to the accounting unless {@link FairShare} is enabled.
+ * The usage of queues once the open requests for room are complete: with their winners, and without terminating pods and victims.
+ * Pods behind scheduling gates request nothing. Only the winners are followed unless {@link FairShare} is enabled.
  */
 final class PlannedUsage {
   private final QueueAccounting accounting;
@@ -29,6 +31,11 @@ final class PlannedUsage {
   private final Map<String, PodInfo> inactive = new LinkedHashMap<>();
   private final Map<String, PodInfo> victims = new LinkedHashMap<>();
   private final Map<String, String> reservedNodes = new HashMap<>();
+
+  // By key, oldest first.
+  private final Map<String, QueuePod> winners = new LinkedHashMap<>();
+  private final Set<String> standIns = new HashSet<>();
+
 
   private final Map<String, Correction> byPodKey = new HashMap<>();
   private final Map<String, QueueUsage> corrections = new HashMap<>();
@@ -51,13 +58,17 @@ final class PlannedUsage {
     return correction == null ? usage : usage.plus(correction);
   }
 
-  /** Returns a check of the actual usage plus reservations. Victims count until they are gone. */
+  /** Returns a check of the actual usage plus reservations; for a winner, plus earlier ones. Victims count until they are gone. */
   CapacityCheck newCapacityCheck() {
-    return new CapacityCheck(accounting, (pod, queue) -> {
-      QueueUsage reserved = reservations.getOrDefault(queue, QueueUsage.ZERO);
-      Correction own = byPodKey.get(pod.key());
-      return own != null && own.isReservation ? reserved.minus(own.amount) : reserved;
-    });
+    return new CapacityCheck(accounting, (pod, queue) -> !isReserved(pod) ? reserved(queue) : winners.keySet().stream()
+        .takeWhile(key -> !key.equals(pod.key())).flatMap(key -> Stream.ofNullable(byPodKey.get(key)))
+        .filter(other -> other.isReservation && other.path.stream().anyMatch(level -> level.name().equals(queue)))
+        .map(Correction::amount).reduce(QueueUsage.ZERO, QueueUsage::plus));
+  }
+
+  /** Returns the room that a queue holds for winners that are not placed yet. */
+  QueueUsage reserved(String queue) {
+    return reservations.getOrDefault(queue, QueueUsage.ZERO);
   }
 
   /** Returns whether a placed pod, with or without a queue, is expected to leave its node. */
@@ -88,8 +99,19 @@ final class PlannedUsage {
     set(victims, pod, value ? pod : null);
   }
 
-  void setReservedNode(PodInfo pod, @Nullable String node) {
+  /** Holds room in the pod's queues. A stand-in is not in the accounting. */
+  void reserve(PodInfo pod, String node, boolean standIn) {
+    winners.put(pod.key(), QueuePod.of(pod));
+    if (standIn) {
+      standIns.add(pod.key());
+    }
     set(reservedNodes, pod, node);
+  }
+
+  void release(PodInfo pod) {
+    winners.computeIfPresent(pod.key(), (key, winner) -> winner.uid().equals(pod.uid()) ? null : winner);
+    standIns.remove(pod.key());
+    set(reservedNodes, pod, null);
   }
 
   private <T> void set(Map<String, T> marks, PodInfo pod, @Nullable T value) {
@@ -104,7 +126,7 @@ final class PlannedUsage {
   }
 
   void podChanged(String key) {
-    QueuePod pod = inactive.isEmpty() && victims.isEmpty() && reservedNodes.isEmpty() ? null : accounting.pod(key);
+    QueuePod pod = inactive.isEmpty() && victims.isEmpty() && reservedNodes.isEmpty() ? null : counted(key);
     Correction after = pod == null ? null : correction(pod);
     Correction before = after == null ? byPodKey.remove(key) : byPodKey.put(key, after);
     if (before != null) {
@@ -113,6 +135,10 @@ final class PlannedUsage {
     if (after != null) {
       rollUp(after, after.amount);
     }
+  }
+
+  private @Nullable QueuePod counted(String key) {
+    return standIns.contains(key) ? winners.get(key) : accounting.pod(key);
   }
 
   private @Nullable Correction correction(QueuePod pod) {

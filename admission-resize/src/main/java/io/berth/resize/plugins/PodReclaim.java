@@ -32,19 +32,19 @@ final class PodReclaim {
   private static final int COMPARED_NODES = 8;
   private static final int VICTIMS_ON_OTHER_NODES = 256;
   private static final Comparator<Option> CHEAPER = Comparator.comparingLong(Option::lastResorts).thenComparingInt(Option::lastDonor)
-      .thenComparingInt(Option::highestPriority).thenComparing(option -> option.released(QueueResource.GPU))
+      .thenComparingInt(Option::highestPriority).thenComparingLong(Option::leaders).thenComparing(option -> option.released(QueueResource.GPU))
       .thenComparingInt(option -> option.victims.uids().size()).thenComparing(option -> option.released(QueueResource.CPU));
 
   private final SchedulerQueues queues;
   private final ReclaimRound round;
   private final Asker asker;
-  private final VictimRules rules;
+  private final ReclaimRules rules;
   /** The queues that may give, numbered in reverse queue order. */
   private final Map<QueueShare, Integer> donors = new LinkedHashMap<>();
   private @Nullable List<Candidate> underLimits;
   private boolean fitsAlready;
 
-  private record Option(String node, VictimSet victims, long lastResorts, int lastDonor, int highestPriority) {
+  private record Option(String node, VictimSet victims, long lastResorts, int lastDonor, int highestPriority, long leaders) {
     BigDecimal released(QueueResource resource) {
       return VictimSet.charges(victims.stream()).get(resource);
     }
@@ -54,7 +54,7 @@ final class PodReclaim {
     this.queues = shared.queues;
     this.round = round;
     this.asker = asker;
-    this.rules = new VictimRules(shared, round, asker);
+    this.rules = new ReclaimRules(shared, round, asker);
     ReclaimCheck check = round.check(asker, queues.accounting().demand(asker.counted(), ""));
     var lastFirst = new PriorityQueue<Map.Entry<QueueShare, List<QueueRank>>>((a, b) -> Shares.comparePaths(b.getValue(), a.getValue()));
     for (QueueShare queue : shared.shares.byName().values()) {
@@ -110,7 +110,7 @@ final class PodReclaim {
   private @Nullable Option option(String name) {
     NodeReclaim search = on(name);
     Stream<Candidate> pods = node(name).pods().stream().flatMap(pod -> Stream.ofNullable(round.candidates().get(pod)))
-        .filter(pod -> donors.containsKey(pod.queue()) && !queues.planned().isLeaving(pod.pod())).sorted(Candidates.order(donors));
+        .filter(pod -> donors.containsKey(pod.queue()) && !queues.planned().isLeaving(pod.pod())).sorted(round.candidates().order(donors));
     if (search.isOverLimit()) {
       pods = Stream.concat(pods, underLimits(search).stream().filter(pod -> !pod.pod().nodeName().equals(name)));
     }
@@ -119,7 +119,8 @@ final class PodReclaim {
     return victims == null ? null : new Option(name, victims,
         victims.stream().filter(round.newLastResortTest()).count(),
         victims.stream().mapToInt(pod -> requireNonNull(donors.get(pod.queue()))).max().orElse(0),
-        victims.stream().mapToInt(pod -> pod.pod().priority()).max().orElse(Integer.MIN_VALUE));
+        victims.stream().mapToInt(pod -> queues.priority(pod.pod())).max().orElse(Integer.MIN_VALUE),
+        victims.stream().filter(pod -> queues.rank(pod.pod()).leader()).count());
   }
 
   private List<Candidate> underLimits(NodeReclaim search) {

@@ -18,8 +18,13 @@ import io.berth.framework.Profile;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
+import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRank;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -41,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  * without a queue (see {@link JobRules}) are not checked.
  *
  * <p>A pod without room is held before the active queue, so a full queue never causes a preemption. When a pod has room in its queue
- * but not on a node, preemption may evict only preemptible pods of the same queue.
+ * but not on a node, preemption may evict only preemptible pods of the same queue; for a system-critical pod, of any queue. The job's
+ * priority counts, and a PodGroup loses its surplus first and then all pods or none.
  */
 public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, FilterPlugin, EnqueueExtensions, PreemptionExtensions {
   /** The plugin's name in a profile. */
@@ -56,13 +63,16 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
 
   private static final Status NO_GPU_LEFT = Status.unschedulable("node(s) had no GPU with enough left");
   private static final PreemptionEligibility OTHER_QUEUE = new PreemptionEligibility.NotEligible("pods belong to another queue", NAME);
-  private static final PreemptionEligibility PROTECTED = new PreemptionEligibility.NotEligible("pods are non-preemptible", NAME);
+  private static final PreemptionEligibility PROTECTED = new PreemptionEligibility.NotEligible(VictimRules.NON_PREEMPTIBLE, NAME);
+  private static final PreemptionEligibility NOT_SAFE = new PreemptionEligibility.NotEligible(VictimRules.NOT_SAFE_TO_DISRUPT, NAME);
+  private static final PreemptionEligibility NOT_LOWER = new PreemptionEligibility.NotEligible("pods have no lower priority", NAME);
 
   private final Handle handle;
   private final SchedulerQueues queues;
   private final QueueAccounting accounting;
   private final CapacityCheck capacity;
   private final HeldPods held;
+  private final Lister<KaiPodGroup> podGroups;
   private final SharedGpus sharedGpus;
   private boolean preEnqueueEnabled;
 
@@ -88,6 +98,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     this.accounting = queues.accounting();
     this.capacity = queues.planned().newCapacityCheck();
     this.held = queues.held();
+    this.podGroups = handle.lister(KaiPodGroup.KIND);
     this.sharedGpus = new SharedGpus(accounting);
   }
 
@@ -215,18 +226,58 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
 
   @Override
   public VictimEligibility victimsOf(PodInfo preemptor) {
-    String queue = accounting.membership(QueuePod.of(preemptor)).queue();
+    String queue = queues.job(preemptor).membership().queue();
     return (unused, victim, node) -> {
       QueuePod counted = accounting.pod(victim.key());
-      if (counted == null) {
-        return queue.isEmpty() ? PreemptionEligibility.ELIGIBLE : OTHER_QUEUE;
-      }
-      Membership member = accounting.membership(counted);
-      if (queue.isEmpty() || !member.queue().equals(queue)) {
+      Membership member = counted == null ? null : accounting.membership(counted);
+      boolean sameQueue = member == null ? queue.isEmpty() : !queue.isEmpty() && member.queue().equals(queue);
+      if (!sameQueue && !preemptor.isSystemCritical()) {
         return OTHER_QUEUE;
       }
-      return member.preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
+      return member == null || member.preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
     };
+  }
+
+  /** A reclaim crosses the borders of queues by its own rules, and a move takes nothing from a queue. A plan evicts as preemption does. */
+  @Override
+  public VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
+    return switch (cause) {
+      case PREEMPTION, RESIZE -> victimsOf(preemptor);
+      case RECLAIM -> (unused, victim, node) -> preemptibility(victim);
+      case PLAN_MOVE -> VictimEligibility.ALL;
+      case PLAN_EVICTION -> victimsOf(preemptor).and((unused, victim, node) ->
+          queues.counted(victim) == null || queues.priority(victim) < queues.priority(preemptor)
+              ? PreemptionEligibility.ELIGIBLE
+              : NOT_LOWER);
+    };
+  }
+
+  private PreemptionEligibility preemptibility(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    return counted == null || accounting.membership(counted).preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
+  }
+
+  @Override
+  public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
+    String group = queues.counted(pod) == null ? "" : queues.job(pod).membership().podGroup();
+    KaiPodGroup object = group.isEmpty() ? null : podGroups.get(pod.namespace(), group);
+    return Stream.of(preemptibility(pod), object == null || object.isSafeToDisrupt() ? PreemptionEligibility.ELIGIBLE : NOT_SAFE)
+        .filter(PreemptionEligibility.NotEligible.class::isInstance).map(PreemptionEligibility.NotEligible.class::cast).toList();
+  }
+
+  @Override
+  public @Nullable VictimGroup groupOf(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    if (counted == null || accounting.membership(counted).podGroup().isEmpty()) {
+      return null;
+    }
+    VictimGroup group = new RunningJobs(queues, handle).of(counted).group();
+    return group.minimum() > 1 || group.leaders() > 0 ? group : null;
+  }
+
+  @Override
+  public @Nullable VictimRank rankOf(PodInfo pod) {
+    return queues.counted(pod) == null ? null : queues.rank(pod);
   }
 
   /** The events for pods that Filter rejected or that found no victims. Held pods are activated directly, as many as have room. */

@@ -2,11 +2,13 @@ package io.berth.resize.plugins;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
-import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
@@ -41,6 +43,8 @@ final class ReclaimRound {
   private final BiConsumer<PodInfo, String> refusals;
   private final Map<Object, String> refusalsByShape = new HashMap<>();
   private final List<PodInfo> evicted = new ArrayList<>();
+  /** The reclaims of the earlier members of a group, during its dry run. */
+  private final List<Reclaim> assumed = new ArrayList<>();
   private @Nullable Snapshot snapshot;
   private @Nullable Candidates candidates;
   private Set<String> spared = Set.of();
@@ -116,31 +120,32 @@ final class ReclaimRound {
     if (evicting.size() > 1) {
       spared = victims(evicting.subList(0, evicting.size() - 1));
       List<Reclaim> other = dryRun(members, missing, reasons);
-      if (other.size() < missing || !victims(planned).containsAll(victims(other))) {
-        spared = Set.of();
+      spared = Set.of();
+      if (other.size() == missing && victims(planned).containsAll(victims(other))) {
+        planned = other;
       }
     }
-    int goal = reclaims + missing;
-    for (int i = 0; i < members.size() && reclaims < goal; i++) {
-      serve(members.get(i));
-    }
-    spared = Set.of();
-    refusalsByShape.clear();
+    open(planned, members.get(0).handle());
   }
 
   private List<Reclaim> dryRun(List<Asker> members, int missing, List<String> reasons) {
-    List<Reclaim> assumed = new ArrayList<>();
+    PlannedUsage planned = shared.queues.planned();
     try {
       for (int i = 0; i < members.size() && assumed.size() < missing; i++) {
         Reclaim reclaim = search(members.get(i), reasons::add);
         if (reclaim != null) {
-          shared.reservations.assume(reclaim, members.get(i).handle());
+          planned.reserve(reclaim.pod(), reclaim.node(), false);
+          reclaim.victims().forEach(victim -> planned.setVictim(victim.pod(), true));
           assumed.add(reclaim);
         }
       }
-      return assumed;
+      return List.copyOf(assumed);
     } finally {
-      assumed.forEach(shared.reservations::forget);
+      for (Reclaim reclaim : assumed) {
+        planned.release(reclaim.pod());
+        reclaim.victims().forEach(victim -> planned.setVictim(victim.pod(), false));
+      }
+      assumed.clear();
       refusalsByShape.clear();
     }
   }
@@ -151,20 +156,33 @@ final class ReclaimRound {
 
   private void serve(Asker asker) {
     Reclaim reclaim = search(asker, reason -> refusals.accept(asker.pod(), reason));
-    if (reclaim == null) {
-      return;
+    if (reclaim != null) {
+      open(List.of(reclaim), asker.handle());
     }
-    Status status = shared.reservations.open(reclaim, asker.handle());
-    if (!status.isSuccess()) {
-      refusals.accept(asker.pod(), status.message());
-      return;
+  }
+
+  private void open(List<Reclaim> together, Handle profile) {
+    List<PodInfo> victims = together.stream().flatMap(reclaim -> reclaim.victims().stream()).map(Reclaim.Victim::pod).toList();
+    Set<String> overBudget = victims.stream().filter(newBudgetTest()).map(PodInfo::uid).collect(Collectors.toSet());
+    Status status = shared.reclaims.open(together, overBudget, profile);
+    if (status.isSuccess()) {
+      reclaims += together.size();
+      evicted.addAll(victims);
+    } else {
+      together.forEach(reclaim -> refusals.accept(reclaim.pod(), status.message()));
     }
-    reclaims++;
-    for (Reclaim.Victim victim : reclaim.victims()) {
-      evicted.add(victim.pod());
-      shared.replaced.reclaimed(victim.pod(), reclaim.pod());
+  }
+
+  /** Puts the earlier members of a group into a trial: those of one node, or all if the pod's rules reach beyond its node. */
+  Status placeAssumed(Trial trial, PodInfo pod, String node) {
+    boolean all = pod.hasAffinity() || !pod.topologySpreadConstraints().isEmpty();
+    List<Reclaim> earlier = assumed.stream().filter(reclaim -> all || reclaim.node().equals(node)).toList();
+    if (all && !earlier.isEmpty()) {
+      shared.queues.planned().leaving().forEach(trial::remove);
     }
-    shared.observers.forEach(observer -> observer.reclaimed(reclaim));
+    spend(earlier.size());
+    return earlier.stream().map(reclaim -> trial.place(reclaim.pod(), reclaim.node())).filter(status -> !status.isSuccess()).findFirst()
+        .orElse(Status.SUCCESS);
   }
 
   /** Returns a reclaim, or passes on why there is none. Equal pods share a refusal until the next reclaim. */
@@ -196,10 +214,8 @@ final class ReclaimRound {
     if (asker.pod().neverPreempts()) {
       return "the pod's preemptionPolicy is Never";
     }
-    for (PreemptionExtensions plugin : asker.otherPlugins().toList()) {
-      if (plugin.mayPreempt(asker.pod()) instanceof PreemptionEligibility.NotEligible not) {
-        return not.reason();
-      }
+    if (asker.rules().mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
+      return not.reason();
     }
     return check(asker, demand).entryRefusal();
   }
@@ -210,22 +226,30 @@ final class ReclaimRound {
         .withSaturationMultiplier(shared.args.reclaimerSaturationMultiplier());
   }
 
-  /**
-   * Returns a test that charges each pod to its disruption budgets, after this round's victims. It is true if a budget is exhausted, or if
-   * an earlier reclaim failed to evict the pod.
-   */
-  Predicate<Candidate> newLastResortTest() {
-    DisruptionBudgets.Account account = shared.budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
+  /** Returns a test that charges each pod to its disruption budgets, after this round's victims. It is true if a budget is exhausted. */
+  Predicate<PodInfo> newBudgetTest() {
+    DisruptionBudgets.Account account =
+        shared.budgets.open(shared.args.respectBudgets() ? DisruptionBudgets.Purpose.EVICTION : DisruptionBudgets.Purpose.PREEMPTION);
     evicted.forEach(account::take);
-    return candidate -> account.take(candidate.pod()) != null || shared.reservations.failedToEvict(candidate.pod());
+    assumed.forEach(reclaim -> reclaim.victims().forEach(victim -> account.take(victim.pod())));
+    return pod -> account.take(pod) != null;
+  }
+
+  /** Returns a budget test that is also true for a pod that an earlier reclaim failed to evict. */
+  Predicate<Candidate> newLastResortTest() {
+    Predicate<PodInfo> lastResort = newBudgetTest().or(shared.reclaims::failedToEvict);
+    return candidate -> lastResort.test(candidate.pod());
   }
 
   boolean spares(PodInfo pod) {
     return spared.contains(pod.uid());
   }
 
-  Stream<PodInfo> arrivingOn(String node) {
-    return shared.reservations.pendingOn(node);
+  /** Returns the other pods for which room is held on the node, and that are not on it yet. */
+  Stream<PodInfo> arrivingOn(NodeInfo node, PodInfo asker) {
+    return Stream.concat(handle.room().placementsOn(node.name()).stream().map(RoomRequest.Placement::pod),
+            assumed.stream().filter(reclaim -> reclaim.node().equals(node.name())).map(Reclaim::pod))
+        .filter(pod -> node.pod(pod.uid()) == null && !pod.uid().equals(asker.uid()));
   }
 
   Snapshot snapshot() {

@@ -1,6 +1,9 @@
 package io.berth.resize.plugins;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,15 +31,9 @@ final class RunningJobs {
   /**
    * A running job.
    *
-   * @param pods oldest first
    * @param started when the job reached its minimum, or when its last pod started if it has not
    */
-  record Job(List<PodInfo> pods, int minMember, Instant started) {
-    /** Returns whether the pod is one of the youngest, which the job has beyond its minimum. */
-    boolean isElastic(PodInfo pod) {
-      return pods.stream().skip(minMember).anyMatch(member -> member.uid().equals(pod.uid()));
-    }
-  }
+  record Job(VictimGroup group, Instant started) {}
 
   RunningJobs(SchedulerQueues queues, Handle handle) {
     this.queues = queues;
@@ -49,18 +47,25 @@ final class RunningJobs {
       return known;
     }
     List<PodInfo> pods = queues.accounting().members(pod).stream().filter(QueuePod::placed).map(queues::info)
-        .filter(member -> !member.terminating() && !queues.planned().isLeaving(member))
+        .filter(member -> !member.terminating() && !handle.room().isVictim(member) && !queues.planned().isLeaving(member))
         .sorted(Comparator.comparing(this::start).thenComparing(PodInfo::key)).toList();
     int min = queues.accounting().minMember(pod);
-    var job = new Job(pods, min, pods.isEmpty() ? Instant.EPOCH : start(pods.get(Math.min(min, pods.size()) - 1)));
+    Map<Boolean, List<PodInfo>> byLeader = pods.stream().collect(Collectors.partitioningBy(member -> queues.rank(member).leader()));
+    List<PodInfo> members = Stream.of(true, false).flatMap(leader -> requireNonNull(byLeader.get(leader)).stream()).toList();
+    String name = queues.info(pod).namespace() + "/" + queues.accounting().membership(pod).podGroup();
+    var group = new VictimGroup(name, members, min, requireNonNull(byLeader.get(true)).size());
+    var job = new Job(group, pods.isEmpty() ? Instant.EPOCH : start(pods.get(Math.min(min, pods.size()) - 1)));
     pods.forEach(member -> byPodUid.put(member.uid(), job));
     return job;
   }
 
-  /** Returns the end of the job's minimum run time, or {@code null} if that is over. The nearest setting from the queue up counts. */
-  @Nullable Instant protectedUntil(Job job, String queue, Function<QueueInfo, @Nullable Duration> setting, Duration fallback) {
-    Duration minimum =
-        queues.accounting().tree().path(queue).stream().map(setting).filter(Objects::nonNull).findFirst().orElse(fallback);
+  /** Returns a queue's minimum run time. The nearest setting from the queue up counts. */
+  Duration minRuntime(String queue, Function<QueueInfo, @Nullable Duration> setting, Duration fallback) {
+    return queues.accounting().tree().path(queue).stream().map(setting).filter(Objects::nonNull).findFirst().orElse(fallback);
+  }
+
+  /** Returns the end of the job's minimum run time, or {@code null} if that is over. */
+  @Nullable Instant protectedUntil(Job job, Duration minimum) {
     Instant end = job.started.plus(minimum);
     return minimum.compareTo(Duration.ZERO) > 0 && end.isAfter(now) ? end : null;
   }

@@ -3,9 +3,14 @@ package io.berth.resize.plugins;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
+import io.berth.framework.VictimOrder;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.Resources;
@@ -22,6 +27,7 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -56,7 +62,7 @@ final class SchedulerQueues implements QueueListener {
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
     queues = handle.informer(KaiQueue.KIND);
-    held = new HeldPods(handle, accounting, planned);
+    held = new HeldPods(handle, accounting, planned, this::priority);
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
     retried = new Batch(handle, Duration.ZERO, this::retry);
@@ -73,6 +79,21 @@ final class SchedulerQueues implements QueueListener {
     // The trimmed pod is the key, so the books report every change that matters to a queue.
     books = handle.usage(this::read, pod -> Resources.EMPTY);
     books.addListener(this::charged);
+    handle.room().addListener(new RoomListener() {
+      @Override
+      public void held(Reservation reservation, RoomRequest.Placement placement) {
+        planned.reserve(placement.pod(), placement.node(), placement.standIn());
+        held.podChanged(placement.pod().key());
+      }
+
+      @Override
+      public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
+        planned.release(placement.pod());
+        if (!bound) {
+          accounting.tree().path(job(placement.pod()).membership().queue()).forEach(queue -> held.roomReleased(queue.name()));
+        }
+      }
+    });
   }
 
   static SchedulerQueues of(Handle handle) {
@@ -112,6 +133,23 @@ final class SchedulerQueues implements QueueListener {
   PodJob job(PodInfo pod) {
     Charge<QueuePod> known = books.charge(pod.uid());
     return accounting.job(known == null ? QueuePod.of(pod) : known.key());
+  }
+
+  /** Returns the priority of the pod's job. A pod without a queue, and a system-critical pod, keep their own. */
+  VictimRank rank(PodInfo pod) {
+    QueuePod counted = pod.isSystemCritical() ? null : counted(pod);
+    PodJob job = counted == null ? null : accounting.job(counted);
+    return job == null ? new VictimRank(pod.priority(), false) : new VictimRank(job.priority(), job.role() == PodJob.Role.LEADER);
+  }
+
+  int priority(PodInfo pod) {
+    return rank(pod).priority();
+  }
+
+  /** Returns the order of victims in a queue, the least important first. */
+  Comparator<PodInfo> victimOrder() {
+    return Comparator.comparing(this::rank, VictimRank.MOST_IMPORTANT_FIRST).thenComparing(VictimOrder.UPSTREAM::compare)
+        .thenComparing(PodInfo::key).reversed();
   }
 
   /** Returns whether queues charge or hold the latest version of a pod. */

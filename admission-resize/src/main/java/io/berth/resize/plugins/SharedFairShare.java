@@ -7,6 +7,9 @@ import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.PreemptionExecutor;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -18,6 +21,7 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -29,11 +33,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The fair-share state of one scheduler, shared by all profiles. It follows the cluster, and after a change divides and reclaims. */
 final class SharedFairShare implements QueueListener {
+  private static final Duration OVERDUE = Duration.ofSeconds(30);
+
   final FairShareArgs args;
   final SchedulerQueues queues;
   final Shares shares;
   final Ticker ticker;
-  final Reservations reservations;
+  final Reclaims reclaims;
   final Backlog backlog;
   final DisruptionBudgets budgets;
   final ReplacedPods replaced = new ReplacedPods();
@@ -43,8 +49,6 @@ final class SharedFairShare implements QueueListener {
   private final Handle handle;
   private final FairShareMetrics metrics;
   private final ClusterTotal total = new ClusterTotal();
-  /** The demands of the pending pods that have led a queue, by key. Each is read again for every level of the tree. */
-  private final Map<String, ShareAmounts> demands = new HashMap<>();
   private final Usage<PodState> states;
   private boolean divided;
   private boolean pathsChanged;
@@ -64,7 +68,8 @@ final class SharedFairShare implements QueueListener {
     shares = new Shares(queues, args, handle.timers().now());
     ticker = new Ticker(handle, this::tick);
     metrics = new FairShareMetrics(handle.metrics());
-    reservations = new Reservations(queues, ticker, metrics, observers);
+    reclaims = new Reclaims(this, queues, metrics);
+    handle.room().addListener(new RoomChanges());
     backlog = new Backlog(this, queues, handle);
     budgets = DisruptionBudgets.of(handle);
     queues.forwardTo(this);
@@ -139,7 +144,7 @@ final class SharedFairShare implements QueueListener {
       replaced.created(pod);
     } else if (after == null || after.key().terminating) {
       if (!before.key().terminating) {
-        replaced.left(pod, PreemptionExecutor.isVictim(pod));
+        replaced.left(pod, PreemptionExecutor.isVictim(pod) || handle.room().isVictim(pod));
       }
       queues.planned().setVictim(pod, false);
     } else if (!before.amount().equals(after.amount()) || before.key().gated) {
@@ -165,11 +170,6 @@ final class SharedFairShare implements QueueListener {
   }
 
   @Override
-  public void podChanged(String pod) {
-    demands.remove(pod);
-  }
-
-  @Override
   public void jobChanged(QueuePod pod) {
     states.recomputePod(pod.uid());
     replaced.demandChanged();
@@ -178,16 +178,8 @@ final class SharedFairShare implements QueueListener {
 
   /** Returns what the pod would add to its queues. */
   ShareAmounts demandOf(PodInfo pod) {
-    ShareAmounts demand = demands.get(pod.key());
-    if (demand == null) {
-      QueuePod counted = queues.counted(pod);
-      if (counted == null || counted.placed()) {
-        return ShareAmounts.ZERO;
-      }
-      demand = ShareAmounts.of(queues.accounting().demand(counted, ""));
-      demands.put(pod.key(), demand);
-    }
-    return demand;
+    QueuePod counted = queues.counted(pod);
+    return counted == null || counted.placed() ? ShareAmounts.ZERO : ShareAmounts.of(queues.accounting().demand(counted, ""));
   }
 
   private void rankAgain(String queue) {
@@ -206,7 +198,10 @@ final class SharedFairShare implements QueueListener {
 
   private void tick() {
     Instant now = handle.timers().now();
-    reservations.review(now);
+    reclaims.review();
+    for (PodInfo pod : queues.planned().leaving()) {
+      RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).ifPresent(end -> awaitUntil(pod, end.plus(OVERDUE), now));
+    }
     divide(now);
     replaced.takeReleased().forEach(handle::activate);
     if (pathsChanged) {
@@ -218,6 +213,51 @@ final class SharedFairShare implements QueueListener {
     }
     if (!backlog.isEmpty()) {
       shares.nextUsageStep().ifPresent(ticker::requestAt);
+    }
+  }
+
+  /** A pod that overruns its grace period counts as staying. */
+  private void awaitUntil(PodInfo pod, Instant end, Instant now) {
+    if (end.isAfter(now)) {
+      ticker.requestAt(end);
+    } else {
+      queues.planned().setInactive(pod, false);
+    }
+  }
+
+  /** Counts the victims of all mechanisms as leaving, until the watch shows that they are. */
+  private final class RoomChanges implements RoomListener {
+    @Override
+    public void opened(Reservation reservation) {
+      reservation.request().victims().forEach(this::follow);
+      ticker.request();
+    }
+
+    @Override
+    public void evicted(Reservation reservation, RoomRequest.Victim victim) {
+      follow(victim);
+    }
+
+    @Override
+    public void spared(Reservation reservation, RoomRequest.Victim victim, boolean failed) {
+      follow(victim);
+    }
+
+    @Override
+    public void ended(Reservation reservation) {
+      opened(reservation);
+    }
+
+    @Override
+    public void brakeReleased(String workload) {
+      ticker.request();
+    }
+
+    private void follow(RoomRequest.Victim victim) {
+      PodInfo latest = handle.pod(victim.pod().key());
+      boolean runs = latest != null && latest.uid().equals(victim.pod().uid()) && !latest.terminating();
+      queues.planned().setVictim(victim.pod(), runs && handle.room().isVictim(latest));
+      ticker.request();
     }
   }
 

@@ -116,6 +116,11 @@ public final class QueueInfo {
     return spec.preemptMinRuntime() == null ? null : GoDurations.parse(spec.preemptMinRuntime());
   }
 
+  /** Returns {@code spec.consolidationMinRuntime}, or {@code null} if it is unset or not a duration. */
+  public @Nullable Duration consolidationMinRuntime() {
+    return spec.consolidationMinRuntime() == null ? null : GoDurations.parse(spec.consolidationMinRuntime());
+  }
+
   /** Returns {@code spec.reclaimMinRuntime}, or {@code null} if it is unset or not a duration. */
   public @Nullable Duration reclaimMinRuntime() {
     return spec.reclaimMinRuntime() == null ? null : GoDurations.parse(spec.reclaimMinRuntime());

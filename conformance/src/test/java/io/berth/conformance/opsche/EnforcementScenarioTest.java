@@ -203,7 +203,7 @@ class EnforcementScenarioTest {
     w.after(5).holdsNothing();
 
     assertThat(w.states()).containsExactly(SOLVING, VALIDATING, EVICTING, FAILED);
-    assertThat(w.firstEnd()).contains("disruption budget default/web refused the eviction of pod default/web-1");
+    assertThat(w.firstEnd()).contains("pod default/web-1 could not be evicted: a disruption budget refused", "budget web needs");
     assertThat(w.world.requestsHit()).as("eviction requests").isEqualTo(2);
     assertThat(w.world.removed()).containsExactly("web-0");
   }
@@ -236,10 +236,10 @@ class EnforcementScenarioTest {
   }
 
   @Test
-  void aPlanEndsWithoutAReplacementThatIsNeverCreated() {
+  void aPlanFailsIfAReplacementIsNeverCreated() {
     w.start(node("n1").cpu("4"), node("n2").cpu("7")).create(pod("v").cpu("4").ownerReference("x/v1", "Gone", "g").on("n2")).create(four());
     assertThat(w.after(14).plugin.state()).isEqualTo(REALISING);
-    assertThat(w.after(2).firstEnd()).isEqualTo("done: ");
+    assertThat(w.after(2).firstEnd()).isEqualTo("failed: no replacement was created for: move default/v from n2 to n1");
   }
 
   @Test

@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><th>time limits</th><td>none</td><td>as drawn</td><td>the plan's own</td></tr>
  * </table>
  *
- * <p>For every cause, a group whose eviction has begun is evicted whole, and the queue plugins hold the winners' room in their queues.
+ * <p>A preemptor's room is also held against the priorities of its victims, if those are higher than its own.
+ * For every cause, a group whose eviction has begun is evicted whole, and the queue plugins hold the winners' room in their queues.
  * All state is in memory. Call the service on the scheduler's thread; only Berth implements it.
  */
 public interface RoomService {
@@ -71,11 +72,10 @@ public interface RoomService {
   List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node);
 
   /**
-   * Opens a reclaim or a plan, where {@link io.berth.framework.planning.Planning} is available. Evictions start in a later task. A
-   * winner's earlier preemption is abandoned. A PostFilter plugin that preempts uses a {@link PreemptionExecutor} instead.
+   * Opens a request, where {@link io.berth.framework.planning.Planning} is available. Evictions start in a later task. A PostFilter plugin
+   * that preempts uses a {@link PreemptionExecutor} instead. A preemption that is opened here has the retries and time limits of a reclaim.
    *
    * @param listener is called for this request only, after the other listeners
-   * @throws IllegalArgumentException if the cause is a preemption
    */
   Opening open(RoomRequest request, RoomListener listener);
 

@@ -8,10 +8,11 @@ import java.util.function.Predicate;
  * Running pods that can only work together. The group may lose members down to its minimum, and then all or none.
  *
  * @param name identifies the group within the cluster
- * @param members the members that have a node and are not leaving it, oldest first
+ * @param members the members that have a node and are not leaving it, leaders first and then oldest first
  * @param minimum the number of members that the group needs
+ * @param leaders the number of first members that the others cannot work without, so that they leave only with all
  */
-public record VictimGroup(String name, List<PodInfo> members, int minimum) {
+public record VictimGroup(String name, List<PodInfo> members, int minimum, int leaders) {
   /** Copies the list. */
   public VictimGroup {
     members = List.copyOf(members);
@@ -19,17 +20,22 @@ public record VictimGroup(String name, List<PodInfo> members, int minimum) {
 
   /** Returns how many members can leave without the others. */
   public int surplus() {
-    return Math.max(0, members.size() - minimum);
+    return Math.max(0, members.size() - Math.max(minimum, leaders));
   }
 
   /** Returns whether the pod is one of the youngest members, which the group has beyond its minimum. */
   public boolean isElastic(PodInfo pod) {
-    return members.stream().skip(minimum).anyMatch(member -> member.uid().equals(pod.uid()));
+    return members.stream().skip(Math.max(minimum, leaders)).anyMatch(member -> member.uid().equals(pod.uid()));
+  }
+
+  /** Returns whether the pod is a leader. */
+  public boolean isLeader(PodInfo pod) {
+    return members.stream().limit(leaders).anyMatch(member -> member.uid().equals(pod.uid()));
   }
 
   /** Returns the member alone, or with all remaining members if the group would fall below its minimum after the earlier victims. */
   public List<PodInfo> leavingWith(PodInfo member, Predicate<PodInfo> earlierVictims) {
     List<PodInfo> rest = members.stream().filter(earlierVictims.negate()).toList();
-    return rest.size() > minimum ? List.of(member) : rest;
+    return rest.size() > minimum && !isLeader(member) ? List.of(member) : rest;
   }
 }

@@ -18,6 +18,9 @@ public interface VictimRules {
   /** The reason with which a queue refuses to give up a non-preemptible pod. A plan may be told to move such pods. */
   String NON_PREEMPTIBLE = "pods are non-preemptible";
 
+  /** The reason for not moving the pods of a group that is marked against disruption. A plan may be told to move them. */
+  String NOT_SAFE_TO_DISRUPT = "pods belong to a group that is not safe to disrupt";
+
   /** Returns whether the preemptor may cause evictions now. */
   PreemptionEligibility mayPreempt();
 
@@ -26,6 +29,9 @@ public interface VictimRules {
 
   /** Returns the group of a running pod, or {@code null} if the pod can leave by itself. */
   @Nullable VictimGroup groupOf(PodInfo pod);
+
+  /** Returns the importance of a pod: as a plugin ranks it, or else its own priority. */
+  VictimRank rankOf(PodInfo pod);
 
   /** Returns whether {@link #mayEvict} allows every pod, so that a search may cache its results. */
   boolean allowsAll();

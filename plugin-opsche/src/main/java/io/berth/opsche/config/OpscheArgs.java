@@ -1,6 +1,7 @@
 package io.berth.opsche.config;
 
 import io.berth.framework.config.Problems;
+import io.berth.framework.disruption.EvictionLimits;
 import io.berth.opsche.snapshot.Pin;
 import java.time.Duration;
 import java.util.Arrays;
@@ -23,6 +24,7 @@ public final class OpscheArgs {
   private final boolean blocking;
   private final Hold hold;
   private final int maxMoves;
+  private final EvictionLimits limits;
   private final Set<Pin> movable;
   private final List<String> solverCommand;
   private final Map<Timing, Duration> timings;
@@ -32,6 +34,7 @@ public final class OpscheArgs {
     blocking = builder.blocking;
     hold = builder.hold;
     maxMoves = builder.maxMoves;
+    limits = builder.limits;
     movable = builder.movable;
     solverCommand = builder.solverCommand;
     timings = new EnumMap<>(builder.timings);
@@ -55,7 +58,7 @@ public final class OpscheArgs {
   public Builder toBuilder() {
     Builder builder = builder().mode(mode).blocking(blocking).hold(hold).maxMoves(maxMoves).movable(movable).solverCommand(solverCommand);
     timings.forEach(builder::set);
-    return builder;
+    return builder.limits(limits);
   }
 
   /** Returns the trigger. */
@@ -76,6 +79,11 @@ public final class OpscheArgs {
   /** Returns the largest number of pods that one plan may move or evict. */
   public int maxMoves() {
     return maxMoves;
+  }
+
+  /** Returns the limits on evictions, from the arguments {@code maxEvictionsPerMinute} and {@code reportOnly}. */
+  public EvictionLimits limits() {
+    return limits;
   }
 
   /** Returns the kinds of pods that may be moved although they stay by default. */
@@ -143,7 +151,8 @@ public final class OpscheArgs {
   }
 
   private List<Object> values() {
-    return List.of(mode, blocking, hold, maxMoves, movable, solverCommand, Arrays.stream(Timing.values()).map(this::get).toList());
+    return List.of(mode, blocking, hold, maxMoves, limits, movable, solverCommand,
+        Arrays.stream(Timing.values()).map(this::get).toList());
   }
 
   @Override
@@ -163,6 +172,7 @@ public final class OpscheArgs {
     private boolean blocking;
     private Hold hold = Hold.PLAN_NODES;
     private int maxMoves = Integer.MAX_VALUE;
+    private EvictionLimits limits = EvictionLimits.NONE;
     private Set<Pin> movable = Set.of();
     private List<String> solverCommand = List.of();
 
@@ -189,6 +199,12 @@ public final class OpscheArgs {
     /** Sets {@link OpscheArgs#maxMoves()}. */
     public Builder maxMoves(int value) {
       maxMoves = value;
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#limits()}. */
+    public Builder limits(EvictionLimits value) {
+      limits = Objects.requireNonNull(value, "limits");
       return this;
     }
 

@@ -2,6 +2,7 @@ package io.berth.opsche.config;
 
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.GoDurations;
+import io.berth.framework.disruption.EvictionLimits;
 import io.berth.opsche.snapshot.Pin;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ final class OpscheArgsReader {
     OpscheArgs.Builder builder = OpscheArgs.builder()
         .blocking(reader.bool("blocking", OpscheArgs.DEFAULT.blocking()))
         .maxMoves(reader.int32("maxMoves", OpscheArgs.DEFAULT.maxMoves()))
+        .limits(EvictionLimits.read(reader))
         .solverCommand(reader.strings("solverCommand"))
         .movable(reader.strings("movable").stream()
             .flatMap(name -> choice("movable", name, OpscheArgs.MOVABLE, Pin::name).stream())

@@ -19,10 +19,4 @@ final class LivePods {
     PodInfo known = latest(handle, pod);
     return known != null && known.nodeName().isEmpty() && !known.terminating();
   }
-
-  /** Returns whether this very pod exists and is not terminating. */
-  static boolean isRunning(Handle handle, PodInfo pod) {
-    PodInfo known = latest(handle, pod);
-    return known != null && !known.terminating();
-  }
 }

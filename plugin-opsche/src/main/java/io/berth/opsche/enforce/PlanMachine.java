@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
@@ -36,7 +37,6 @@ final class PlanMachine implements Enforcer {
   private final OpscheArgs args;
   private final Planner planner;
   private final RunReporter reporter;
-  private final VictimClaims claims;
   private PlanState state = PlanState.IDLE;
   private @Nullable Run current;
   private long runs;
@@ -46,7 +46,6 @@ final class PlanMachine implements Enforcer {
     this.args = args;
     this.planner = planner;
     this.reporter = reporter;
-    this.claims = new VictimClaims(handle);
   }
 
   private static Restriction held(String reason) {
@@ -64,7 +63,8 @@ final class PlanMachine implements Enforcer {
       throw new IllegalStateException("run " + runs + " is still " + state);
     }
     current = new Run(++runs, progress);
-    current.solve(Problem.of(snapshot).withTimeLimit(args.solverTimeout()).withMaxMoves(args.maxMoves()));
+    int maxMoves = args.limits().maxPerMinute() == 0 ? args.maxMoves() : Math.min(args.maxMoves(), args.limits().maxPerMinute());
+    current.solve(Problem.of(snapshot).withTimeLimit(args.solverTimeout()).withMaxMoves(maxMoves));
   }
 
   @Override
@@ -160,17 +160,20 @@ final class PlanMachine implements Enforcer {
 
     private void install(Plan valid) {
       Slots installed = new Slots(handle, valid, this);
-      plan = valid;
-      slots = installed;
-      PlanEvent event = enter(PlanState.EVICTING, "");
-      Status nominated = installed.nominate();
-      if (nominated.isSuccess()) {
+      EvictionPhase evictions = new EvictionPhase(handle, args, valid, this);
+      RoomService.Opening opening = handle.room().open(installed.request().limits(args.limits()).build(), evictions);
+      if (opening instanceof RoomService.Opening.Opened opened) {
+        installed.opened(opened.reservation());
+        plan = valid;
+        slots = installed;
+        PlanEvent event = enter(PlanState.EVICTING, "");
         if (args.blocking()) {
           wakeHeldPods(event);
         }
-        new Evictions(handle, args, valid, claims, this).start(() -> activate(installed));
-      } else {
-        end(PlanState.FAILED, "a planned pod could not be nominated: " + nominated.message());
+        evictions.poll(opened.reservation(), () -> activate(installed));
+      } else if (opening instanceof RoomService.Opening.Refused refused) {
+        // A discarded state is not solved again, and a failed one is after a backoff.
+        end(args.limits().reportOnly() ? PlanState.DISCARDED : PlanState.FAILED, refused.status().message());
       }
     }
 
@@ -178,21 +181,35 @@ final class PlanMachine implements Enforcer {
       enter(PlanState.ACTIVATING, "");
       installed.activate();
       enter(PlanState.REALISING, "");
-      after(args.planTimeout(), () -> {
+      Duration delay = installed.replacementDelay();
+      after(args.planTimeout().plus(delay), () -> {
         List<Step> open = installed.unfinished(false);
-        end(open.isEmpty() ? PlanState.DONE : PlanState.TIMED_OUT, open.isEmpty() ? "" : "not done in time: " + RunReporter.some(open));
+        if (open.isEmpty()) {
+          finish(installed);
+        } else {
+          end(PlanState.TIMED_OUT, "not done in time: " + RunReporter.some(open));
+        }
       });
-      monitor(installed, handle.timers().nanoTime() + args.replacementTimeout().toNanos());
+      monitor(installed, handle.timers().nanoTime() + args.replacementTimeout().plus(delay).toNanos());
     }
 
     private void monitor(Slots installed, long replacementDeadline) {
       after(args.convergenceInterval(), () -> {
         if (installed.unfinished(handle.timers().nanoTime() - replacementDeadline < 0).isEmpty()) {
-          end(PlanState.DONE, "");
+          finish(installed);
         } else {
           monitor(installed, replacementDeadline);
         }
       });
+    }
+
+    private void finish(Slots installed) {
+      List<Step> missing = installed.withoutReplacement();
+      if (missing.isEmpty()) {
+        end(PlanState.DONE, "");
+      } else {
+        end(PlanState.FAILED, "no replacement was created for: " + RunReporter.some(missing));
+      }
     }
 
     @Override
@@ -206,7 +223,7 @@ final class PlanMachine implements Enforcer {
       ended.fire("run " + number + " is " + outcome);
       timers.values().forEach(Timers.Timer::cancel);
       if (slots != null) {
-        slots.release();
+        slots.release(outcome == PlanState.DONE ? "a planned pod was deleted" : reason);
       }
       if (slots != null || args.blocking()) {
         wakeHeldPods(event);

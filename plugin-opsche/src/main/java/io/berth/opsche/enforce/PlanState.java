@@ -16,13 +16,13 @@ public enum PlanState {
   ACTIVATING,
   /** The planned pods are being bound. */
   REALISING,
-  /** Every planned pod that exists is bound. */
+  /** Every planned pod and replacement is bound. */
   DONE,
   /** The solver found no improvement. */
   NO_PLAN,
-  /** The plan failed validation, and no pod was evicted. */
+  /** The plan failed validation or was only reported, and no pod was evicted. */
   DISCARDED,
-  /** The solver failed, an eviction was refused, or a destination was lost. */
+  /** The solver failed, an eviction was refused, a destination was lost, or a replacement was not created. */
   FAILED,
   /** The run is no longer needed. */
   CANCELLED,

@@ -1,13 +1,21 @@
 package io.berth.opsche.enforce;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotReader;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,16 +39,21 @@ import org.slf4j.LoggerFactory;
 final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
 
+  private static final Duration JOB_BACKOFF = Duration.ofSeconds(10);
+  private static final Duration LONGEST_JOB_BACKOFF = Duration.ofMinutes(10);
+
   private final Handle handle;
   private final RunControl run;
   private final ArrivalOrder order;
   private final Set<String> nodes;
-  private final Map<String, List<PodInfo>> victimsByNode = new HashMap<>();
+  private final Plan plan;
+  private final Set<String> sources = new HashSet<>();
   private final Set<String> olderPods = new HashSet<>();
   private final Set<Slot> unfinished = new LinkedHashSet<>();
   private final Map<String, Slot> byHolder = new LinkedHashMap<>();
   private final Map<String, List<Slot>> vacantByWorkload = new HashMap<>();
   private final List<Slot> toNominate = new ArrayList<>();
+  private @Nullable Reservation reservation;
   private boolean nominating;
   private boolean activated;
 
@@ -62,17 +76,58 @@ final class Slots {
     this.run = run;
     this.order = new ArrivalOrder(plan);
     this.nodes = Set.copyOf(plan.nodes());
-    plan.victims().forEach(step -> victimsByNode.computeIfAbsent(step.from(), node -> new ArrayList<>()).add(step.pod().info()));
+    this.plan = plan;
+    plan.victims().forEach(step -> sources.add(step.from()));
     handle.podWaits().forEach(wait -> olderPods.add(wait.pod().uid()));
     for (Step step : plan.arrivals()) {
       Slot slot = new Slot(step);
       unfinished.add(slot);
       if (step.isPlacement()) {
-        give(slot, slot.planned());
+        slot.holder = slot.planned();
+        byHolder.put(slot.planned().uid(), slot);
       } else {
         vacate(slot);
       }
     }
+  }
+
+  /** Returns the plan as a request for room. A stand-in holds the room of each replacement until that exists. */
+  RoomRequest.Builder request() {
+    EvictionCause cause = plan.evictions().isEmpty() ? EvictionCause.PLAN_MOVE : EvictionCause.PLAN_EVICTION;
+    RoomRequest.Builder request = RoomRequest.builder(SnapshotReader.PLUGIN, cause);
+    unfinished.stream().filter(slot -> slot.step.isPlacement()).forEach(slot -> request.place(slot.planned(), slot.step.to()));
+    unfinished.stream().filter(slot -> slot.step.isMove()).forEach(slot -> request.placeStandIn(standIn(slot), slot.step.to()));
+    plan.victims().forEach(step -> request.evict(step.pod().info(), step.isMove() ? EvictionCause.PLAN_MOVE : EvictionCause.PLAN_EVICTION,
+        "Evicted to make room for pending pods: " + step));
+    return request;
+  }
+
+  private PodInfo standIn(Slot slot) {
+    Pod pod = slot.step.pod().replacement().pod().edit()
+        .editMetadata().withName(slot.planned().name() + " (replacement)").withUid(slot.planned().uid() + "/replacement").endMetadata()
+        .editSpec().withNodeName(null).endSpec().build();
+    return PodInfo.of(pod, handle.effectiveRequests());
+  }
+
+  void opened(Reservation opened) {
+    reservation = opened;
+  }
+
+  private Reservation reservation() {
+    return requireNonNull(reservation);
+  }
+
+  /** Returns how long controllers may wait before they create the replacements. A Job's pause doubles with each pod that it loses. */
+  Duration replacementDelay() {
+    long most = plan.moves().stream().map(step -> RoomService.workloadOf(step.pod().info())).filter(owner -> owner.startsWith("Job/"))
+        .collect(Collectors.groupingBy(owner -> owner, Collectors.counting())).values().stream().max(Long::compare).orElse(0L);
+    // One doubling more allows for a pod that the Job has lost before.
+    return most == 0 ? Duration.ZERO : Collections.min(List.of(JOB_BACKOFF.multipliedBy(1L << Math.min(most, 6)), LONGEST_JOB_BACKOFF));
+  }
+
+  /** Returns the moves whose slots are vacant. */
+  List<Step> withoutReplacement() {
+    return unfinished.stream().filter(slot -> slot.holder == null && slot.step.isMove()).map(slot -> slot.step).toList();
   }
 
   boolean touches(String node) {
@@ -82,7 +137,7 @@ final class Slots {
   /** Returns whether the step must wait. A replacement whose node has no victims starts at once, to keep its outage short. */
   boolean mustWait(Step step) {
     return order.mustWait(step)
-        || (!activated && (step.isPlacement() || victimsByNode.containsKey(step.to()) || order.decidesDevicesOn(step.to())));
+        || (!activated && (step.isPlacement() || sources.contains(step.to()) || order.decidesDevicesOn(step.to())));
   }
 
   /** Wakes the planned pods. Where pods take turns, the devices of their nominations are given up: they were chosen in another order. */
@@ -110,7 +165,7 @@ final class Slots {
       return slot.step;
     }
     List<Slot> vacant = olderPods.contains(pod.uid()) ? null : vacantByWorkload.get(Pods.workload(pod));
-    if (vacant == null || vacant.isEmpty() || !LivePods.isPending(handle, pod)) {
+    if (vacant == null || vacant.isEmpty() || !LivePods.isPending(handle, pod) || hasOtherRoom(pod)) {
       return null;
     }
     Slot best = Collections.max(vacant, Comparator.comparingInt(each -> likeness(each.planned(), pod)));
@@ -123,6 +178,10 @@ final class Slots {
     return best.step;
   }
 
+  private boolean hasOtherRoom(PodInfo pod) {
+    return handle.room().reservationOf(pod) != null;
+  }
+
   private static int likeness(PodInfo planned, PodInfo pod) {
     return (planned.name().equals(pod.name()) ? 2 : 0) + (planned.resources().incoming().equals(pod.resources().incoming()) ? 1 : 0);
   }
@@ -133,6 +192,7 @@ final class Slots {
   }
 
   private void give(Slot slot, PodInfo pod) {
+    reservation().handOver(standIn(slot), pod, false);
     slot.holder = pod;
     byHolder.put(pod.uid(), slot);
     toNominate.add(slot);
@@ -140,12 +200,14 @@ final class Slots {
 
   /** Offers the slot to replacements. A standalone pod has none, so its slot is finished. */
   private void vacate(Slot slot) {
+    String workload = Pods.workload(slot.planned());
     if (slot.holder != null) {
-      withdraw(slot);
+      if (workload != null) {
+        reservation().handOver(slot.holder, standIn(slot), true);
+      }
       byHolder.values().remove(slot);
       slot.holder = null;
     }
-    String workload = Pods.workload(slot.planned());
     if (workload == null) {
       finish(slot);
     } else {
@@ -167,7 +229,7 @@ final class Slots {
   }
 
   /** Nominates the new holders, highest priority first so that each sees the devices held for the others. Returns the first failure. */
-  Status nominate() {
+  private Status nominate() {
     List<Slot> due = toNominate.stream().sorted(Comparator.comparingInt((Slot slot) -> slot.planned().priority()).reversed()).toList();
     toNominate.clear();
     nominating = true;
@@ -183,7 +245,7 @@ final class Slots {
     if (pod == null || slot.reserved || !LivePods.isPending(handle, pod) || (activated && order.decidesDevicesOn(slot.step.to()))) {
       return Status.SUCCESS;
     }
-    return handle.planning().nominate(pod, slot.step.to(), victimsOn(slot));
+    return reservation().nominate(pod);
   }
 
   private void nominateReplacements() {
@@ -191,10 +253,6 @@ final class Slots {
     if (!status.isSuccess()) {
       LOG.warn("a replacement is planned without a nomination: {}", status.message());
     }
-  }
-
-  private List<PodInfo> victimsOn(Slot slot) {
-    return victimsByNode.getOrDefault(slot.step.to(), List.of());
   }
 
   /**
@@ -269,25 +327,24 @@ final class Slots {
       if (olderPods.contains(pod.uid()) || byHolder.containsKey(pod.uid()) || !pod.nodeName().isEmpty() || Pods.isProtected(pod)) {
         continue;
       }
-      if (wait.isHeld() && !wait.isHeldBy(SnapshotReader.PLUGIN)) {
-        held.add(Pods.workload(pod));
-      } else if (assign(pod) != null) {
+      if (pod.schedulingGates().isEmpty() && assign(pod) != null) {
         handle.activate(pod);
+      } else if (wait.isHeld() && !wait.isHeldBy(SnapshotReader.PLUGIN)) {
+        held.add(Pods.workload(pod));
       }
     }
     return held;
   }
 
-  /** Withdraws every nomination, and wakes the planned pods that are left. */
-  void release() {
-    List.copyOf(byHolder.values()).forEach(this::withdraw);
+  /** Gives up the room that is left, and wakes the planned pods. */
+  void release(String reason) {
+    reservation().abandon(reason);
     handle.activator().activate(waitingPods());
   }
 
   private void withdraw(Slot slot) {
     if (slot.holder != null) {
-      List<PodInfo> spared = victimsOn(slot).stream().filter(victim -> LivePods.isRunning(handle, victim)).toList();
-      handle.planning().withdraw(slot.holder, slot.step.to(), spared);
+      reservation().withdrawNomination(slot.holder);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -67,7 +66,7 @@ final class EvictionRun {
       List<Entry> unit = new ArrayList<>();
       units.get(i).forEach(victim -> unit.add(new Entry(victim, unit)));
       entries.addAll(unit);
-      if (i == 0 || request.cause().isPlan() || (request.cause().isPreemption() && i == units.size() - 1)) {
+      if (i == 0 || request.cause().isPlan() || (!reservation.managed && i == units.size() - 1)) {
         waves.add(new ArrayList<>());
       }
       waves.getLast().addAll(unit);
@@ -96,7 +95,7 @@ final class EvictionRun {
   private void attempt(List<Entry> wave) {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     for (Entry entry : wave) {
-      if (!request.cause().isPreemption() && isGoing(entry.victim.pod())) {
+      if (reservation.managed && isGoing(entry.victim.pod())) {
         answered(entry, new Eviction.AlreadyGone());
       } else if (isWanted(entry)) {
         entry.attempts++;
@@ -115,7 +114,7 @@ final class EvictionRun {
 
   /** A preemption's victims are all evicted, as upstream, even if the preemptor has gone meanwhile. */
   private boolean isWanted(Entry entry) {
-    if ((!request.cause().isPreemption() || entry.attempts > 0) && handle.planning().isClosed()) {
+    if ((reservation.managed || entry.attempts > 0) && handle.planning().isClosed()) {
       return false;
     }
     if (entry.completesGroup()) {
@@ -124,12 +123,12 @@ final class EvictionRun {
     if (reservation.isOpen()) {
       reservation.notify(listener -> listener.evicting(reservation, entry.victim));
     }
-    return request.cause().isPreemption() || reservation.needsRoom();
+    return !reservation.managed || reservation.needsRoom();
   }
 
   private void answered(Entry entry, Eviction answer) {
     PodInfo pod = entry.victim.pod();
-    boolean leavesAnyway = answer instanceof Eviction.Refused && !request.cause().isPreemption() && isGoing(pod);
+    boolean leavesAnyway = answer instanceof Eviction.Refused && reservation.managed && isGoing(pod);
     Eviction outcome = leavesAnyway ? new Eviction.AlreadyGone() : answer;
     entry.outcome = outcome;
     if (outcome instanceof Eviction.Refused refused) {
@@ -163,7 +162,7 @@ final class EvictionRun {
     if (request.cause().isPlan() && refused.throttled() && reservation.isOpen()) {
       return true;
     }
-    return entry.attempts < ATTEMPTS && (request.cause() == EvictionCause.RECLAIM || entry.completesGroup());
+    return entry.attempts < ATTEMPTS && (reservation.hasDeadlines() || entry.completesGroup());
   }
 
   private Duration pause(Entry entry) {

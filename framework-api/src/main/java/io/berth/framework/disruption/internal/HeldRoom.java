@@ -8,6 +8,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +27,8 @@ public final class HeldRoom {
   /** The slots of reclaims and plans, oldest first. */
   private final Set<OpenReservation.Slot> exclusive = new LinkedHashSet<>();
   private final Set<OpenReservation.Slot> withRules = new LinkedHashSet<>();
+  /** The slots of preemptors whose victims have higher priorities than they. */
+  private final Set<OpenReservation.Slot> raised = new HashSet<>();
 
   /** The room of one winner, which keeps some pod off a node. */
   public static final class Hold {
@@ -61,17 +64,20 @@ public final class HeldRoom {
       if (slot.pod().hasRequiredAntiAffinity() || !slot.pod().topologySpreadConstraints().isEmpty()) {
         withRules.add(slot);
       }
+    } else if (slot.reservation.heldUpTo > slot.pod().priority()) {
+      raised.add(slot);
     }
   }
 
   void remove(OpenReservation.Slot slot) {
     exclusive.remove(slot);
     withRules.remove(slot);
+    raised.remove(slot);
   }
 
-  /** Returns whether no reclaim or plan holds room. */
+  /** Returns whether nominations hold all that is held. */
   public boolean isEmpty() {
-    return exclusive.isEmpty();
+    return exclusive.isEmpty() && raised.isEmpty();
   }
 
   /** A search for a reclaim or plan, and its winner later, also leave the room of earlier preemptors of any priority alone. */
@@ -80,9 +86,11 @@ public final class HeldRoom {
     if (pod.isSystemCritical() || slot.isResize() || slot.pod().uid().equals(pod.uid())) {
       return false;
     }
-    return own == null
-        ? slot.reservation.isExclusive() || searching
-        : !own.reservation.equals(slot.reservation) && (slot.reservation.isExclusive() || own.reservation.isExclusive() || searching);
+    if (own != null && own.reservation.equals(slot.reservation)) {
+      return false;
+    }
+    return slot.reservation.isExclusive() || searching || (own != null && own.reservation.isExclusive())
+        || (raised.contains(slot) && pod.priority() <= slot.reservation.heldUpTo);
   }
 
   /**

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
-import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
@@ -43,6 +42,10 @@ final class OpenReservation implements Reservation {
   private final Map<String, PodInfo> leaving = new LinkedHashMap<>();
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
   final EvictionRun run;
+  /** Whether the service keeps the nominations and retries evictions. Otherwise the preemptor's cycles decide, as upstream. */
+  final boolean managed;
+  /** The highest priority against which a preemptor's room is held. */
+  final int heldUpTo;
   /** The position in the order of opening. */
   final long number;
   private @Nullable State end;
@@ -77,7 +80,9 @@ final class OpenReservation implements Reservation {
     }
   }
 
-  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle) {
+  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, boolean managed) {
+    this.managed = managed;
+    this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
     this.room = room;
     this.request = request;
     this.listener = listener;
@@ -90,9 +95,14 @@ final class OpenReservation implements Reservation {
     run = new EvictionRun(this, handle, new Groups(handle.runner().preemptionExtensions()).units(running));
   }
 
-  /** Returns whether the room is held against all priorities, and the nominations are pinned. */
+  /** Returns whether the room is held against all priorities. */
   boolean isExclusive() {
     return !request.cause().isPreemption();
+  }
+
+  /** Returns whether the service limits the time. A plan has its own limits, and upstream's preemption has none. */
+  boolean hasDeadlines() {
+    return managed && !request.cause().isPlan();
   }
 
   Collection<Slot> slots() {
@@ -224,7 +234,7 @@ final class OpenReservation implements Reservation {
 
   private void withdraw(Slot slot) {
     slot.pinned = false;
-    if (isExclusive() && !slot.placement.standIn() && !slot.isResize()) {
+    if (managed && !slot.placement.standIn() && !slot.isResize()) {
       List<PodInfo> staying = leavingFrom(slot).stream().filter(pod -> !room.hasLeft(pod)).toList();
       handle.planning().withdraw(slot.pod(), slot.placement.node(), staying);
     }
@@ -277,14 +287,14 @@ final class OpenReservation implements Reservation {
     notify(each -> each.ended(this));
   }
 
-  /** Records an eviction that succeeded. A bound victim of a reclaim or plan must show as terminating in time. */
+  /** Records an eviction that succeeded. A bound victim of a reclaim must show as terminating in time. */
   void evicted(RoomRequest.Victim victim, Eviction outcome) {
     PodInfo pod = victim.pod();
     room.victims.evicted(pod, this, outcome instanceof Eviction.InMemory);
     if (!(outcome instanceof Eviction.AlreadyGone)) {
       notify(each -> each.evicted(this, victim));
     }
-    if (isExclusive() && outcome instanceof Eviction.Accepted) {
+    if (hasDeadlines() && !(outcome instanceof Eviction.InMemory)) {
       room.victims.expectTermination(pod, this, () -> {
         handle.runner().runNominationExtensionsVictimsSpared(request.placements().get(0).pod(), pod.nodeName(), List.of(pod));
         spare(Map.of(victim, "its eviction showed no effect"));
@@ -300,13 +310,13 @@ final class OpenReservation implements Reservation {
 
   private void spare(Map<RoomRequest.Victim, String> failures) {
     failures.forEach((victim, failure) -> room.victims.remove(victim.pod(), this));
-    if (isExclusive()) {
+    if (managed) {
       failures.entrySet().stream().filter(failure -> !failure.getValue().isEmpty()).findFirst()
           .ifPresent(failure -> abandon("pod " + failure.getKey().pod().key() + " could not be evicted: " + failure.getValue()));
     }
     List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
     for (RoomRequest.Placement placement : request.placements()) {
-      if (!pods.isEmpty() && (isOpen() || !isExclusive()) && placement.pod().nodeName().isEmpty() && !placement.standIn()) {
+      if (!pods.isEmpty() && (isOpen() || !managed) && placement.pod().nodeName().isEmpty() && !placement.standIn()) {
         handle.runner().runNominationExtensionsVictimsSpared(placement.pod(), placement.node(), pods);
       }
     }
@@ -330,7 +340,7 @@ final class OpenReservation implements Reservation {
       }
     }
     endIfEmpty();
-    if (isOpen() && request.cause() == EvictionCause.RECLAIM && !handle.planning().isClosed()) {
+    if (isOpen() && hasDeadlines() && !handle.planning().isClosed()) {
       reviewDeadline(handle.timers().now());
     }
   }
@@ -348,7 +358,7 @@ final class OpenReservation implements Reservation {
       slot.attempted = false;
       if (slot.pinned && slot.wasAssumed && !handle.planning().isClosed()) {
         nominate(pod);
-      } else if (!isExclusive() && (slot.isResize() ? state() == State.FREE : !node.equals(handle.nominator().nominatedNode(pod.uid())))) {
+      } else if (!managed && (slot.isResize() ? state() == State.FREE : !node.equals(handle.nominator().nominatedNode(pod.uid())))) {
         abandon("pod " + pod.key() + (slot.isResize() ? " still has no room" : " has lost its nomination"));
       }
     }
@@ -374,7 +384,7 @@ final class OpenReservation implements Reservation {
     } else if (now.isBefore(freeAt.plus(PATIENCE))) {
       setAlarm(freeAt.plus(PATIENCE));
     } else {
-      slots().stream().filter(this::isWaiting).forEach(slot -> release(slot.pod(), "pod " + slot.pod().key() + " was not placed in time"));
+      slots().stream().filter(this::isWaiting).forEach(slot -> release(slot.pod(), "pod " + slot.pod().key() + " did not take its room"));
     }
   }
 

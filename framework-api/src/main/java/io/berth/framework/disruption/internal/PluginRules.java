@@ -8,6 +8,7 @@ import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -57,7 +58,7 @@ final class PluginRules implements VictimRules {
         return noted(plugin, not);
       }
     }
-    return room.isExclusive(preemptor) ? HAS_ROOM : PreemptionEligibility.ELIGIBLE;
+    return room.isManaged(preemptor) ? HAS_ROOM : PreemptionEligibility.ELIGIBLE;
   }
 
   @Override
@@ -82,6 +83,17 @@ final class PluginRules implements VictimRules {
   @Override
   public @Nullable VictimGroup groupOf(PodInfo pod) {
     return groups.of(pod);
+  }
+
+  @Override
+  public VictimRank rankOf(PodInfo pod) {
+    for (PreemptionExtensions plugin : plugins) {
+      VictimRank rank = plugin.rankOf(pod);
+      if (rank != null) {
+        return rank;
+      }
+    }
+    return new VictimRank(pod.priority(), false);
   }
 
   @Override

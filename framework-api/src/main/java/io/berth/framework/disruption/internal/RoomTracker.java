@@ -128,35 +128,33 @@ public final class RoomTracker implements RoomService {
   @Override
   public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
     List<PreemptionExtensions> plugins = pluginsOf(pod);
-    List<PreemptionEligibility> answers = new ArrayList<>();
-    plugins.forEach(plugin -> answers.add(plugin.mayMove(pod, node)));
+    List<PreemptionEligibility.NotEligible> refusals = new ArrayList<>();
+    plugins.forEach(plugin -> refusals.addAll(plugin.refusalsToMove(pod, node)));
     VictimGroup group = new Groups(plugins).of(pod);
     if (group != null && !group.isElastic(pod)) {
-      answers.add(PreemptionEligibility.notEligible("pods are needed for the minimum of their group"));
+      refusals.add(new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group"));
     }
-    answers.add(brake.mayEvict(pod));
-    return answers.stream().filter(PreemptionEligibility.NotEligible.class::isInstance).map(PreemptionEligibility.NotEligible.class::cast)
-        .toList();
+    if (brake.mayEvict(pod) instanceof PreemptionEligibility.NotEligible braked) {
+      refusals.add(braked);
+    }
+    return refusals;
   }
 
   @Override
   public Opening open(RoomRequest request, RoomListener listener) {
-    if (request.cause().isPreemption()) {
-      throw new IllegalArgumentException("a " + request.cause() + " starts in PostFilter; use a PreemptionExecutor");
-    }
     for (RoomRequest.Placement placement : request.placements()) {
-      if (isExclusive(placement.pod())) {
+      if (isManaged(placement.pod())) {
         return new Opening.Refused(Status.unschedulable("room is already held for pod " + placement.pod().key()), null);
       }
     }
-    Opening.Refused refused = limits.refusal(request);
+    Opening.Refused refused = request.cause().isPreemption() ? null : limits.refusal(request);
     if (refused != null) {
       return refused;
     }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
-    var reservation = new OpenReservation(this, request, listener, handle);
+    var reservation = new OpenReservation(this, request, listener, handle, true);
     Snapshot snapshot = handle.planning().currentSnapshot();
-    if (request.cause() == EvictionCause.RECLAIM) {
+    if (!request.cause().isPlan()) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(pod -> pod.terminating() || isVictim(pod)).forEach(reservation::alsoAwait);
     }
@@ -168,7 +166,9 @@ public final class RoomTracker implements RoomService {
       reservation.slots().forEach(slot -> reservation.withdrawNomination(slot.pod()));
       return new Opening.Refused(nominated, null);
     }
-    limits.opened(reservation);
+    if (reservation.isExclusive()) {
+      limits.opened(reservation);
+    }
     start(handle, reservation, () -> {});
     return new Opening.Opened(reservation);
   }
@@ -185,7 +185,7 @@ public final class RoomTracker implements RoomService {
     PodInfo pod = request.placements().get(0).pod();
     String node = request.placements().get(0).node();
     List<PodInfo> pods = request.victims().stream().map(RoomRequest.Victim::pod).toList();
-    if (isExclusive(pod)) {
+    if (isManaged(pod)) {
       return Status.unschedulable("room is already held for the pod");
     }
     if (pod.resizeDeferred()) { // it stays on its node, and is not nominated
@@ -199,7 +199,7 @@ public final class RoomTracker implements RoomService {
       handle.metrics().preemptionVictims(pods.size());
     }
     supersede(pod);
-    var reservation = new OpenReservation(this, request, NO_LISTENER, handle);
+    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, false);
     reservation.slots().forEach(this::index);
     if (!reservation.run.isOver()) {
       preemptors.begin(handle, reservation);
@@ -224,7 +224,7 @@ public final class RoomTracker implements RoomService {
         beforeEvictions.run();
         reservation.run.nextWave();
       });
-    } else if (reservation.isExclusive()) {
+    } else if (reservation.managed) {
       reservation.reviewLater();
     }
   }
@@ -300,10 +300,10 @@ public final class RoomTracker implements RoomService {
     return latest == null || latest.terminating() || victims.isEvicted(pod);
   }
 
-  /** Returns whether a reclaim or a plan holds room for the pod. */
-  boolean isExclusive(PodInfo pod) {
+  /** Returns whether the pod has room that no other search may replace. */
+  boolean isManaged(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
-    return slot != null && slot.reservation.isExclusive();
+    return slot != null && slot.reservation.managed;
   }
 
   OpenReservation.@Nullable Slot slotOf(PodInfo pod) {

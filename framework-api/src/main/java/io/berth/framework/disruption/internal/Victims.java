@@ -56,7 +56,7 @@ final class Victims {
       drop(pod);
     } else if (entry != null) {
       entry.evicted = true;
-      if (!reservation.isOpen() && !reservation.isExclusive()) {
+      if (!reservation.isOpen() && !reservation.hasDeadlines()) {
         remove(pod, reservation);
       }
     }
@@ -79,7 +79,7 @@ final class Victims {
   void ended(OpenReservation reservation) {
     Set<String> own = reservation.request().victims().stream().map(victim -> victim.pod().uid()).collect(Collectors.toSet());
     for (PodInfo pod : reservation.leaving()) {
-      if (!own.contains(pod.uid()) || (!reservation.isExclusive() && reservation.run.isOver() && !isGoing(pod))) {
+      if (!own.contains(pod.uid()) || (!reservation.hasDeadlines() && reservation.run.isOver() && !isGoing(pod))) {
         remove(pod, reservation);
       }
     }

@@ -1,9 +1,11 @@
 package io.berth.resize.plugins;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.PreemptionEligibility;
-import io.berth.framework.VictimEligibility;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
@@ -12,23 +14,24 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for the victims of one pending pod: those of the queues, of jobs, and of the profile's other plugins. */
-final class VictimRules {
+/** The rules for the victims of one pending pod: those of fair share, and the profile's {@link VictimRules}. */
+final class ReclaimRules {
   private final ReclaimRound round;
   private final SharedFairShare shared;
   private final Asker asker;
   private final RunningJobs jobs;
-  private final List<VictimEligibility> otherRules;
+  private final VictimRules rules;
   private final Set<String> obstacles = new TreeSet<>();
 
-  VictimRules(SharedFairShare shared, ReclaimRound round, Asker asker) {
+  ReclaimRules(SharedFairShare shared, ReclaimRound round, Asker asker) {
     this.shared = shared;
     this.round = round;
     this.asker = asker;
+    this.rules = asker.rules();
     this.jobs = new RunningJobs(shared.queues, asker.handle());
-    this.otherRules = asker.otherPlugins().map(plugin -> plugin.victimsOf(asker.pod())).toList();
   }
 
   /** Returns the protections that have stood in the way so far. */
@@ -42,25 +45,36 @@ final class VictimRules {
       return null;
     }
     RunningJobs.Job job = jobs.of(chosen.counted());
-    List<PodInfo> rest = job.pods().stream().filter(pod -> !victims.contains(pod)).toList();
-    if (rest.size() > job.minMember()) {
-      return victims.plus(chosen, List.of(chosen));
+    // A plugin's group may be larger than the job, and the job is known also for a single pod.
+    VictimGroup group = requireNonNullElse(rules.groupOf(chosen.pod()), job.group());
+    Predicate<PodInfo> gone = pod -> victims.contains(pod) || shared.queues.planned().isLeaving(pod);
+    List<PodInfo> rest = group.leavingWith(chosen.pod(), gone);
+    if (rest.size() < group.members().stream().filter(gone.negate()).count()) {
+      return withinBudgets(victims.plus(chosen, List.of(chosen)));
     }
     if (!rest.stream().allMatch(this::isEvictable) || isTooYoung(job, chosen.queue())) {
       return null;
     }
-    return victims.plus(chosen, rest.stream().map(pod -> requireNonNull(round.candidates().get(pod))).toList());
+    return withinBudgets(victims.plus(chosen, rest.stream().map(pod -> requireNonNull(round.candidates().get(pod))).toList()));
+  }
+
+  private @Nullable VictimSet withinBudgets(VictimSet victims) {
+    if (shared.args.respectBudgets() && victims.stream().map(Candidate::pod).anyMatch(round.newBudgetTest())) {
+      obstacles.add("disruption budgets allow no more evictions");
+      return null;
+    }
+    return victims;
   }
 
   /** Returns a value that is equal for pods whose eviction has the same effect on their jobs. */
   String jobKey(Candidate candidate) {
-    List<PodInfo> pods = jobs.of(candidate.counted()).pods();
+    List<PodInfo> pods = requireNonNullElse(rules.groupOf(candidate.pod()), jobs.of(candidate.counted()).group()).members();
     return pods.size() > 1 ? pods.get(0).uid() : "";
   }
 
   private boolean isTooYoung(RunningJobs.Job job, QueueShare queue) {
     String branch = queue.branchApartFrom(asker.queue()).name();
-    Instant end = jobs.protectedUntil(job, branch, QueueInfo::reclaimMinRuntime, shared.args.defaultReclaimMinRuntime());
+    Instant end = jobs.protectedUntil(job, jobs.minRuntime(branch, QueueInfo::reclaimMinRuntime, shared.args.defaultReclaimMinRuntime()));
     if (end != null) {
       obstacles.add("jobs have not reached their reclaimMinRuntime");
       shared.ticker.requestAt(end);
@@ -84,11 +98,6 @@ final class VictimRules {
     if (shared.replaced.isProtected(pod)) {
       return "pods were already reclaimed once";
     }
-    for (VictimEligibility rule : otherRules) {
-      if (rule.eligibleAsVictim(asker.pod(), pod, node) instanceof PreemptionEligibility.NotEligible not) {
-        return not.reason();
-      }
-    }
-    return null;
+    return rules.mayEvict(pod, node) instanceof PreemptionEligibility.NotEligible not ? not.reason() : null;
   }
 }

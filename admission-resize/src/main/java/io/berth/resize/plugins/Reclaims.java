@@ -1,0 +1,132 @@
+package io.berth.resize.plugins;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Code;
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.queues.QueuePod;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Hands reclaims to the room service, and reports their progress to observers and metrics. */
+final class Reclaims {
+  private final SharedFairShare shared;
+  private final SchedulerQueues queues;
+  private final FairShareMetrics metrics;
+  private final Map<String, Progress> byWinner = new LinkedHashMap<>();
+  /** The victims, by UID, for which every attempt of a reclaim has failed. */
+  private final Map<String, PodInfo> failedVictims = new HashMap<>();
+
+  private record Progress(Reclaim reclaim, Reservation reservation) {}
+
+  Reclaims(SharedFairShare shared, SchedulerQueues queues, FairShareMetrics metrics) {
+    this.shared = shared;
+    this.queues = queues;
+    this.metrics = metrics;
+  }
+
+  @Nullable Reclaim of(PodInfo pod) {
+    Progress progress = byWinner.get(pod.uid());
+    return progress == null ? null : progress.reclaim;
+  }
+
+  boolean failedToEvict(PodInfo pod) {
+    return failedVictims.containsKey(pod.uid());
+  }
+
+  /**
+   * Opens one request for a pod, or for the members of a group.
+   *
+   * @param overBudget the UIDs of the victims that a disruption budget protects
+   */
+  Status open(List<Reclaim> reclaims, Set<String> overBudget, Handle handle) {
+    RoomRequest.Builder request =
+        RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits()).respectBudgets(shared.args.respectBudgets());
+    for (Reclaim reclaim : reclaims) {
+      request.place(reclaim.pod(), reclaim.node());
+      reclaim.victims().forEach(victim -> request.evict(victim.pod(), "Reclaimed for pod " + reclaim.pod().key() + " of queue "
+          + reclaim.queue() + " on node " + victim.pod().nodeName() + " because " + victim.reason()
+          + (overBudget.contains(victim.pod().uid()) ? "; this violates its disruption budget" : "")));
+    }
+    RoomService.Opening opening = handle.room().open(request.build(), new Reporter(reclaims, handle));
+    if (opening instanceof RoomService.Opening.Refused refused) {
+      Optional.ofNullable(refused.retryAt()).ifPresent(shared.ticker::requestAt);
+      return refused.status();
+    }
+    if (!overBudget.isEmpty()) {
+      handle.metrics().preemptionPdbViolations(false, overBudget.size());
+    }
+    return Status.SUCCESS;
+  }
+
+  /** Gives up the room on nodes that can no longer take their winners. */
+  void review() {
+    failedVictims.values().removeIf(pod -> queues.counted(pod) == null);
+    for (Progress progress : List.copyOf(byWinner.values())) {
+      QueuePod counted = queues.counted(progress.reclaim.pod());
+      String node = progress.reclaim.node();
+      if (counted != null && !counted.placed()) {
+        Status status = queues.nodeTrial(trial -> trial.fits(queues.info(counted), node));
+        if (status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !FairShare.NAME.equals(status.plugin())) {
+          progress.reservation.release(progress.reclaim.pod(), "node " + node + " cannot take the pod any more: " + status.message());
+        }
+      }
+    }
+  }
+
+  private final class Reporter implements RoomListener {
+    private final List<Reclaim> reclaims;
+    private final Map<String, Reclaim.Victim> victims = new HashMap<>();
+    private final Handle handle;
+
+    Reporter(List<Reclaim> reclaims, Handle handle) {
+      this.reclaims = reclaims;
+      this.handle = handle;
+      reclaims.forEach(reclaim -> reclaim.victims().forEach(victim -> victims.put(victim.pod().uid(), victim)));
+    }
+
+    @Override
+    public void opened(Reservation reservation) {
+      for (Reclaim reclaim : reclaims) {
+        byWinner.put(reclaim.pod().uid(), new Progress(reclaim, reservation));
+        reclaim.victims().forEach(victim -> shared.replaced.reclaimed(victim.pod(), reclaim.pod()));
+        handle.queueOrder().keysChanged(List.of(reclaim.pod().uid()));
+        EventNote note = EventNote.normal("Reclaiming", "Preempting", reclaim.toString(), handle.profileName());
+        handle.eventRecorder().event(reclaim.pod(), null, note);
+        shared.observers.forEach(observer -> observer.reclaimed(reclaim));
+      }
+    }
+
+    @Override
+    public void evicted(Reservation reservation, RoomRequest.Victim victim) {
+      metrics.evicted(requireNonNull(victims.get(victim.pod().uid())));
+    }
+
+    @Override
+    public void spared(Reservation reservation, RoomRequest.Victim victim, boolean failed) {
+      if (failed) {
+        failedVictims.put(victim.pod().uid(), victim.pod());
+      }
+    }
+
+    @Override
+    public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
+      Reclaim reclaim = requireNonNull(byWinner.remove(placement.pod().uid())).reclaim;
+      metrics.finished(reclaim, bound);
+      shared.observers.forEach(observer -> observer.finished(reclaim, bound));
+    }
+  }
+}
