@@ -30,7 +30,7 @@ final class GuidesTest {
   @Test
   void theBuildFilesInTheInstallGuideAreThoseOfTheConsumerProjects() throws IOException {
     StringBuilder projects = new StringBuilder();
-    for (String file : List.of("pom.xml", "reactor.xml", "build.gradle")) {
+    for (String file : List.of("pom.xml", "reactor.xml", "build.gradle", "spring-boot/pom.xml")) {
       projects.append(Files.readString(ROOT.resolve("conformance/consumer").resolve(file)).replaceAll("<!--.*?-->", ""));
     }
     var blocks = Pattern.compile("```(?:xml|groovy)\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(ROOT.resolve("docs/install.md")));

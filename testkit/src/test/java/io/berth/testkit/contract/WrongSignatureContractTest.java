@@ -1,0 +1,98 @@
+package io.berth.testkit.contract;
+
+import static io.berth.testkit.Fixtures.namespace;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.Handle;
+import io.berth.framework.ScorePlugin;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.Namespace;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+final class WrongSignatureContractTest {
+  /** Depends on a label of a namespace, which only its correct signatures include. */
+  private record Frozen(Lister<Namespace> namespaces, boolean correct) implements FilterPlugin, ScorePlugin {
+    @Override
+    public String name() {
+      return "Frozen";
+    }
+
+    private boolean isFrozen() {
+      return "true".equals(requireNonNull(namespaces.get("", "shop")).getMetadata().getLabels().get("frozen"));
+    }
+
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      return isFrozen() ? Status.unschedulable("frozen") : Status.SUCCESS;
+    }
+
+    @Override
+    public Object filterSignature(CycleState state, PodInfo pod) {
+      return correct && isFrozen();
+    }
+
+    @Override
+    public long score(CycleState state, PodInfo pod, NodeInfo node) {
+      return isFrozen() ? 0 : 1;
+    }
+
+    @Override
+    public Object scoreSignature(CycleState state, PodInfo pod) {
+      return filterSignature(state, pod);
+    }
+  }
+
+  private static List<Namespace> namespaces(RandomGenerator random) {
+    return List.of(namespace("shop", "frozen", Boolean.toString(random.nextBoolean())));
+  }
+
+  private static void checkFilter(boolean correct) {
+    new FilterContract<Frozen>() {
+      @Override
+      protected Frozen create(Handle handle) {
+        return new Frozen(handle.lister(ResourceKind.NAMESPACES), correct);
+      }
+
+      @Override
+      protected List<Namespace> otherObjects(RandomGenerator random) {
+        return namespaces(random);
+      }
+    }.whereItsSignaturesAreEqualSoAreItsAnswers();
+  }
+
+  private static void checkScore(boolean correct) {
+    new ScoreContract<Frozen>() {
+      @Override
+      protected Frozen create(Handle handle) {
+        return new Frozen(handle.lister(ResourceKind.NAMESPACES), correct);
+      }
+
+      @Override
+      protected List<Namespace> otherObjects(RandomGenerator random) {
+        return namespaces(random);
+      }
+    }.equalSignaturesHaveEqualScores();
+  }
+
+  @Test
+  void aSignatureThatLeavesOutAnotherObjectFails() {
+    assertThatThrownBy(() -> checkFilter(false)).hasStackTraceContaining("of Frozen").hasStackTraceContaining("filterSignature");
+    assertThatThrownBy(() -> checkScore(false)).hasStackTraceContaining("of Frozen").hasStackTraceContaining("scoreSignature");
+  }
+
+  @Test
+  void aCompleteSignaturePasses() {
+    assertThatCode(() -> checkFilter(true)).doesNotThrowAnyException();
+    assertThatCode(() -> checkScore(true)).doesNotThrowAnyException();
+  }
+}
