@@ -3,7 +3,6 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
-import io.micrometer.core.instrument.Timer;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

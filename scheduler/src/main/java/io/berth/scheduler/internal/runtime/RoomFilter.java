@@ -10,7 +10,6 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.opsche.config.Hold;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
