@@ -1,6 +1,7 @@
 package io.berth.framework.disruption;
 
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.Set;

@@ -12,6 +12,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
