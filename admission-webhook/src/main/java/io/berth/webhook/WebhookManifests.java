@@ -2,7 +2,9 @@ package io.berth.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
+import io.berth.resize.queues.JobRules;
 import io.berth.webhook.http.ServingCertificate;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import java.io.IOException;
@@ -33,6 +35,8 @@ public final class WebhookManifests {
   private FailurePolicy failurePolicy = FailurePolicy.IGNORE;
   private boolean ledger;
   private boolean crds = true;
+  private final Map<String, List<String>> namespacesByQueue = new TreeMap<>();
+  private @Nullable String policyLabel;
   private @Nullable URI url;
 
   /** A word of this class that YAML reads as a string without quotes. Every other value is written as JSON. */
@@ -66,6 +70,26 @@ public final class WebhookManifests {
   /** Sets whether the definitions of Queue and PodGroup are included, as they are by default. */
   public WebhookManifests crds(boolean included) {
     this.crds = included;
+    return this;
+  }
+
+  /** Adds a ValidatingAdmissionPolicy that refuses changes of a bound pod's queue, which the label of these rules names. */
+  public WebhookManifests queuePolicy(JobRules rules) {
+    this.policyLabel = rules.queueLabel();
+    return this;
+  }
+
+  /**
+   * Makes the {@linkplain #queuePolicy queue policy} refuse a queue's name outside of these namespaces. Further calls add namespaces.
+   *
+   * @throws IllegalArgumentException if a name is invalid
+   */
+  public WebhookManifests queueNamespaces(String queue, List<String> namespaces) {
+    if (!queue.matches("[a-z0-9]([-a-z0-9.]*[a-z0-9])?")) {
+      throw new IllegalArgumentException("invalid queue name \"" + queue + "\"; use the metadata.name of a Queue");
+    }
+    namespacesByQueue.computeIfAbsent(queue, unused -> new ArrayList<>())
+        .addAll(namespaces.stream().map(WebhookScope::requireNamespace).toList());
     return this;
   }
 
@@ -109,7 +133,28 @@ public final class WebhookManifests {
 
   private String renderAll(String caBundlePem, String secret) {
     return (crds ? fill("crds.yaml", Map.of()) : "") + fill("rbac.yaml", Map.of("namespace", namespace)) + secret
-        + (url == null ? workload() : "") + configuration(caBundlePem);
+        + (url == null ? workload() : "") + configuration(caBundlePem) + policies();
+  }
+
+  private String policies() {
+    if (policyLabel == null && namespacesByQueue.isEmpty()) {
+      return "";
+    }
+    // JSON is CEL too. The expressions are then quoted once more, for YAML.
+    String label = json(requireNonNullElse(policyLabel, JobRules.DEFAULT_QUEUE_LABEL));
+    List<Object> everywhereElse = List.of(namespaceName("NotIn", List.of("kube-system")));
+    return fill("queue-policy.yaml",
+            Map.of("queueLabel", label, "schedulers", json(scope.schedulerNames()), "namespaceMatch", namespaceMatch()))
+        + (namespacesByQueue.isEmpty() ? "" : fill("queue-namespaces.yaml",
+            Map.of("queueLabel", label, "allowed", json(namespacesByQueue), "namespaceMatch", everywhereElse)));
+  }
+
+  private List<Object> namespaceMatch() {
+    List<Object> match = new ArrayList<>(List.of(namespaceName("NotIn", scope.excludedNamespaces())));
+    if (!scope.namespaces().isEmpty()) {
+      match.add(namespaceName("In", scope.namespaces()));
+    }
+    return match;
   }
 
   private String workload() {
@@ -125,16 +170,12 @@ public final class WebhookManifests {
 
   private String configuration(String caBundlePem) {
     var service = new TreeMap<>(Map.of("name", "berth-webhook", "namespace", namespace, "path", ResizeReviewHandler.PATH));
-    List<Object> namespaceMatch = new ArrayList<>(List.of(namespaceName("NotIn", scope.excludedNamespaces())));
-    if (!scope.namespaces().isEmpty()) {
-      namespaceMatch.add(namespaceName("In", scope.namespaces()));
-    }
     return fill("configuration.yaml", Map.of(
         "webhookName", "podresize." + serviceHost(),
         "sideEffects", new Keyword(ledger ? "NoneOnDryRun" : "None"),
         "failurePolicy", new Keyword(failurePolicy.toString()),
         "schedulerMatch", "has(object.spec.schedulerName) && object.spec.schedulerName in " + json(scope.schedulerNames()),
-        "namespaceMatch", namespaceMatch,
+        "namespaceMatch", namespaceMatch(),
         "targetKind", new Keyword(url == null ? "service" : "url"),
         "target", url == null ? service : url,
         "certificate", base64(caBundlePem)));

@@ -17,6 +17,10 @@ import io.berth.resize.queues.QueueAccounting;
 import io.berth.testkit.FakeClusterEvents;
 import io.berth.testkit.FakeWatch;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,28 @@ final class ResizeInformersTest {
     assertThat(informers.notReadyReason()).isEmpty();
     cluster.of(KaiQueue.KIND).fail(new IllegalStateException("closed"));
     assertThat(informers.problem().orElseThrow()).contains("queues", "closed");
+  }
+
+  @Test
+  void isNotReadyBeforeTheOwnersOfPodsAreKnownAndThenChecksTheirQueue() {
+    informers.start(cluster, false);
+    Pod pod = new PodBuilder().withNewMetadata().withNamespace("ns").withName("p").addNewOwnerReference().withApiVersion("batch/v1")
+        .withKind("Job").withName("j").endOwnerReference().endMetadata().withNewSpec().withNodeName("n").addNewContainer().withName("c")
+        .withNewResources().addToRequests("cpu", new Quantity("1")).endResources().endContainer().endSpec().build();
+    cluster.of(KaiQueue.KIND).add(KaiQueue.of("q", "").withLimit("cpu", 1000));
+    cluster.of(ResourceKind.PODS).add(pod);
+    List.of(KaiQueue.KIND, KaiPodGroup.KIND, QueueAccounting.PRIORITY_CLASSES, ResourceKind.PODS).forEach(kind -> cluster.of(kind).sync());
+    assertThat(informers.notReadyReason()).contains("waiting for the owners of pods");
+
+    FakeWatch<PartialObjectMetadata> jobs = cluster.of(ResourceKind.metadataOf("batch/v1", "Job"));
+    jobs.add(JsonMapper.shared().readValue("""
+        {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"namespace": "ns", "name": "j", "labels": {"kai.scheduler/queue": "q"}}}""",
+        PartialObjectMetadata.class));
+    jobs.sync();
+    Pod larger = pod.edit().editSpec().editFirstContainer().editResources().addToRequests("cpu", new Quantity("2")).endResources()
+        .endContainer().endSpec().build();
+    assertThat(informers.notReadyReason()).isEmpty();
+    assertThat(admission.review(pod, larger, false).reason()).isEqualTo("OverLimit");
   }
 
   @Test

@@ -15,10 +15,12 @@ import io.berth.simulator.WriteInterceptor.WriteRequest;
 import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.ObjectKey;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,6 +115,22 @@ public final class InMemoryCluster implements Cluster {
     ResourceKind<T> kind = kinds.of(object);
     T draft = Beans.frozen(object);
     return done(core.call(() -> objects.updateWhole(kind, draft)));
+  }
+
+  /**
+   * Returns why the LimitRanges or ResourceQuotas of its namespace refuse the resize of a stored pod, if they do. Changes nothing;
+   * {@link #update(HasMetadata)} does not make this check.
+   */
+  public Optional<String> resizeRefusal(Pod old, Pod proposed) {
+    List<LimitRange> ranges = new StoredClasses(core).limitRanges(ObjectKey.of(old).namespace());
+    Pod defaulted = new PodBuilder(proposed).build();
+    try {
+      ranges.forEach(range -> LimitRangeAdmission.setDefaults(defaulted.getSpec(), range));
+      ranges.forEach(range -> LimitRangeAdmission.validate(defaulted, range));
+    } catch (Admission.RejectedException rejected) {
+      return Optional.of("LimitRange: " + rejected.getMessage());
+    }
+    return core.call(() -> quotas.resizeRefusal(old, defaulted));
   }
 
   /** Deletes an object as a request does: a pod that runs gets its grace period, finalizers keep it. */

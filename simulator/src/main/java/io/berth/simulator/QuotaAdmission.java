@@ -48,6 +48,15 @@ final class QuotaAdmission {
 
   /** Returns the API server's reason for refusing the object, if there is one. */
   Optional<String> refusal(ResourceKind<?> kind, HasMetadata object) {
+    return refusal(kind, object, Map.of());
+  }
+
+  /** Returns the reason for refusing a resize, which is charged only what it adds. */
+  Optional<String> resizeRefusal(Pod old, Pod proposed) {
+    return refusal(ResourceKind.PODS, proposed, QuotaUsage.of(ResourceKind.PODS, old));
+  }
+
+  private Optional<String> refusal(ResourceKind<?> kind, HasMetadata object, Map<String, ExactQuantity> charged) {
     if (!kind.namespaced() || core.table(QUOTAS).size() == 0) {
       return Optional.empty();
     }
@@ -55,7 +64,8 @@ final class QuotaAdmission {
     List<Ledger> all = byNamespace.computeIfAbsent(namespace, key -> new HashMap<>()).computeIfAbsent(kind, key -> count(kind, namespace));
     List<Ledger> ledgers = all.stream().filter(ledger -> QuotaScopes.match(ledger.spec, object)).toList();
     ledgers.forEach(ledger -> ledger.releaseStuckPods(core.timers().now()));
-    return Stream.concat(ledgers.stream().map(ledger -> ledger.unstated(object)), ledgers.stream().map(ledger -> ledger.exceeded(object)))
+    return Stream.concat(
+            ledgers.stream().map(ledger -> ledger.unstated(object)), ledgers.stream().map(ledger -> ledger.exceeded(object, charged)))
         .flatMap(Optional::stream)
         .findFirst();
   }
@@ -137,10 +147,11 @@ final class QuotaAdmission {
       return missing.isEmpty() ? Optional.empty() : Optional.of("failed quota: " + name + ": must specify " + String.join("; ", missing));
     }
 
-    Optional<String> exceeded(HasMetadata object) {
-      Map<String, ExactQuantity> requested = QuotaUsage.of(kind, object);
+    Optional<String> exceeded(HasMetadata object, Map<String, ExactQuantity> charged) {
+      Map<String, ExactQuantity> requested = new HashMap<>(QuotaUsage.of(kind, object));
+      requested.replaceAll((resource, amount) -> amount.plus(amount(charged, resource).times(-1)));
       List<String> over = hard.keySet().stream()
-          .filter(resource -> !amount(requested, resource).isZero())
+          .filter(resource -> amount(requested, resource).compareTo(ExactQuantity.ZERO) > 0)
           .filter(resource -> amount(used, resource).plus(amount(requested, resource)).compareTo(amount(hard, resource)) > 0)
           .toList();
       if (over.isEmpty()) {

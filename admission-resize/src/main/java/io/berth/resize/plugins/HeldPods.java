@@ -116,7 +116,7 @@ final class HeldPods {
         continue;
       }
       Hold hold = alone.hold(pod);
-      if (hold == null && rationed) {
+      if (hold == null && rationed && held.hold().isOverBound()) { // any other pod is as good as new
         String ration = rationPerLeaf ? accounting.membership(pod).queue() : "";
         CapacityCheck together = rations.computeIfAbsent(ration, unused -> planned.newCapacityCheck());
         if (together.hold(pod) != null) {

@@ -268,7 +268,7 @@ final class SchedulerQueues implements QueueListener {
     Charge<QueuePod> known = books == null ? null : books.charge(pod.uid());
     if (known != null && !pod.placed()) {
       handle.queueOrder().keysChanged(List.of(pod.uid()));
-      if (!held.contains(known.pod())) {
+      if (!held.contains(known.pod()) || accounting.pod(pod.key()) == null) { // otherwise its queue wakes it
         retried.add(pod.uid());
       }
     }

@@ -39,6 +39,11 @@ public final class Hold {
     return queue;
   }
 
+  /** Returns whether a limit or quota holds the pod, and not a mistake or a missing object. */
+  public boolean isOverBound() {
+    return cause instanceof OverBound;
+  }
+
   /** Returns the cause and a way out. */
   public String message() {
     return cause.toString();

@@ -1,6 +1,7 @@
 package io.berth.app.manifest;
 
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -22,7 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An API server's warnings about one pod or pod template.
+ * An API server's warnings about one pod or pod template, and Berth's about fractions of GPUs.
  *
  * <p>Source: pkg/api/pod/warnings.go, v1.38.
  */
@@ -51,6 +52,10 @@ final class PodWarnings {
     annotation("security.alpha.kubernetes.io/unsafe-sysctls", SYSCTLS);
     if (spec.getSecurityContext() == null || spec.getSecurityContext().getSeccompProfile() == null) {
       annotation("seccomp.security.alpha.kubernetes.io/pod", SECCOMP);
+    }
+    String fraction = SharedGpus.annotationOf(annotations);
+    if (fraction != null) {
+      annotation(fraction, SharedGpus.warning(fraction));
     }
     PlacementWarnings.check(warnings.in("spec"), spec);
     warnings.each("spec.volumes", spec.getVolumes(), VolumeWarnings::check);

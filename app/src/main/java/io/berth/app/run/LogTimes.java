@@ -4,12 +4,14 @@ package io.berth.app.run;
 public final class LogTimes {
   private static final String FORMAT = "org.slf4j.simpleLogger.dateTimeFormat";
 
+  /** Off by default, because simulations have these warnings in their reports. */
+  private static final String UNQUEUED = "org.slf4j.simpleLogger.log.io.berth.resize.plugins.UnqueuedWorkloads";
+
   private LogTimes() {}
 
   /** To be called before anything is logged; what the user has set stays. */
   public static void show() {
-    if (System.getProperty(FORMAT) == null) {
-      System.setProperty(FORMAT, "HH:mm:ss");
-    }
+    System.getProperties().putIfAbsent(FORMAT, "HH:mm:ss");
+    System.getProperties().putIfAbsent(UNQUEUED, "warn");
   }
 }

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** A scheduler at work on a real cluster, with all that it needs; closing it ends everything in the opposite order. */
 final class RunningScheduler implements AutoCloseable {
@@ -33,6 +34,7 @@ final class RunningScheduler implements AutoCloseable {
 
   private final Deque<Runnable> closing = new ArrayDeque<>();
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final KaiWarnings kaiWarnings = new KaiWarnings(text -> LoggerFactory.getLogger(KaiWarnings.class).warn("{}", text));
   private final String where;
   private final Scheduler scheduler;
 
@@ -59,6 +61,11 @@ final class RunningScheduler implements AutoCloseable {
     KubernetesClient client = ClusterAccess.connect(kubeconfig, process, System.getenv());
     RunningScheduler running = new RunningScheduler(configuration, preBindTimeout, client, endpoint);
     running.scheduler.start();
+    if (KaiWarnings.competesWithKai(configuration.profiles())) {
+      var check = new Thread(() -> running.kaiWarnings.checkInstallation(client::raw), "berth-kai-check");
+      check.setDaemon(true);
+      check.start();
+    }
     return running;
   }
 
@@ -72,6 +79,7 @@ final class RunningScheduler implements AutoCloseable {
             .cluster(cluster)
             .preBindTimeout(preBindTimeout)
             .metrics(metrics)
+            .observer(kaiWarnings)
             .featureGates(configuration.gates())
             .options(
                 SchedulerOptions.builder()

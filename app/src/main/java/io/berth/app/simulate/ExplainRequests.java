@@ -70,6 +70,7 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
       problems.warning("explain " + key, new Problem(null, "--explain " + key, "", what, advice));
     }
     String real = ClusterReasons.of(input).messages().getOrDefault(key, "");
-    return explanation.stream().map(verdicts -> new Explained(verdicts, world.explainRejections(key), real));
+    return explanation.stream()
+        .map(verdicts -> new Explained(verdicts, world.explainRejections(key), real, world.resizes().jobOf(verdicts.pod().pod())));
   }
 }

@@ -23,6 +23,7 @@ final class ExplanationText {
     if (!explained.clusterMessage().isEmpty()) {
       out.append("  pending on the cluster: ").append(Printable.line(explained.clusterMessage())).append('\n');
     }
+    explained.job().forEach((name, value) -> out.append("  ").append(name).append(": ").append(Printable.line(value)).append('\n'));
     if (e.message() != null) {
       out.append("  ").append(e.message()).append('\n');
     }

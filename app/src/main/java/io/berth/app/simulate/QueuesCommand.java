@@ -6,14 +6,22 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.resize.internal.ShareReport;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
 import io.berth.plugins.queuesort.PrioritySort;
+import io.berth.plugins.volumes.UnsupportedVolumes;
+import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.JobRules;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +50,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  berth queues examples/manifests/fair-share",
-      "  kubectl get nodes,pods,priorityclasses,queues,podgroups.scheduling.run.ai -A -o yaml | berth queues -",
+      "  berth dump --config examples/config/fair-share.yaml | berth queues -",
       "",
       "Exit status: 0, or 2 when the command line or the input cannot be used."
     },
@@ -79,9 +87,13 @@ public final class QueuesCommand implements Callable<Integer> {
     World world = world(problems);
     var request = new InputReader.Request(null, inputs, profiles.ruleFiles());
     SimulationInput input = world == null ? null : InputReader.read(request, List.of(), world, console, problems);
+    if (world != null && input != null && profiles.file() == null) {
+      world = besideKubeScheduler(world, input);
+    }
     Report result = world == null || input == null ? null : simulate(input, world, problems);
     if (world != null && result != null) {
       print(world.resizes().shares().report(), result.pending());
+      world.resizes().workloadsWithoutQueue().forEach(text -> problems.warning("no queue", new Problem(null, "", "", text, "")));
     }
     console.out().flush();
     problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
@@ -125,6 +137,30 @@ public final class QueuesCommand implements Callable<Integer> {
     read.profiles().get(0).plugins().forEach(kai::enable);
     Stream<Profile> others = read.profiles().stream().filter(profile -> !profile.schedulerName().equals(KAI_SCHEDULER));
     return read.withProfiles(Stream.concat(others, Stream.of(kai.build())).toList());
+  }
+
+  /** Unless its own workloads name queues, default-scheduler is kube-scheduler, which knows none. */
+  private World besideKubeScheduler(World world, SimulationInput input) {
+    String name = Profile.DEFAULT_SCHEDULER_NAME;
+    List<Profile> all = world.configuration().profiles();
+    List<Profile> others = all.stream().filter(profile -> !profile.schedulerName().equals(name)).toList();
+    boolean usesQueues = input.manifests().stream().map(Manifest::object).anyMatch(QueuesCommand::asksDefaultSchedulerForQueue);
+    if (usesQueues || others.size() == all.size()) {
+      return world;
+    }
+    Profile plain = SchedulerConfiguration.ofDefaults(List.of(name), plugins).profiles().get(0);
+    SchedulerConfiguration both =
+        world.configuration().withProfiles(Stream.concat(others.stream(), Stream.of(ProfileOptions.beside(others.get(0), plain))).toList());
+    return World.of(profiles.ignoresVolumes() ? both.without(UnsupportedVolumes.NAME) : both);
+  }
+
+  private static boolean asksDefaultSchedulerForQueue(HasMetadata object) {
+    PodTemplateSpec pod = object instanceof Pod own ? new PodTemplateSpec(own.getMetadata(), own.getSpec())
+        : Workloads.isWorkload(object) ? Workloads.template(object) : null;
+    String scheduler = pod == null || pod.getSpec() == null ? "none" : Objects.requireNonNullElse(pod.getSpec().getSchedulerName(), "");
+    return pod != null && (scheduler.isEmpty() || scheduler.equals(Profile.DEFAULT_SCHEDULER_NAME))
+        && Stream.of(object.getMetadata(), pod.getMetadata()).filter(Objects::nonNull).anyMatch(meta ->
+            meta.getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL) || meta.getAnnotations().containsKey(KaiPodGroup.ANNOTATION));
   }
 
   private @Nullable Report simulate(SimulationInput input, World world, Problems problems) {

@@ -114,13 +114,16 @@ final class ReportTree {
 
   private static Map<String, Object> explanation(Explained explained) {
     Explanation e = explained.explanation();
-    return map(
+    Map<String, Object> tree = map(
         "namespace", e.pod().namespace(),
         "pod", e.pod().name(),
         "node", e.nodeName() == null ? "" : e.nodeName(),
         "message", e.message() == null ? "" : e.message(),
+        "job", explained.job(),
         "preFilter", e.preFilter().stream().map(ReportTree::verdict).toList(),
         "nodes", e.nodes().stream().map(node -> node(node, explained.causesOn(node))).toList());
+    tree.remove("job", Map.of());
+    return tree;
   }
 
   private static Map<String, Object> node(Explanation.NodeExplanation n, List<String> causes) {

@@ -1,6 +1,7 @@
 package io.berth.app.simulate;
 
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problems;
 import io.berth.app.resize.internal.ResizeSimulation;
 import io.berth.app.timeline.Recorder;
@@ -13,6 +14,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.kai.KaiQueue;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.NodeRanking;
 import io.berth.scheduler.PendingPod;
@@ -32,6 +34,7 @@ import io.berth.simulator.controllers.OwnerGarbageCollector;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.RecordingPlayer;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -296,7 +299,21 @@ final class World {
   ControlPlane load(SimulationInput input, Problems problems) {
     controlPlane = new ControlPlane(cluster, time, departures, kinds(), problems);
     controlPlane.load(input.toStore(), input.omitted());
+    if (kinds().contains(KaiQueue.KIND)) {
+      storeCustomOwners(input);
+    }
     return controlPlane;
+  }
+
+  /** Stores the custom workloads of the input, whose labels give the queue of the pods that they own. */
+  private void storeCustomOwners(SimulationInput input) {
+    for (ResourceKind<?> kind : input.rules().kindsAnd(List.of())) {
+      List<HasMetadata> owners = input.manifests().stream().map(Manifest::object).filter(kind::describes).toList();
+      if (!owners.isEmpty() && kinds().stream().noneMatch(watched -> watched.describes(owners.get(0)))) {
+        cluster.register(kind);
+        cluster.createAll(owners);
+      }
+    }
   }
 
   /** Starts the scheduler on what is there; nothing runs yet. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,15 @@ final class ManifestsCommand implements Callable<Integer> {
   @Option(names = "--no-crds", description = "Leave out the CRDs. Use this where KAI-Scheduler is installed, to keep its definitions.")
   private boolean noCrds;
 
+  @Option(names = "--queue-policy", description = "Add a ValidatingAdmissionPolicy that keeps the queue of a bound pod from being changed.")
+  private boolean queuePolicy;
+
+  @Option(
+      names = "--queue-namespaces",
+      paramLabel = "QUEUE=NAMESPACE[,...]",
+      description = "Let only these namespaces use the queue; repeatable. Implies --queue-policy.")
+  private List<String> queueNamespaces = new ArrayList<>();
+
   @Mixin(name = SHARED)
   private ReviewOptions reviewOptions = new ReviewOptions();
 
@@ -103,6 +113,16 @@ final class ManifestsCommand implements Callable<Integer> {
         .failurePolicy(settings.failurePolicy())
         .ledger(settings.ledgerTimeout() != null)
         .crds(!noCrds);
+    if (queuePolicy || !queueNamespaces.isEmpty()) {
+      manifests.queuePolicy(settings.jobRules());
+    }
+    for (String given : queueNamespaces) {
+      int equals = given.indexOf('=');
+      if (equals < 0) {
+        throw new IllegalArgumentException("--queue-namespaces " + given + " names no namespace; write QUEUE=NAMESPACE[,...]");
+      }
+      manifests.queueNamespaces(given.substring(0, equals), List.of(given.substring(equals + 1).split(",", -1)));
+    }
     if (url != null) {
       return manifests.url(url);
     }

@@ -42,7 +42,7 @@ class ReportsTest {
         AFTER,
         Devices.NONE,
         Devices.NONE,
-        explanations.stream().map(explanation -> new Explained(explanation, Map.of(), "")).toList(),
+        explanations.stream().map(explanation -> new Explained(explanation, Map.of(), "", Map.of())).toList(),
         List.of("be warned"),
         ControllerReport.EMPTY);
   }

@@ -50,6 +50,15 @@ final class WebhookCommandTest {
   }
 
   @Test
+  void theQueuePolicyHasTheLabelTheSchedulersAndTheNamespaces() {
+    assertThat(manifests("--queue-namespaces", "a=x,y", "--queue-namespaces", "a=z")).extracting(HasMetadata::getKind).endsWith(
+        "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding");
+    assertThat(out.toString().replace("\\\"", "'")).contains("'kai.scheduler/queue'", "['kai-scheduler']", "{'a':['x','y','z']}");
+    assertThat(refusal("manifests", "--queue-namespaces", "a")).contains("QUEUE=NAMESPACE");
+    assertThat(refusal("manifests", "--queue-namespaces", "a=")).contains("invalid namespace");
+  }
+
+  @Test
   void theLedgerGetsOneReplicaAndOptionsReachTheDeployment() throws IOException {
     String settings = "# ${image} \"\\\nspec: {admission: {inPlacePodResize: {validateQuota: true}}}\n";
 

@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +114,12 @@ public final class WebhookChecks {
     });
     checks.check("the webhook warns of a scheduler with another rule", () -> warnsOfAnotherRule(berth));
     checks.check("with the ledger, one of eight concurrent resizes takes the last room, and dry runs take none", this::ledgerAdmitsOne);
+    try {
+      create(KaiConfig.KIND, KaiConfig.of(new KaiConfig.InPlacePodResize(null, null)));
+      new WorkloadChecks(world, webhook, (pod, cpu) -> resize(pod, cpu, DRY_RUN).join()).run(checks, berth);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void install() throws InterruptedException {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** The API server that is checked against: the ports to it, a client of its own to look past them, and objects to put there. */
 final class World implements AutoCloseable {
@@ -56,8 +57,8 @@ final class World implements AutoCloseable {
   }
 
   /** Runs another command of the script that restarts the API server. */
-  void controlPlane(String command) throws IOException, InterruptedException {
-    run(List.of(restart.get(0), command));
+  void controlPlane(String... command) throws IOException, InterruptedException {
+    run(Stream.concat(Stream.of(restart.get(0)), Stream.of(command)).toList());
   }
 
   /** Returns the minor version of Kubernetes that the server emulates. */

@@ -6,7 +6,11 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
+import io.berth.framework.QueueSortPlugin;
+import io.berth.framework.QueuedPodInfo;
+import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.plugins.volumes.UnsupportedVolumes;
+import io.berth.resize.plugins.FairShare;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -104,8 +109,27 @@ public final class ProfileOptions {
       problems.warning(what, Problem.ofFile(file.toString(), what, "the real scheduler may decide otherwise"));
     }
     Map<String, Profile> byName = new LinkedHashMap<>();
-    Stream.concat(read.profiles().stream(), SchedulerConfiguration.ofDefaults(schedulerNames, plugins).profiles().stream())
+    Stream<Profile> further = SchedulerConfiguration.ofDefaults(schedulerNames, plugins).profiles().stream();
+    Stream.concat(read.profiles().stream(), further.map(profile -> beside(read.profiles().get(0), profile)))
         .forEach(profile -> byName.putIfAbsent(profile.schedulerName(), profile));
     return read.withProfiles(List.copyOf(byName.values()));
+  }
+
+  /**
+   * Returns a default profile in the form in which it can follow the first profile. A simulation has one scheduling queue, which the first
+   * profile sorts. FairShare orders the pods without a queue by priority.
+   */
+  public static Profile beside(Profile first, Profile other) {
+    Set<String> names = first.plugins().stream().map(plugin -> plugin.name()).collect(Collectors.toSet());
+    return names.contains(FairShare.NAME) && !names.contains(PrioritySort.NAME)
+        ? other.toBuilder().disable(PrioritySort.NAME).enable(FairShare.NAME, handle -> new SortedElsewhere(FairShare.NAME)).build()
+        : other;
+  }
+
+  private record SortedElsewhere(String name) implements QueueSortPlugin {
+    @Override
+    public boolean less(QueuedPodInfo a, QueuedPodInfo b) {
+      throw new IllegalStateException("the first profile sorts the scheduling queue");
+    }
   }
 }

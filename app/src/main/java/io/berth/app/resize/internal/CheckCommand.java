@@ -13,11 +13,14 @@ import io.berth.app.resize.internal.ProposalOptions.Proposal;
 import io.berth.app.simulate.OutputWriter;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.webhook.ResizePolicyOptions;
+import io.berth.framework.Profile;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueueAccounting;
-import io.fabric8.kubernetes.api.model.Node;
+import io.berth.simulator.InMemoryCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +40,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     header = "Shows the queue tree, and whether the webhook would allow a resize. Needs no cluster.",
-    description = {"", "Reads queues, PodGroups, pods, priority classes and, if given, nodes and KAI's object kai-config.", ""},
+    description = {"", "Reads queues, PodGroups, pods with their owners, priority classes and, if given, nodes, LimitRanges, "
+        + "ResourceQuotas and KAI's object kai-config.", ""},
     footer = {
       "",
       "Examples:",
@@ -66,7 +70,7 @@ final class CheckCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The scheduler's configuration, for its effectiveRequests; perContainer without it.")
+      description = "The scheduler's configuration, for queueLabel, defaultQueue and effectiveRequests (perContainer without it).")
   private @Nullable Path config;
 
   @Mixin private ResizePolicyOptions policyOptions = new ResizePolicyOptions();
@@ -100,20 +104,23 @@ final class CheckCommand implements Callable<Integer> {
 
   private int check() {
     CheckInput input = CheckInput.read(inputs, console, problems);
-    EffectiveRequests rule = rule();
+    SchedulerConfiguration scheduler = config == null ? null : SchedulerConfiguration.read(config, plugins, problems);
+    EffectiveRequests rule = scheduler == null ? EffectiveRequests.perContainer() : scheduler.effectiveRequests();
+    JobRules jobRules = jobRules(scheduler);
     ResizePolicy policy = policy(input);
     if (problems.hasErrors()) {
       return ExitCodes.UNUSABLE;
     }
-    QueueAccounting accounting = input.accounting(rule, problems);
+    QueueAccounting accounting = input.accounting(rule, jobRules, problems);
     Proposal proposal = proposal(input);
     if (problems.hasErrors()) {
       return ExitCodes.UNUSABLE;
     }
     Verdict verdict = null;
     if (proposal != null) {
-      Node node = input.named(Node.class, proposal.old().getSpec().getNodeName()).orElse(null);
-      verdict = Verdict.of(proposal.old(), proposal.proposed(), node, accounting, rule, policy);
+      InMemoryCluster cluster = input.cluster();
+      verdict = Verdict.of(proposal.old(), proposal.proposed(), cluster, accounting, rule, policy)
+          .deferredBecause(ResizeValidation.deferral(proposal.old(), proposal.proposed(), cluster, rule));
       verdict.decision().warnings().forEach(warning -> problems.warning(warning, new Problem(null, "", "", warning, "")));
     }
     var queues = new QueueReport(accounting.tree(), verdict);
@@ -124,9 +131,15 @@ final class CheckCommand implements Callable<Integer> {
     return verdict == null || verdict.allowed() ? ExitCodes.OK : REFUSED;
   }
 
-  private EffectiveRequests rule() {
-    SchedulerConfiguration read = config == null ? null : SchedulerConfiguration.read(config, plugins, problems);
-    return read == null ? EffectiveRequests.perContainer() : read.effectiveRequests();
+  private JobRules jobRules(@Nullable SchedulerConfiguration scheduler) {
+    List<Profile> profiles = scheduler == null ? List.of() : scheduler.profiles();
+    try {
+      boolean configured = profiles.stream().flatMap(it -> it.plugins().stream()).anyMatch(it -> it.name().equals(QueueCapacity.NAME));
+      return configured ? QueueCapacity.jobRules(profiles) : JobRules.defaults();
+    } catch (IllegalArgumentException e) {
+      problems.error(Problem.ofFile(String.valueOf(config), String.valueOf(e.getMessage()), ""));
+      return JobRules.defaults();
+    }
   }
 
   private ResizePolicy policy(CheckInput input) {

@@ -1,6 +1,7 @@
 package io.berth.app.resize.internal;
 
 import io.berth.app.Console;
+import io.berth.app.internal.rules.WorkloadRules;
 import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.ManifestReader;
@@ -13,16 +14,23 @@ import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.Finding;
+import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.simulator.Admission;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LimitRange;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.ResourceQuota;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -40,7 +48,8 @@ final class CheckInput {
 
   static CheckInput read(List<String> files, Console console, Problems problems) {
     var inventory = new Inventory(problems);
-    new ManifestReader(inventory, problems, (source, bytes, count) -> {}, KINDS).read(Sources.of(files, console.in(), problems));
+    new ManifestReader(inventory, problems, (source, bytes, count) -> {}, WorkloadRules.read(List.of(), problems).kindsAnd(KINDS))
+        .read(Sources.of(files, console.in(), problems));
     var input = new CheckInput(inventory.manifests().stream().map(Manifest::object).toList());
     if (!problems.hasErrors()) {
       Admission admission = Admission.of(input.objects);
@@ -93,9 +102,17 @@ final class CheckInput {
     return found.get(0);
   }
 
+  /** Returns a cluster with the objects that an API server and a kubelet look at on a resize. */
+  InMemoryCluster cluster() {
+    InMemoryCluster cluster = InMemoryCluster.on(VirtualTime.startingAt(Instant.EPOCH));
+    Stream.of(Node.class, LimitRange.class, ResourceQuota.class, Pod.class).flatMap(this::all).forEach(cluster::create);
+    return cluster;
+  }
+
   /** Counts the objects, and warns of whatever makes the count doubtful. */
-  QueueAccounting accounting(EffectiveRequests rule, Problems problems) {
+  QueueAccounting accounting(EffectiveRequests rule, JobRules jobRules, Problems problems) {
     var accounting = new QueueAccounting();
+    accounting.setRules(jobRules);
     objects.forEach(object -> accounting.put(object, rule));
     if (accounting.tree().queues().isEmpty()) {
       problems.error(new Problem(null, "", "", "the input has no queues", "add those of kubectl get queues.scheduling.run.ai -o yaml"));

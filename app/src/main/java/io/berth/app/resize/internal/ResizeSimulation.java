@@ -15,6 +15,8 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.OwnerWatches;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.KubeletOptions;
 import io.berth.simulator.ResizeRule;
@@ -143,7 +145,7 @@ public final class ResizeSimulation {
       throw new IllegalArgumentException(request.container() + " is an init container, which the simulated kubelet does not resize");
     }
     Pod proposed = request.applyTo(old);
-    Verdict verdict = Verdict.of(old, proposed, nodeOf(old), queues.accounting(), rule, policy());
+    Verdict verdict = Verdict.of(old, proposed, cluster, queues.accounting(), rule, policy());
     warnings(verdict).forEach(warning -> problems.warning("resize " + verdict.reason(), new Problem(null, "", "", warning, "")));
     notes.accept(verdict.note());
     Pod stored = verdict.allowed() ? cluster.update(proposed) : old;
@@ -201,7 +203,19 @@ public final class ResizeSimulation {
   }
 
   private List<String> findings() {
-    return queues.accounting().findings().stream().map(Finding::message).toList();
+    QueueAccounting accounting = queues.accounting();
+    return Stream.concat(accounting.findings().stream(), accounting.workloadsWithoutQueue().stream()).map(Finding::message).toList();
+  }
+
+  /** Returns a warning for each workload of a profile with QueueCapacity whose pods have no queue. */
+  public List<String> workloadsWithoutQueue() {
+    return queues.accounting().workloadsWithoutQueue().stream().map(Finding::message).toList();
+  }
+
+  /** Returns the values of a pod's job with their origins; empty if queues do not concern the pod. */
+  public Map<String, String> jobOf(Pod pod) {
+    QueueAccounting accounting = queues.accounting();
+    return queuesEnabled && accounting.rules().reads(pod) ? accounting.job(QueuePod.of(pod, rule)).describe() : Map.of();
   }
 
   /** Returns the report's tree with the same sections added. */

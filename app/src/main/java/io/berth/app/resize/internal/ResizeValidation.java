@@ -3,6 +3,8 @@ package io.berth.app.resize.internal;
 import static io.berth.app.resize.internal.ResizeRequest.RESIZABLE;
 
 import io.berth.app.timeline.AmountText;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ExactQuantity;
@@ -10,11 +12,14 @@ import io.berth.framework.resource.PodRequests;
 import io.berth.framework.resource.PodResourcesOptions;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +27,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The checks of amounts that an API server makes on a resize before it calls a webhook.
+ * The checks that an API server makes on a resize before it calls a webhook.
  *
  * <p>Source: pkg/apis/core/validation/validation.go (ValidatePodResize) and plugin/pkg/admission/podresize, v1.38.0-rc.0.
  */
@@ -33,7 +39,14 @@ final class ResizeValidation {
   private ResizeValidation() {}
 
   /** Returns why the API server refuses the resize; empty if it does not. Both pods have the same containers. */
-  static List<String> errors(Pod old, Pod proposed, @Nullable Node node, EffectiveRequests rule) {
+  static List<String> errors(Pod old, Pod proposed, InMemoryCluster cluster, EffectiveRequests rule) {
+    if (old.getSpec().getOs() != null && "windows".equals(old.getSpec().getOs().getName())) {
+      return List.of("windows pods cannot be resized");
+    }
+    if (old.getMetadata().getAnnotations().containsKey("kubernetes.io/config.mirror")) {
+      return List.of("static pods cannot be resized");
+    }
+    Node node = cluster.node(Objects.requireNonNullElse(old.getSpec().getNodeName(), ""));
     List<String> errors = new ArrayList<>();
     List<Container> before = ResizeRequest.containers(old);
     List<Container> after = ResizeRequest.containers(proposed);
@@ -49,7 +62,41 @@ final class ResizeValidation {
     if (errors.isEmpty() && node != null) {
       checkNode(rule.of(proposed).incoming(), NodeInfo.of(node), errors);
     }
+    if (errors.isEmpty()) {
+      cluster.resizeRefusal(old, proposed).ifPresent(errors::add);
+    }
     return errors;
+  }
+
+  /** Returns why the kubelet will defer a valid resize, or the empty string. Visits all pods. */
+  static String deferral(Pod old, Pod proposed, InMemoryCluster cluster, EffectiveRequests rule) {
+    Node node = cluster.node(Objects.requireNonNullElse(old.getSpec().getNodeName(), ""));
+    if (node == null) {
+      return "";
+    }
+    NodeInfo info = NodeInfo.of(node);
+    Resources others = cluster.list(ResourceKind.PODS).stream()
+        .filter(pod -> info.name().equals(pod.getSpec().getNodeName()) && !PodStates.isFinished(pod))
+        .filter(pod -> !ResizeRequest.key(pod).equals(ResizeRequest.key(old)))
+        .map(pod -> allocated(pod, rule)).reduce(Resources.EMPTY, Resources::plus);
+    Resources wanted = rule.of(proposed).incoming();
+    Resources held = allocated(old, rule);
+    Resources free = info.allocatable().minus(others);
+    return Stream.of(ResourceName.CPU, ResourceName.MEMORY)
+        .filter(name -> wanted.get(name) > held.get(name) && wanted.get(name) > free.get(name))
+        .map(name -> "node " + info.name() + " has " + name.name() + " " + AmountText.exact(name, free.getExact(name).max(BigInteger.ZERO))
+            + " for a pod that needs " + AmountText.exact(name, wanted.getExact(name)))
+        .collect(Collectors.joining(", and "));
+  }
+
+  /** Returns what the kubelet has granted. That is without a pending resize, which every rule leaves out if it is infeasible. */
+  private static Resources allocated(Pod pod, EffectiveRequests rule) {
+    Pod granted = new PodBuilder(pod).build();
+    if (granted.getStatus() != null) {
+      granted.getStatus().getConditions().stream().filter(condition -> "PodResizePending".equals(condition.getType()))
+          .forEach(condition -> condition.setReason("Infeasible"));
+    }
+    return rule.of(granted).onNode();
   }
 
   private static void checkPodLevel(Pod old, Pod proposed, Consumer<String> error) {

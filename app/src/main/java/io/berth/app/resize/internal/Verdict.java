@@ -9,14 +9,13 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
-import io.fabric8.kubernetes.api.model.Node;
+import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The answer to a resize, from the API server and then the webhook.
@@ -25,14 +24,21 @@ import org.jspecify.annotations.Nullable;
  * @param member the pod's queue
  * @param invalid the API server's objections
  * @param decision the webhook's decision
+ * @param deferral why the kubelet will defer the resize; empty if it will not, or if that is left to a simulated kubelet
  */
-record Verdict(String pod, Membership member, List<String> invalid, ResizeDecision decision) {
-  static Verdict of(Pod old, Pod proposed, @Nullable Node node, QueueAccounting accounting, EffectiveRequests rule, ResizePolicy policy) {
+record Verdict(String pod, Membership member, List<String> invalid, ResizeDecision decision, String deferral) {
+  static Verdict of(
+      Pod old, Pod proposed, InMemoryCluster cluster, QueueAccounting accounting, EffectiveRequests rule, ResizePolicy policy) {
     return new Verdict(
         ResizeRequest.key(old),
         accounting.membership(QueuePod.of(old, rule)),
-        ResizeValidation.errors(old, proposed, node, rule),
-        new ResizeAdmission(accounting, rule, policy).review(old, proposed));
+        ResizeValidation.errors(old, proposed, cluster, rule),
+        new ResizeAdmission(accounting, rule, policy).review(old, proposed),
+        "");
+  }
+
+  Verdict deferredBecause(String why) {
+    return allowed() ? new Verdict(pod, member, invalid, decision, why) : this;
   }
 
   boolean allowed() {
@@ -56,7 +62,8 @@ record Verdict(String pod, Membership member, List<String> invalid, ResizeDecisi
             .map(resource -> resource + " " + QueueReport.text(resource, decision.delta().get(resource)))
             .collect(Collectors.joining(" and "));
     return "resize allowed for pod " + pod + ": " + (growth.isEmpty() ? "it does not grow" : "it grows by " + growth)
-        + (reason().equals("ValidationOff") ? "; validateQuota is off" : "");
+        + (reason().equals("ValidationOff") ? "; validateQuota is off" : "")
+        + (deferral.isEmpty() ? "" : "; it will be deferred: " + deferral);
   }
 
   Note note() {
@@ -77,6 +84,9 @@ record Verdict(String pod, Membership member, List<String> invalid, ResizeDecisi
     tree.put("reason", reason());
     tree.put("message", message());
     tree.put("delta", delta);
+    if (!deferral.isEmpty()) {
+      tree.put("deferred", true);
+    }
     return tree;
   }
 }
