@@ -278,7 +278,8 @@ public final class QueueAccounting {
     if (owners.set(object, exists, byOwner.contains(ref.key()))) {
       // The pods of a cluster-scoped owner may have referred to it from any namespace.
       List<String> keys = !ref.namespace().isEmpty() ? List.of(ref.key())
-          : byOwner.keys().stream().filter(key -> key.startsWith(ref.groupKind() + "/") && key.endsWith("/" + ref.name())).sorted().toList();
+          : byOwner.keys().stream().filter(key -> key.startsWith(ref.groupKind() + "/") && key.endsWith("/" + ref.name()))
+              .sorted().toList();
       keys.forEach(key -> recharge(byOwner.get(key)));
     }
   }

@@ -12,9 +12,11 @@ import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -181,6 +183,27 @@ final class PodJobTest {
       "training.kubeflow.org/job-role, launcher, LEADER"})
   void labelsGiveTheRole(String key, String value, PodJob.Role role) {
     assertThat(job(pod("p", null, key, value)).role()).isEqualTo(role);
+  }
+
+  @Test
+  void aSharedClaimIsChargedOncePerQueueUntilItsLastPodLeaves() {
+    List<Pod> pods = Stream.of(pod("p", null, QUEUE, "a"), pod("q", null, QUEUE, "a", "kai.scheduler/preemptibility", "non-preemptible"),
+            pod("r", null, QUEUE, "b"))
+        .map(pod -> pod.edit().editSpec().addNewResourceClaim().withResourceClaimName("c").endResourceClaim().endSpec().build()).toList();
+    pods.forEach(this::put);
+    put(new ResourceClaimBuilder().withNewMetadata().withNamespace("ns").withName("c").endMetadata().withNewSpec().withNewDevices()
+        .addNewRequest().withName("r").withNewExactly().withDeviceClassName("gpu").withCount(2L).endExactly().endRequest().endDevices()
+        .endSpec().build());
+    Function<String, List<Integer>> gpus = queue -> Stream.of(accounting.tree().usage(queue))
+        .flatMap(usage -> Stream.of(usage.allocated(), usage.allocatedNonPreemptible())).map(it -> it.get(QueueResource.GPU).intValue())
+        .toList();
+
+    assertThat(gpus.apply("a")).containsExactly(2, 2);
+    assertThat(gpus.apply("b")).containsExactly(2, 0);
+    accounting.remove(pods.get(1));
+    assertThat(gpus.apply("a")).containsExactly(2, 0);
+    accounting.remove(pods.get(0));
+    assertThat(gpus.apply("a")).containsExactly(0, 0);
   }
 
   @Test

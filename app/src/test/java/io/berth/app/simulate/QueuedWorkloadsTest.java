@@ -202,6 +202,14 @@ final class QueuedWorkloadsTest {
         .contains("agent");
   }
 
+  @Test
+  void thePodGroupsClassDecidesPreemptionAndTheHeadIsReclaimedLast() throws IOException {
+    assertThat(json(input("group-priority"), "simulate", "--config", FAIR_SHARE).get("preempted").findValuesAsString("pod"))
+        .containsExactly("sweep");
+    assertThat(json(input("reclaim-head"), "queues").get("reclaims").findValuesAsString("victim")).singleElement().asString()
+        .contains("worker");
+  }
+
   private static Ran resize(String input, String options) {
     return Ran.withStdin(input, ("resize check - " + options).split(" ", -1));
   }

@@ -21,6 +21,7 @@ import io.berth.simulator.ResizeRule;
 import io.berth.testkit.FakeTimers;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -235,6 +237,18 @@ final class QueueCapacityScenarioTest {
           assertThat(stage.pod("one")).isOn("n");
         })
         .run();
+  }
+
+  @Test
+  void aWorkloadWithoutAQueueRunsAndGetsOneEvent() {
+    Pod[] pods = Stream.of("a", "b").map(name -> pod(name).cpu("1").obj().edit().editMetadata().addNewOwnerReference()
+        .withApiVersion("example.com/v1").withKind("Trainer").withName("t").withUid("t").endOwnerReference().endMetadata().build())
+        .toArray(Pod[]::new);
+
+    cluster("4", Q).with(pods).after(A_WHILE).then(stage -> {
+      assertThat(stage.cluster().pod("b").getSpec().getNodeName()).isEqualTo("n");
+      assertThat(events(stage, "NoQueue")).singleElement().asString().contains("Trainer default/t", "kai.scheduler/queue");
+    }).run();
   }
 
   @Test
