@@ -82,25 +82,25 @@ final class ReviewJson {
 
   @JsonIncludeProperties({"schedulerName", "nodeName", "priorityClassName", "priority", "containers", "initContainers", "resources",
       "overhead"})
-  private interface SpecFields {
+  interface SpecFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setOverhead(Map<String, Quantity> amounts);
   }
 
   @JsonIncludeProperties({"phase", "conditions", "containerStatuses", "initContainerStatuses", "resources", "allocatedResources"})
-  private interface StatusFields {
+  interface StatusFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setAllocatedResources(Map<String, Quantity> amounts);
   }
 
   @JsonIncludeProperties({"name", "restartPolicy", "resources", "allocatedResources"})
-  private interface ContainerFields {
+  interface ContainerFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setAllocatedResources(Map<String, Quantity> amounts);
   }
 
   @JsonIncludeProperties("requests")
-  private interface RequirementFields {
+  interface RequirementFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setRequests(Map<String, Quantity> amounts);
   }
