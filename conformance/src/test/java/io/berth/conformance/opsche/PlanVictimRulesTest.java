@@ -25,8 +25,6 @@ import org.junit.jupiter.api.Test;
 
 /** Plans under an embedder's rule. The first letter of a pod's name is its team. */
 class PlanVictimRulesTest {
-  private static final BiPredicate<String, String> SAME_TEAM = (winner, victim) -> winner.charAt(0) == victim.charAt(0);
-
   private final List<HasMetadata> objects = new ArrayList<>();
   private final List<String> asked = new ArrayList<>();
 
@@ -43,6 +41,10 @@ class PlanVictimRulesTest {
         return allows.test(pod.name(), victim.name()) ? PreemptionEligibility.ELIGIBLE : PreemptionEligibility.notEligible("other team");
       };
     }
+  }
+
+  private static boolean sameTeam(String winner, String victim) {
+    return winner.charAt(0) == victim.charAt(0);
   }
 
   private void nodes(int... cpus) {
@@ -75,7 +77,7 @@ class PlanVictimRulesTest {
     running("b1", 2, 0, "n1");
     running("a1", 2, 5, "n1");
     pending("a", 2);
-    assertThat(steps(SAME_TEAM)).containsExactlyInAnyOrder("a1>", "a>n1");
+    assertThat(steps(PlanVictimRulesTest::sameTeam)).containsExactlyInAnyOrder("a1>", "a>n1");
   }
 
   @Test
@@ -87,7 +89,7 @@ class PlanVictimRulesTest {
     running("a1", 4, 2, "n4");
     pending("a", 4);
     pending("b", 4);
-    assertThat(steps(SAME_TEAM)).containsExactlyInAnyOrder("a1>", "a>n4", "b1>", "b>n3");
+    assertThat(steps(PlanVictimRulesTest::sameTeam)).containsExactlyInAnyOrder("a1>", "a>n4", "b1>", "b>n3");
   }
 
   @Test
@@ -98,7 +100,7 @@ class PlanVictimRulesTest {
     pending("a", 6);
     assertThat(steps((winner, victim) -> true)).hasSize(3);
     assertThat(asked).containsOnly("a takes a1", "a takes b1");
-    assertThat(plan(SAME_TEAM, Goal.PLACE_PENDING, new LocalSearch()).kind()).isEqualTo(Planner.Kind.NO_PLAN);
+    assertThat(plan(PlanVictimRulesTest::sameTeam, Goal.PLACE_PENDING, new LocalSearch()).kind()).isEqualTo(Planner.Kind.NO_PLAN);
   }
 
   @Test
@@ -117,7 +119,7 @@ class PlanVictimRulesTest {
     running("b2", 3, 0, "n1");
     pending("a", 3);
     pending("b", 1);
-    assertThat(steps(SAME_TEAM)).contains("b>n1").hasSize(2);
+    assertThat(steps(PlanVictimRulesTest::sameTeam)).contains("b>n1").hasSize(2);
   }
 
   @Test
@@ -131,7 +133,7 @@ class PlanVictimRulesTest {
       var placement = new Step(problem.snapshot().pending().get(0), node.name());
       return CompletableFuture.completedStage(Plan.of(List.of(Step.eviction(node.pods().get(0)), placement)));
     };
-    assertThat(steps(plan(SAME_TEAM, Goal.PLACE_PENDING, firstNodeNotCut))).containsExactly("a1>", "a>n2");
+    assertThat(steps(plan(PlanVictimRulesTest::sameTeam, Goal.PLACE_PENDING, firstNodeNotCut))).containsExactly("a1>", "a>n2");
   }
 
   @Test
@@ -154,12 +156,12 @@ class PlanVictimRulesTest {
       int[] sizes = random.ints(4, 3, 7).toArray();
       IntStream.range(0, 4).forEach(team -> pending(Character.toString('a' + team), sizes[team]));
       Solver solver = seed % 2 == 0 ? new LocalSearch() : new LocalSearch().withPaperObjective();
-      Planner.Result result = plan(SAME_TEAM, Goal.PLACE_PENDING, solver);
+      Planner.Result result = plan(PlanVictimRulesTest::sameTeam, Goal.PLACE_PENDING, solver);
       boolean possible = IntStream.range(0, 4).anyMatch(team -> sizes[team] <= mostOnOneNode[team]);
       assertThat(result.kind()).as("seed %d: %s", seed, result)
           .isIn(Planner.Kind.VALID, possible ? Planner.Kind.VALID : Planner.Kind.NO_PLAN);
       assertThat(result.plan().victims()).as("seed %d", seed).allMatch(victim ->
-          result.plan().placements().stream().anyMatch(winner -> SAME_TEAM.test(winner.pod().uid(), victim.pod().uid())));
+          result.plan().placements().stream().anyMatch(winner -> sameTeam(winner.pod().uid(), victim.pod().uid())));
     }
   }
 }

@@ -49,6 +49,9 @@ public record Pin(String name, String description) {
 
   /** Returns the reason for an answer of the victim rules. */
   static Pin ofRefusal(String reason) {
+    if (reason.equals(VictimRules.NOT_SAFE_TO_DISRUPT)) {
+      return NO_DISRUPTION;
+    }
     return reason.equals(VictimRules.NON_PREEMPTIBLE) ? NON_PREEMPTIBLE : new Pin(VICTIM_RULES, "may not move: " + reason);
   }
 
