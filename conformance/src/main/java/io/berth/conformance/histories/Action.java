@@ -20,6 +20,16 @@ public sealed interface Action {
       return List.of();
     }
 
+    /** Returns whether the action is a change that can excuse a winner that does not get its room. New pending pods are not. */
+    default boolean mayDisturbWinners() {
+      return true;
+    }
+
+    /** Returns whether the action makes a watch or a controller late, until the next rest at most. */
+    default boolean mayDelayEvents() {
+      return false;
+    }
+
     /** Plainer actions, each strictly plainer. */
     default List<Action> simpler() {
       return List.of();

@@ -88,9 +88,9 @@ final class Actor {
 
   private boolean onPods(Action action) {
     if (action instanceof Action.AddPod add) {
-      cluster.create(PodBeans.build(add.pod()));
+      history.create(add.pod(), null);
     } else if (action instanceof Action.AddPodOn add) {
-      cluster.create(new PodBuilder(PodBeans.build(add.pod())).editSpec().withNodeName(add.node()).endSpec().build());
+      history.create(add.pod(), add.node());
     } else if (action instanceof Action.DeletePod delete) {
       with(delete.name(), cluster::delete);
     } else if (action instanceof Action.DropPod drop) {

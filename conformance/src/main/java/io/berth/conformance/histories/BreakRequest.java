@@ -12,6 +12,12 @@ public record BreakRequest(ResourceKind<?> kind, Verb verb, WriteDecision decisi
     history.world().faults().arm(WriteFault.of(decision).on(verb).ofKind(kind).atMost(1));
   }
 
+  /** The fault counts when it hits a request. */
+  @Override
+  public boolean mayDisturbWinners() {
+    return false;
+  }
+
   @Override
   public String toString() {
     return "BreakRequest[" + kind.plural() + ", " + verb + ", " + decision + "]";

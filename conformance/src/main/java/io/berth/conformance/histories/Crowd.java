@@ -150,7 +150,7 @@ final class Crowd {
 
     @Override
     public void happen(RunningHistory history) {
-      pods.forEach(pod -> history.world().cluster().create(PodBeans.build(pod)));
+      pods.forEach(pod -> history.create(pod, null));
     }
 
     @Override
@@ -184,6 +184,11 @@ final class Crowd {
 
   /** The scheduler hears of the next change of a pod late. */
   record Lags(Duration delay) implements Action.OfTheme {
+    @Override
+    public boolean mayDelayEvents() {
+      return true;
+    }
+
     @Override
     public void happen(RunningHistory history) {
       var world = history.world();

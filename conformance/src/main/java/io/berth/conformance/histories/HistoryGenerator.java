@@ -57,6 +57,7 @@ final class HistoryGenerator {
     for (int i = 0; i < themes.size(); i++) {
       Theme own = options.themes().get(i);
       themes.get(i).meet(options.themes().stream().filter(theme -> theme != own).toList());
+      themes.get(i).drawPodsFrom(this::knownPod);
     }
     this.faults = new RandomFaults(random, themes.stream().<ResourceKind<?>>flatMap(theme -> theme.kinds().stream()).distinct().toList());
     ThemeDraft.Sizes narrowed = new ThemeDraft.Sizes(options.maxNodes(), 5, 30);
@@ -72,18 +73,23 @@ final class HistoryGenerator {
   }
 
   private History make() {
+    boolean contended = options.themes().stream().anyMatch(Theme::isContended);
     int nodeCount = random.nextInt(2, sizes.nodes() + 1);
     for (int i = 0; i < nodeCount; i++) {
       setNode(0, Duration.ZERO, specs.node("n" + i));
     }
     int podCount = random.nextInt(sizes.fewestPods(), sizes.mostPods() + 1);
     for (ThemeDraft theme : themes) {
-      theme.opening(there()).forEach(action -> add(0, Duration.ZERO, action));
+      for (Action action : theme.opening(there())) {
+        add(0, Duration.ZERO, action);
+        if (action instanceof Action.SetNode set && contended) {
+          nodes.put(set.node().name(), set.node());
+        }
+      }
     }
-    int placed = random.nextInt(Math.min(podCount, nodeCount) + 1);
+    int placed = contended ? 0 : random.nextInt(Math.min(podCount, nodeCount) + 1);
     for (int i = 0; i < placed; i++) {
-      PodSpec pod = pod("p" + podNames++);
-      pods.put(pod.name(), pod);
+      PodSpec pod = knownPod("p" + podNames++);
       add(0, Duration.ZERO, new Action.AddPodOn(pod, "n" + random.nextInt(nodeCount)));
     }
     add(0, Duration.ZERO, new Action.Start());
@@ -147,6 +153,12 @@ final class HistoryGenerator {
     return pod;
   }
 
+  private PodSpec knownPod(String name) {
+    PodSpec pod = pod(name);
+    pods.put(name, pod);
+    return pod;
+  }
+
   private ThemeDraft.Names there() {
     return new ThemeDraft.Names(List.copyOf(nodes.keySet()), List.copyOf(pods.keySet()));
   }
@@ -160,8 +172,7 @@ final class HistoryGenerator {
   }
 
   private void addPod(int events, Duration after) {
-    PodSpec pod = pod("p" + podNames++);
-    pods.put(pod.name(), pod);
+    PodSpec pod = knownPod("p" + podNames++);
     boolean placed = random.nextInt(100) < 6 && !nodes.isEmpty();
     add(events, after, placed ? new Action.AddPodOn(pod, anyNode()) : new Action.AddPod(pod));
   }
@@ -178,8 +189,7 @@ final class HistoryGenerator {
     if (draw < 6) {
       // Another pod of the name, as StatefulSets make them.
       add(events, after, new Action.DropPod(name));
-      PodSpec again = pod(name);
-      pods.put(name, again);
+      PodSpec again = knownPod(name);
       add(0, random.nextBoolean() ? Duration.ZERO : gap(), new Action.AddPod(again));
     } else {
       Action change = aPodChanges(name, draw);

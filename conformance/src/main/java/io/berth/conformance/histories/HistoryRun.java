@@ -5,8 +5,10 @@ import io.berth.dynamicresources.DynamicResources;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.profile.DefaultProfile;
+import io.berth.scenario.Component;
 import io.berth.scenario.InvariantViolation;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldSettings;
@@ -15,11 +17,13 @@ import io.berth.simulator.KubeletOptions;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a history from its start to its end, or to the first thing that does not hold. */
@@ -51,7 +55,10 @@ final class HistoryRun {
   }
 
   static Result of(History history) {
-    List<ThemeRun> themes = history.themes().stream().map(Theme::run).toList();
+    List<ThemeRun> themes = new ArrayList<>(history.themes().stream().map(Theme::run).toList());
+    if (themes.stream().anyMatch(ThemeRun::evicts)) {
+      themes.add(new EvictionChecks());
+    }
     themes.forEach(theme -> theme.meet(themes.stream().filter(other -> other != theme).toList()));
     themes.forEach(theme -> theme.configure(history.seed()));
     NaiveFit fit = new NaiveFit(themes);
@@ -59,7 +66,9 @@ final class HistoryRun {
     NaiveChecks naive = new NaiveChecks(fit, waiting, asks(history), themes);
     AtomicReference<@Nullable World> self = new AtomicReference<>();
     UnrelatedRetries retries = new UnrelatedRetries(themes);
-    World world = new World(settings(history, themes, naive, retries, self));
+    Function<String, Profile.Builder> profiles = name -> profile(name, history, themes, naive, retries, self);
+    World world = new World(settings(history, themes).withProfile(build(profiles.apply(PodSpec.OURS), themes)));
+    themes.stream().flatMap(theme -> theme.moreProfiles(profiles).stream()).forEach(more -> world.addProfile(build(more, themes)));
     self.set(world);
     world.observe(naive);
     world.observe(waiting);
@@ -72,6 +81,9 @@ final class HistoryRun {
           new NamespaceBuilder().withNewMetadata().withName(namespace).addToLabels("team", "red").endMetadata().build());
     }
     themes.forEach(theme -> theme.begin(world));
+    if (themes.stream().anyMatch(ThemeRun::needsControllers)) {
+      world.portsFor(Component.CONTROLLERS).watch(ResourceKind.PODS, new Workloads(world));
+    }
     try {
       Actor actor = new Actor(new RunningHistory(world, themes), naive, retries);
       for (Step step : history.steps()) {
@@ -93,13 +105,14 @@ final class HistoryRun {
     return history.slow() || !history.themes().isEmpty();
   }
 
-  private static WorldSettings settings(
+  private static Profile.Builder profile(
+      String name,
       History history,
       List<ThemeRun> themes,
       NaiveChecks naive,
       UnrelatedRetries retries,
       AtomicReference<@Nullable World> self) {
-    Profile.Builder profile = DefaultProfile.profile().toBuilder();
+    Profile.Builder profile = DefaultProfile.builder(name).build().toBuilder();
     for (String plugin : List.of(DynamicResources.NAME, DefaultPreemption.NAME)) {
       if (themes.stream().noneMatch(theme -> theme.checks(plugin))) {
         profile.disable(plugin);
@@ -120,19 +133,27 @@ final class HistoryRun {
                   },
                   retries::activated));
     }
-    SchedulerOptions.Builder options = SchedulerOptions.builder().podMaxInUnschedulablePodsDuration(history.flushes() ? SOON : NEVER);
-    FeatureGates gates = FeatureGates.defaults();
+    themes.forEach(theme -> theme.enable(profile));
+    return profile;
+  }
+
+  private static Profile build(Profile.Builder profile, List<ThemeRun> themes) {
     // The checks in SlowPlugins need the cluster as Filter saw it, so they run before DynamicResources waits for its writes.
     List<String> postFilters = List.of(DefaultPreemption.NAME, SlowPlugins.NAME);
     for (ThemeRun theme : themes) {
-      theme.enable(profile);
-      theme.choose(options);
-      gates = theme.gates(gates);
       postFilters = theme.firstPostFilters(postFilters);
     }
-    profile.firstAt(ExtensionPoint.POST_FILTER, postFilters.stream().filter(profile::isEnabled).toList());
+    return profile.firstAt(ExtensionPoint.POST_FILTER, postFilters.stream().filter(profile::isEnabled).toList()).build();
+  }
+
+  private static WorldSettings settings(History history, List<ThemeRun> themes) {
+    SchedulerOptions.Builder options = SchedulerOptions.builder().podMaxInUnschedulablePodsDuration(history.flushes() ? SOON : NEVER);
+    FeatureGates gates = FeatureGates.defaults();
+    for (ThemeRun theme : themes) {
+      theme.choose(options);
+      gates = theme.gates(gates);
+    }
     return WorldSettings.defaults()
-        .withProfile(profile.build())
         .withSeed(history.seed())
         .withOptions(options.build())
         .withGates(gates)

@@ -51,10 +51,7 @@ final class NaiveFit {
 
   /** Why the pod does not fit on the node, or {@code null} when it does. */
   @Nullable String objection(Asked asks, NaiveWorld seen, NaivePod asking, NaiveNode node) {
-    NaivePod pod = asking;
-    for (ThemeRun theme : themes) {
-      pod = pod.without(theme.given(asks.seen, node.bean()));
-    }
+    NaivePod pod = asking(asks.seen, asking, node.bean());
     List<PodInfo> beside = new ArrayList<>();
     for (PodInfo other : asks.world.nominations()) {
       if (other.nodeName().equals(node.name()) && other.priority() >= pod.priority() && !other.uid().equals(pod.uid())) {
@@ -75,6 +72,15 @@ final class NaiveFit {
     }
     String objection = seen.objection(pod, node);
     return objection != null ? objection : objectionOfThemes(asks, pod, node, List.of());
+  }
+
+  /** Returns the pod without its requests for the resources that a theme's plugins provide on the node. */
+  NaivePod asking(Seen seen, NaivePod pod, Node node) {
+    NaivePod asking = pod;
+    for (ThemeRun theme : themes) {
+      asking = asking.without(theme.given(seen, node));
+    }
+    return asking;
   }
 
   private @Nullable String objectionOfThemes(Asked asks, NaivePod pod, NaiveNode node, List<PodInfo> beside) {

@@ -9,6 +9,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,10 +25,12 @@ final class NaiveQueues {
   private final Map<String, KaiPodGroup> groups = new HashMap<>();
   private final Map<String, Pod> placed = new HashMap<>();
   private final Map<String, List<String>> pathsByUid = new HashMap<>();
-  private final NaiveFit reader;
+  private final QueueReader reader;
+  private final NaiveGpus gpus;
 
-  NaiveQueues(Seen seen, List<PodInfo> reserved, NaiveFit reader) {
+  NaiveQueues(Seen seen, List<PodInfo> reserved, QueueReader reader) {
     this.reader = reader;
+    this.gpus = new NaiveGpus(seen);
     seen.all(KaiQueue.KIND).forEach(queue -> queues.put(queue.getMetadata().getName(), queue.getSpec()));
     seen.all(KaiPodGroup.KIND).forEach(group -> groups.put(ObjectRef.of(KaiPodGroup.KIND, group).key(), group));
     reserved.forEach(pod -> placed.put(pod.uid(), pod.pod()));
@@ -37,31 +40,74 @@ final class NaiveQueues {
   /** Returns why the pod's queues cannot take it, or {@code null}. The pod itself no longer counts as placed afterwards. */
   @Nullable String objection(Pod pod) {
     placed.remove(pod.getMetadata().getUid());
-    if (groupName(pod) == null) {
+    if (!reader.usesQueues(pod)) {
       return null;
     }
     String leaf = queueOf(pod);
     if (path(leaf).isEmpty() || queues.values().stream().anyMatch(queue -> leaf.equals(queue.parentQueue()))) {
       return "no usable queue";
     }
-    for (String queue : path(leaf)) {
-      for (String resource : NaiveShares.RESOURCES) {
-        KaiQueue.Share share = requireNonNull(queues.get(queue)).share(resource);
-        long wanted = takes(pod, resource);
-        if (wanted > 0 && exceeds(used(queue, resource, false) + wanted, share.limit(), resource)) {
-          return resource + " limit of queue " + queue;
-        }
-        if (wanted > 0 && isProtected(pod) && exceeds(used(queue, resource, true) + wanted, share.quota(), resource)) {
-          return resource + " quota of queue " + queue;
-        }
+    return NaiveShares.RESOURCES.stream().flatMap(resource -> Stream.ofNullable(excess(pod, resource))).findFirst().orElse(null);
+  }
+
+  /** Returns a bound of the resource that the placed pods and this one would pass together, or {@code null}. */
+  @Nullable String excess(Pod pod, String resource) {
+    for (String queue : path(pod)) {
+      KaiQueue.Share share = requireNonNull(queues.get(queue)).share(resource);
+      if (passes(pod, in(queue, false), resource, share.limit())) {
+        return resource + " limit of queue " + queue;
+      }
+      if (isProtected(pod) && passes(pod, in(queue, true), resource, share.quota())) {
+        return resource + " quota of queue " + queue;
       }
     }
     return null;
   }
 
-  boolean mayEvict(Pod preemptor, Set<String> victims) {
-    return victims.stream().flatMap(uid -> Stream.ofNullable(placed.get(uid))).allMatch(victim ->
-        groupName(preemptor) == null ? groupName(victim) == null : queueOf(victim).equals(queueOf(preemptor)) && !isProtected(victim));
+  private boolean passes(Pod pod, List<Pod> others, String resource, @Nullable Double bound) {
+    long with = takes(Stream.concat(others.stream(), Stream.of(pod)).toList(), resource);
+    return exceeds(with, bound, resource) && with > takes(others, resource);
+  }
+
+  /** Returns whether the scheduler may rightly charge the pod's queues more GPUs than are counted here. */
+  boolean isChargeUncertain(Pod pod) {
+    return takes(pod, "gpu") > 0 && !gpus.areExact();
+  }
+
+  NaiveGpus gpus() {
+    return gpus;
+  }
+
+  /** Returns whether queue borders and preemptibility let the one pod preempt the other. */
+  boolean mayPreempt(Pod preemptor, Pod victim) {
+    if (PodStates.isSystemCritical(preemptor)) {
+      return !isProtected(victim);
+    }
+    return reader.usesQueues(preemptor) ? queueOf(victim).equals(queueOf(preemptor)) && !isProtected(victim) : !reader.usesQueues(victim);
+  }
+
+  List<Pod> placed(Set<String> uids) {
+    return uids.stream().flatMap(uid -> Stream.ofNullable(placed.get(uid))).toList();
+  }
+
+  void remove(Set<String> uids) {
+    placed.keySet().removeAll(uids);
+  }
+
+  /** Returns the placed pods of the pod's PodGroup that are not terminating. */
+  List<Pod> members(Pod pod) {
+    return placed.values().stream().filter(other -> !other.isMarkedForDeletion() && NaiveReclaim.job(other).equals(NaiveReclaim.job(pod)))
+        .toList();
+  }
+
+  int minMember(Pod pod) {
+    KaiPodGroup group = group(pod);
+    return group == null ? 1 : requireNonNullElse(group.getSpec().minMember(), 1);
+  }
+
+  Duration preemptMinRuntime(Pod pod) {
+    return path(pod).stream().flatMap(queue -> Stream.ofNullable(requireNonNull(queues.get(queue)).preemptMinRuntime())).findFirst()
+        .map(text -> Duration.parse("PT" + text)).orElse(Duration.ZERO);
   }
 
   /** Returns the queue and its ancestors, or nothing if they do not end in a root. */
@@ -81,8 +127,11 @@ final class NaiveQueues {
   }
 
   long used(String queue, String resource, boolean protectedOnly) {
-    return placed.values().stream().filter(pod -> path(pod).contains(queue) && (!protectedOnly || isProtected(pod)))
-        .mapToLong(pod -> takes(pod, resource)).sum();
+    return takes(in(queue, protectedOnly), resource);
+  }
+
+  private List<Pod> in(String queue, boolean protectedOnly) {
+    return placed.values().stream().filter(pod -> path(pod).contains(queue) && (!protectedOnly || isProtected(pod))).toList();
   }
 
   /** Pods have their memory in MiB, and queues in 10^6 bytes. */
@@ -91,8 +140,12 @@ final class NaiveQueues {
     return max != -1 && (resource.equals("memory") ? (amount << 20) > max * 1_000_000 : amount > max);
   }
 
-  private long takes(Pod pod, String resource) {
-    return reader.read(pod).takes().getOrDefault(resource.equals("gpu") ? NodeSpec.GPU : resource, 0L);
+  long takes(Pod pod, String resource) {
+    return takes(List.of(pod), resource);
+  }
+
+  private long takes(List<Pod> pods, String resource) {
+    return pods.stream().mapToLong(pod -> reader.takes(pod, resource)).sum() + (resource.equals("gpu") ? gpus.of(pods.stream()) : 0);
   }
 
   static @Nullable String groupName(Pod pod) {
@@ -105,12 +158,12 @@ final class NaiveQueues {
 
   String queueOf(Pod pod) {
     KaiPodGroup group = group(pod);
-    return group == null ? "" : requireNonNullElse(group.getSpec().queue(), "");
+    return group != null ? requireNonNullElse(group.getSpec().queue(), "") : groupName(pod) == null ? reader.label(pod, QueueReader.QUEUE) : "";
   }
 
   boolean isProtected(Pod pod) {
     KaiPodGroup group = group(pod);
-    String mode = group == null ? "" : group.getSpec().preemptibility();
+    String mode = group != null ? group.getSpec().preemptibility() : reader.usesQueues(pod) ? reader.label(pod, QueueReader.PREEMPTIBILITY) : "";
     List<String> core = Optional.ofNullable(group).map(KaiPodGroup::getStatus).map(KaiPodGroup.Status::schedulingState)
         .map(KaiPodGroup.SchedulingState::corePods).orElse(List.of());
     return "non-preemptible".equals(mode) || ("semi-preemptible".equals(mode) && core.contains(pod.getMetadata().getName()));

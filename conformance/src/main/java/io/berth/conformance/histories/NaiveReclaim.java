@@ -30,7 +30,8 @@ final class NaiveReclaim {
   }
 
   static String job(Pod pod) {
-    return pod.getMetadata().getNamespace() + "/" + NaiveQueues.groupName(pod);
+    String group = NaiveQueues.groupName(pod);
+    return group == null ? pod.getMetadata().getUid() : pod.getMetadata().getNamespace() + "/" + group;
   }
 
   static Set<String> uids(List<Pod> pods) {

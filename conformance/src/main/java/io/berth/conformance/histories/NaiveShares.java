@@ -1,11 +1,9 @@
 package io.berth.conformance.histories;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -24,14 +22,14 @@ final class NaiveShares {
   static final List<String> RESOURCES = List.of("cpu", "memory", "gpu");
 
   private final NaiveQueues tree;
-  private final NaiveFit reader;
+  private final QueueReader reader;
   private final Map<String, KaiQueue> queues = new TreeMap<>();
   private final Map<String, Long> shares = new HashMap<>();
   private final List<Pod> requesting;
   private final Map<String, Long> allocated = new HashMap<>();
 
   /** Divides the cluster. {@code running} are the pods that count as allocated. */
-  NaiveShares(Seen seen, NaiveFit reader, List<Pod> running) {
+  NaiveShares(Seen seen, QueueReader reader, List<Pod> running) {
     this.tree = new NaiveQueues(seen, List.of(), reader);
     this.reader = reader;
     seen.all(KaiQueue.KIND).forEach(queue -> queues.put(queue.getMetadata().getName(), queue));
@@ -48,12 +46,12 @@ final class NaiveShares {
 
   private long total(Seen seen, List<Pod> running, String resource) {
     Map<String, String> chosen = seen.chosen().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
-    long total = 0;
+    long total = resource.equals("gpu") ? tree.gpus().total() : 0;
     for (Node node : seen.all(ResourceKind.NODES)) {
       if (!Boolean.TRUE.equals(node.getSpec().getUnschedulable())) {
         total += amount(NaivePod.amounts(node.getStatus().getAllocatable()), resource);
-        total -= seen.all(ResourceKind.PODS).stream().filter(pod -> NaiveQueues.groupName(pod) == null)
-            .filter(pod -> reader.read(node).name().equals(chosen.getOrDefault(pod.getMetadata().getUid(), pod.getSpec().getNodeName())))
+        total -= seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod))
+            .filter(pod -> node.getMetadata().getName().equals(chosen.getOrDefault(pod.getMetadata().getUid(), pod.getSpec().getNodeName())))
             .mapToLong(pod -> takes(pod, resource)).sum();
       }
     }
@@ -157,8 +155,7 @@ final class NaiveShares {
   }
 
   int minMember(Pod pod) {
-    KaiPodGroup group = tree.group(pod);
-    return group == null ? 1 : requireNonNullElse(group.getSpec().minMember(), 1);
+    return tree.minMember(pod);
   }
 
   /** Returns the highest queue that contains the pod but not the other one; empty if there is none. */
@@ -183,7 +180,7 @@ final class NaiveShares {
   }
 
   private long takes(Pod pod, String resource) {
-    return amount(reader.read(pod).takes(), resource);
+    return tree.takes(pod, resource) << (resource.equals("memory") ? 20 : 0);
   }
 
   private static long amount(Map<String, Long> amounts, String resource) {

@@ -3,32 +3,22 @@ package io.berth.conformance.histories;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Profile;
-import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanState;
-import io.berth.preemption.Candidate;
 import io.berth.preemption.DefaultPreemption;
-import io.berth.preemption.DefaultPreemptionArgs;
-import io.berth.preemption.PreemptionRules;
-import io.berth.scenario.Component;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
-import io.berth.simulator.InMemoryCluster;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +28,12 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   /** Longer than the longest backoff and an idle window. */
   private static final Duration QUIET = Duration.ofSeconds(10);
   private static final Duration CONVERGENCE = Duration.ofMinutes(5);
-  private static final int ENDLESS_PREEMPTIONS = 6;
 
   private final Map<String, Long> counts = new TreeMap<>();
-  private final List<String> preemptors = new ArrayList<>();
-  private final Set<String> removable = new HashSet<>();
+  private final Set<String> preemptors = new HashSet<>();
   private final Set<String> nominatedByOthers = new HashSet<>();
   private final Set<String> planned = new HashSet<>();
+  private List<ThemeRun> others = List.of();
   private OpscheArgs args = OpscheArgs.DEFAULT;
   private Preemption preemption = Preemption.OFF;
   private @Nullable World world;
@@ -58,8 +47,11 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   @Override
   public void configure(long seed) {
     int variant = Math.floorMod(seed, 72);
-    boolean papersTimeouts = variant >= 36;
+    boolean papersTimeouts = variant >= 36 && others.stream().allMatch(EvictionChecks.class::isInstance);
     preemption = Preemption.values()[variant / 12 % 3];
+    if (preemption == Preemption.OFF && others.stream().anyMatch(PreemptionRun.class::isInstance)) {
+      preemption = Preemption.LAST;
+    }
     args = OpscheArgs.builder()
         .mode(List.of(Mode.SCHEDULING_FAILURE, Mode.PERIODIC, Mode.STABLE_QUEUE).get(variant % 3))
         .blocking(variant / 3 % 2 == 1)
@@ -77,6 +69,16 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   }
 
   @Override
+  public boolean evicts() {
+    return true;
+  }
+
+  @Override
+  public void meet(List<ThemeRun> themes) {
+    others = themes;
+  }
+
+  @Override
   public boolean checks(String plugin) {
     return plugin.equals(DefaultPreemption.NAME) && preemption != Preemption.OFF;
   }
@@ -84,39 +86,32 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   @Override
   public void enable(Profile.Builder profile) {
     profile.enable(Opsche.NAME, handle -> {
-      var own = new PlanChecks(requireNonNull(world), args, this::count);
-      checks = own;
-      world.observe(own);
+      PlanChecks own = handle.shared(PlanChecks.class, () -> {
+        checks = new PlanChecks(requireNonNull(world), args, this::count);
+        world.observe(checks);
+        return checks;
+      });
       return Opsche.factory(args, solver(), event -> {
         event.plan().arrivals().forEach(step -> planned.add(Workloads.identity(step.pod().info().pod()) + " " + step.to()));
         own.changed(event);
       }).create(handle);
     });
-    if (preemption != Preemption.OFF) {
-      profile.replace(DefaultPreemption.NAME, DefaultPreemption.factory(new DefaultPreemptionArgs(10, 2), PreemptionRules.UPSTREAM,
-          (preemptor, candidates, rejected, choice) -> preemptionChose(preemptor, choice)));
+  }
+
+  @Override
+  public void roomRequested(World here, Room room) {
+    if (!room.cause().isPlan()) {
+      room.winners().forEach(winner -> preemptors.add(winner.uid()));
+    }
+    if (room.cause() == EvictionCause.PREEMPTION) {
+      room.winners().forEach(winner -> requireNonNull(checks).preempts(winner, winner.nodeName()));
     }
   }
 
-  private void preemptionChose(PodInfo preemptor, @Nullable Candidate choice) {
-    if (choice != null) {
-      count("preemptions");
-      preemptors.add(preemptor.uid());
-      choice.victims().forEach(victim -> removable.add(victim.name()));
-      requireNonNull(checks).preempts(preemptor, choice.node());
-      endUpstreamsPreemptionLoop(preemptor, choice);
-    }
-  }
-
-  /** A nomination counts on one node only, so a victim's replacement can block the preemptor from a neighbouring node, for ever. */
-  private void endUpstreamsPreemptionLoop(PodInfo preemptor, Candidate choice) {
-    boolean spansNodes = preemptor.hasRequiredAntiAffinity() || !preemptor.topologySpreadConstraints().isEmpty()
-        || choice.victims().stream().anyMatch(PodInfo::hasRequiredAntiAffinity);
-    if (spansNodes && Collections.frequency(preemptors, preemptor.uid()) >= ENDLESS_PREEMPTIONS) {
-      count("preemptors deleted to end a loop");
-      InMemoryCluster cluster = requireNonNull(world).cluster();
-      world.time().executor().execute(() -> Optional.ofNullable(cluster.get(preemptor.pod())).ifPresent(cluster::remove));
-    }
+  /** The paper's time-outs are shorter than a grace period, and a controller may be slower than any. */
+  @Override
+  public boolean mayFail(World here, PodInfo winner) {
+    return !args.evictionTimeout().isZero() || Workloads.delay(winner.pod()).compareTo(args.replacementTimeout()) >= 0;
   }
 
   @Override
@@ -129,9 +124,13 @@ final class OpscheRun implements ThemeRun, WorldObserver {
     world = begun;
     solver = new UnreliableSolver(begun, this::count);
     begun.observe(this);
-    begun.portsFor(Component.CONTROLLERS).watch(ResourceKind.PODS, new Workloads(begun));
     begun.story().tell("OPSche: %s, blocking %s, hold %s, preemption %s, plan timeout %d s"
         .formatted(args.mode(), args.blocking(), args.hold(), preemption, args.planTimeout().toSeconds()));
+  }
+
+  @Override
+  public boolean needsControllers() {
+    return true;
   }
 
   UnreliableSolver solver() {
@@ -144,6 +143,9 @@ final class OpscheRun implements ThemeRun, WorldObserver {
 
   @Override
   public @Nullable String objection(Question question) {
+    if (question.surely() && preemption == Preemption.LAST && !question.gone().isEmpty()) {
+      return "preemption works on the cycle's state, which aged while the solver ran";
+    }
     return question.surely() && checks != null && checks.mayRestrict(question.pod(), question.node().getMetadata().getName())
         ? "a plan may keep the pod off the node"
         : null;
@@ -160,11 +162,6 @@ final class OpscheRun implements ThemeRun, WorldObserver {
     if (action instanceof Action.NominatePod nomination) {
       nominatedByOthers.add(nomination.name());
     }
-  }
-
-  @Override
-  public void evicting(World here, ObjectRef<Pod> pod, KnownCluster known) {
-    removable.add(pod.name());
   }
 
   /** Without faults, runs must cease. */
@@ -189,8 +186,6 @@ final class OpscheRun implements ThemeRun, WorldObserver {
 
   @Override
   public void atRest(World here) {
-    here.removed().stream().filter(name -> !removable.contains(name))
-        .forEach(name -> here.violated("deletion", "pod " + name + " was deleted, but is no victim of a preemption"));
     for (PodInfo pod : here.nominations()) {
       boolean byOthers = nominatedByOthers.contains(pod.name()) || preemptors.contains(pod.uid())
           || !pod.pod().getMetadata().getAnnotations().getOrDefault(PodBeans.HELD, "").isEmpty();

@@ -7,6 +7,7 @@ import io.berth.simulator.WriteInterceptor.WriteDecision;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** Histories with placement plans: a few fragmented nodes, workloads that replace their pods, and pods that fit only after a move. */
@@ -38,6 +39,10 @@ record OpscheTheme() implements Theme {
     private final int rulesPercent;
     private final List<PodSpec> templates = new ArrayList<>();
 
+    private boolean alone;
+    private boolean contended;
+    private Function<String, PodSpec> newPods = this::plain;
+
     Draft(RandomGenerator random) {
       this.random = random;
       this.specs = new RandomSpecs(random, true, false);
@@ -46,6 +51,17 @@ record OpscheTheme() implements Theme {
         int delay = chance(60) ? 0 : random.nextInt(8000);
         templates.add(plain("w" + i).plus(new Workloads.Owner(any(chance(88) ? OWNERS : RARE_OWNERS), "w" + i, delay)));
       }
+    }
+
+    @Override
+    public void meet(List<Theme> others) {
+      alone = others.isEmpty();
+      contended = others.stream().anyMatch(Theme::isContended);
+    }
+
+    @Override
+    public void drawPodsFrom(Function<String, PodSpec> pods) {
+      newPods = pods;
     }
 
     private PodSpec plain(String name) {
@@ -63,29 +79,31 @@ record OpscheTheme() implements Theme {
 
     @Override
     public Sizes narrow(Sizes sizes) {
-      return new Sizes(Math.min(sizes.nodes(), 4), 0, 1);
+      return new Sizes(Math.min(sizes.nodes(), 4), alone ? 0 : sizes.fewestPods(), alone ? 1 : sizes.mostPods());
     }
 
-    /** Starts the scheduler too, so that every history tries to provoke a plan. */
+    /** Without other themes it starts the scheduler too, so that every history tries to provoke a plan. */
     @Override
     public List<Action> opening(Names there) {
       List<Action> actions = new ArrayList<>();
-      for (String node : there.nodes()) {
+      for (String node : contended ? List.<String>of() : there.nodes()) {
         var place = new NodeSpec.Place("z" + random.nextInt(3), "ssd", "", false);
         actions.add(new Action.SetNode(new NodeSpec(node, new NodeSpec.Size(3000, 4096, 0, 110), place, 0)));
         for (int i = random.nextInt(1, 4); i > 0; i--) {
           actions.add(new Action.AddPodOn(replica(node + "r" + i), node));
         }
       }
-      actions.add(new Action.Start());
-      actions.add(next(there));
+      if (alone) {
+        actions.add(new Action.Start());
+        actions.add(next(there));
+      }
       return actions;
     }
 
     /** Without host ports, for the reason given in {@link PreemptionTheme}. */
     @Override
     public PodSpec pod(PodSpec pod) {
-      if (chance(45)) {
+      if (alone && chance(45)) {
         return replica(pod.name());
       }
       PodSpec own = pod.with(new PodSpec.Size(pod.size().milliCpu(), pod.size().memoryMi(), 0, 0));
@@ -94,18 +112,22 @@ record OpscheTheme() implements Theme {
 
     @Override
     public int steps(int usual) {
-      return usual / 8;
+      return alone ? usual / 8 : usual;
     }
 
     @Override
     public int share() {
-      return 30;
+      return alone ? 30 : 8;
     }
 
     @Override
     public Action next(Names there) {
       String name = "big" + random.nextInt(3);
-      PodSpec pod = chance(50) ? plain(name) : plain(name).plus(new Workloads.Owner(any(OWNERS), name, 0));
+      PodSpec pod = !alone ? newPods.apply(name).minus(Workloads.Owner.class)
+          : chance(50) ? plain(name) : plain(name).plus(new Workloads.Owner(any(OWNERS), name, 0));
+      if (!alone && chance(60)) {
+        return new ProvokePlan(List.of(), pod, random.nextInt(1, 4) * 250, PlanState.REALISING, 0, ProvokePlan.Mishap.NONE);
+      }
       List<Action> faults = new ArrayList<>();
       while (chance(55)) {
         faults.add(fault());

@@ -118,17 +118,22 @@ final class PlanChecks implements WorldObserver {
 
   /** Returns whether the plugin has a right to keep the pod off the node now. */
   boolean mayRestrict(Pod pod, String node) {
-    return !Workloads.isProtected(pod) && (isBlocked() || (plan != null && plan.mayRestrict(pod, node, state)));
+    return isRestricted(pod) && (isBlocked() || (plan != null && plan.mayRestrict(pod, node, state)));
+  }
+
+  private boolean isRestricted(Pod pod) {
+    return !Workloads.isProtected(pod) && PodStates.isServedBy(world, pod, Opsche.NAME);
   }
 
   /** Checks a decision of DefaultPreemption. */
   void preempts(PodInfo pod, String node) {
-    check(plan == null || plan.allowsPreemption(pod.pod(), node), "preemption", "pod " + pod.key() + " preempts on node " + node);
+    check(plan == null || !PodStates.isServedBy(world, pod.pod(), Opsche.NAME) || plan.allowsPreemption(pod.pod(), node),
+        "preemption", "pod " + pod.key() + " preempts on node " + node);
   }
 
   @Override
   public void placed(World here, PodInfo pod, String node, KnownCluster known) {
-    if (known.equals(own) && !Workloads.isProtected(pod.pod())) {
+    if (known.equals(own) && isRestricted(pod.pod())) {
       check(!isBlocked(), "I2", "pod " + pod.key() + " is placed in blocking mode");
       if (plan != null) {
         count.accept(plan.touches(node) ? "pods placed by a plan" : "pods placed beside a plan");

@@ -87,6 +87,16 @@ public record PodSpec(String name, String app, Size size, Rules rules, Life life
     return new PodSpec(name, app, size, rules, life, other);
   }
 
+  /** Returns a copy with another name. */
+  PodSpec named(String other) {
+    return new PodSpec(other, app, size, rules, life, traits);
+  }
+
+  /** Returns a copy without the traits of a type. */
+  PodSpec minus(Class<? extends PodTrait> type) {
+    return with(traits.stream().filter(trait -> !type.isInstance(trait)).toList());
+  }
+
   /** The same with one more trait. */
   public PodSpec plus(PodTrait trait) {
     List<PodTrait> more = new ArrayList<>(traits);

@@ -1,11 +1,15 @@
 package io.berth.conformance.histories;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Set;
 
 /** How far a pod has come. */
 public final class PodStates {
+  static final int SYSTEM_CRITICAL = 2_000_000_000;
+
   private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
 
   private PodStates() {}
@@ -28,5 +32,20 @@ public final class PodStates {
         && pod.getSpec().getSchedulingGates().isEmpty()
         && pod.getMetadata().getDeletionTimestamp() == null
         && !isEnded(pod);
+  }
+
+  /** Returns whether the pod's profile has the plugin. */
+  static boolean isServedBy(World world, Pod pod, String plugin) {
+    return world.profiles().stream()
+        .filter(profile -> profile.schedulerName().equals(pod.getSpec().getSchedulerName()))
+        .anyMatch(profile -> profile.plugins().stream().anyMatch(enabled -> enabled.name().equals(plugin)));
+  }
+
+  static int priority(Pod pod) {
+    return requireNonNullElse(pod.getSpec().getPriority(), 0);
+  }
+
+  static boolean isSystemCritical(Pod pod) {
+    return priority(pod) >= SYSTEM_CRITICAL;
   }
 }

@@ -1,5 +1,6 @@
 package io.berth.conformance.histories;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.util.List;
 
@@ -7,6 +8,9 @@ import java.util.List;
 public interface PodTrait {
   /** Writes it into the pod, which has everything else already. */
   void applyTo(PodBuilder pod);
+
+  /** Creates the objects that the pod refers to, just before the pod. */
+  default void prepare(RunningHistory history, Pod pod) {}
 
   /** Plainer traits, each strictly plainer; none at all is tried without being asked. */
   default List<PodTrait> simpler() {

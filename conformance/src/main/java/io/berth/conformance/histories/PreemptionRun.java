@@ -1,7 +1,7 @@
 package io.berth.conformance.histories;
 
 import io.berth.dynamicresources.DynamicResources;
-import io.berth.framework.FeatureGates;
+import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
@@ -14,7 +14,6 @@ import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
-import io.berth.simulator.RecordedEvent;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
@@ -24,18 +23,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold of every preemption: the preemptor fits on each candidate node without the victims, which all have lower priorities; nobody
- * is evicted whom no decision named; a preemptor does not choose again while the victims of its last choice are going, unless its node
+ * What must hold of every preemption: the preemptor fits on each candidate node without the victims, which all have lower priorities;
+ * a preemptor does not choose again while the victims of its last choice are going, unless its node
  * cannot take it in any case; and in the end no pod waits that could preempt somebody.
  */
 final class PreemptionRun implements ThemeRun, WorldObserver {
   private NaiveFit fit = new NaiveFit(List.of());
   private List<ThemeRun> others = List.of();
   private final Map<String, Candidate> chosen = new HashMap<>();
-  private final Set<String> named = new HashSet<>();
   private final Map<String, Long> triedAt = new HashMap<>();
   /** When a pod became one that can be preempted, or that gives back more when it is: placed, or given a claim. */
   private final Map<String, Long> placedAt = new HashMap<>();
@@ -63,13 +62,28 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   @Override
   public void meet(List<ThemeRun> themes) {
     others = themes;
-    fit = new NaiveFit(themes);
+    fit = new NaiveFit(Stream.concat(Stream.of(this), themes.stream()).toList());
   }
 
-  /** Devices are taken from victims, too, where a history has any. */
   @Override
-  public FeatureGates gates(FeatureGates gates) {
-    return gates.with(FeatureGates.DRA_PREEMPTION, true);
+  public boolean evicts() {
+    return true;
+  }
+
+  @Override
+  public @Nullable String refusal(World here, Room room, PodInfo winner, PodInfo victim) {
+    return PreemptionTheme.Exempt.isOn(victim.pod()) ? "the embedder's rule exempts it" : null;
+  }
+
+  @Override
+  public @Nullable String objection(Question question) {
+    return protectsVictim(question) ? "a victim is exempt" : null;
+  }
+
+  @Override
+  public boolean protectsVictim(Question question) {
+    return !question.gone().isEmpty() && question.seen().all(ResourceKind.PODS).stream()
+        .anyMatch(pod -> question.gone().contains(pod.getMetadata().getUid()) && PreemptionTheme.Exempt.isOn(pod));
   }
 
   @Override
@@ -79,9 +93,9 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
 
   @Override
   public void enable(Profile.Builder profile) {
-    var plugin =
-        DefaultPreemption.factory(new DefaultPreemptionArgs(10, 2), PreemptionRules.UPSTREAM, this::considered);
-    profile.replace(DefaultPreemption.NAME, plugin);
+    PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) ->
+        PreemptionTheme.Exempt.isOn(victim.pod()) ? PreemptionEligibility.notEligible("pods are exempt") : PreemptionEligibility.ELIGIBLE);
+    profile.replace(DefaultPreemption.NAME, DefaultPreemption.factory(new DefaultPreemptionArgs(10, 2), rules, this::considered));
   }
 
   @Override
@@ -130,7 +144,6 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     if (!preemptor.resizeDeferred()) { // nothing is nominated or held for a resize
       others.forEach(theme -> theme.preempts(here, preemptor, choice.node(), choice.victims()));
     }
-    choice.victims().forEach(victim -> named.add(victim.uid()));
   }
 
   private void check(World here, KnownCluster known, PodInfo preemptor, Candidate candidate) {
@@ -139,7 +152,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
       here.violated("preemption", what + ", and never preempts");
     }
     for (PodInfo victim : candidate.victims()) {
-      if (victim.priority() >= preemptor.priority() || !victim.nodeName().equals(candidate.node())) {
+      if (victim.priority() >= preemptor.priority() || !(victim.nodeName().equals(candidate.node()) || leavesWithItsGroup(victim, candidate))) {
         here.violated("preemption", what + ", but " + victim + " has priority " + victim.priority());
       }
     }
@@ -152,6 +165,11 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     if (objection != null) {
       here.violated("preemption", what + ", and does not fit there without them: " + objection);
     }
+  }
+
+  private static boolean leavesWithItsGroup(PodInfo victim, Candidate candidate) {
+    return candidate.victims().stream()
+        .anyMatch(other -> other.nodeName().equals(candidate.node()) && NaiveReclaim.job(other.pod()).equals(NaiveReclaim.job(victim.pod())));
   }
 
   /** Each victim is needed: with it, and without the others, the preemptor would not fit. Those that are going anyway are not asked about. */
@@ -201,11 +219,6 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
 
   @Override
   public void atRest(World here) {
-    for (RecordedEvent event : here.cluster().events()) {
-      if (event.reason().equals("Preempted") && !named.contains(event.regardingUid())) {
-        here.violated("preemption", "pod " + event.regarding() + " was evicted for " + event.related() + ", and no decision named it");
-      }
-    }
     for (Pod pod : here.cluster().list(ResourceKind.PODS)) {
       Integer priority = pod.getSpec().getPriority();
       if (waits(here, pod) && priority != null && !mayNotHear(here, pod)) {

@@ -6,6 +6,7 @@ import io.berth.conformance.histories.dra.SnatchDevice;
 import io.berth.conformance.histories.dra.WantsDevice;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ final class PreemptionTheme implements Theme {
     private final RandomGenerator random;
     private boolean devices;
     private boolean scarce;
+    private boolean contended;
     private @Nullable Crowd crowd;
 
     Draft(RandomGenerator random) {
@@ -63,7 +65,8 @@ final class PreemptionTheme implements Theme {
     @Override
     public void meet(List<Theme> others) {
       devices = others.stream().anyMatch(DraTheme.class::isInstance);
-      int draw = devices ? random.nextInt(100) : 100;
+      contended = others.stream().anyMatch(Theme::isContended);
+      int draw = devices && !contended ? random.nextInt(100) : 100;
       scarce = draw < 80;
       crowd = draw < 25 ? new Crowd(random) : null;
     }
@@ -116,12 +119,15 @@ final class PreemptionTheme implements Theme {
                   new PodSpec.Life(
                       life.namespace(), random.nextInt(PRIORITIES) * 10, life.gated(), life.scheduler(),
                       life.graceSeconds(), life.runSeconds(), life.held()));
+      if (contended && random.nextInt(100) < 8) {
+        return own.plus(new Exempt());
+      }
       return random.nextInt(100) < 10 ? own.plus(new NeverPreempts()) : own;
     }
 
     @Override
     public int share() {
-      return SHARE;
+      return contended ? 3 : SHARE;
     }
 
     @Override
@@ -147,6 +153,20 @@ final class PreemptionTheme implements Theme {
     @Override
     public List<ResourceKind<?>> kinds() {
       return List.of(ResourceKind.POD_DISRUPTION_BUDGETS);
+    }
+  }
+
+  /** An annotation for which the embedder's rule refuses to evict the pod. */
+  record Exempt() implements PodTrait {
+    private static final String ANNOTATION = "histories/exempt";
+
+    static boolean isOn(Pod pod) {
+      return pod.getMetadata().getAnnotations().containsKey(ANNOTATION);
+    }
+
+    @Override
+    public void applyTo(PodBuilder pod) {
+      pod.editMetadata().addToAnnotations(ANNOTATION, "true").endMetadata();
     }
   }
 

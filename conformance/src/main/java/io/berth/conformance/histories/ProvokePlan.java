@@ -42,7 +42,7 @@ record ProvokePlan(List<Action> faults, PodSpec pod, int excessMilliCpu, PlanSta
     World world = history.world();
     OpscheRun run = history.theme(OpscheRun.class);
     remove(history, pod.name());
-    history.cluster().create(PodBeans.build(pod.with(new PodSpec.Size(mostFreeMilliCpu(world) + excessMilliCpu, 0, 0, 0))));
+    history.create(pod.with(new PodSpec.Size(mostFreeMilliCpu(world) + excessMilliCpu, 0, 0, 0)), null);
     Instant limit = world.time().now().plus(PATIENCE);
     while (run.state() != state) {
       if (!world.step(limit)) {
@@ -51,6 +51,9 @@ record ProvokePlan(List<Action> faults, PodSpec pod, int excessMilliCpu, PlanSta
     }
     world.steps(events);
     world.story().tell("mishap: " + mishap);
+    if (mishap != Mishap.NONE) {
+      history.theme(EvictionChecks.class).before(mishap == Mishap.KUBELETS_STOP ? new Action.StopKubelets() : this);
+    }
     disturb(history, run.solver().lastPlan());
   }
 

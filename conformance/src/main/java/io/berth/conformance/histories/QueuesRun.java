@@ -3,7 +3,7 @@ package io.berth.conformance.histories;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Profile;
-import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.preemption.DefaultPreemption;
@@ -20,38 +20,55 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The checks of histories with queues. Through {@link #objection}, no placement exceeds a bound, no pod is rejected that fits, and no
  * victim is protected. At rest, no pod with room in its queue is held, and the status of each queue shows its usage.
  *
- * <p>Without other themes, seven of eight histories also enable fair share, and two of those preemption within queues.
+ * <p>Seven of eight histories also enable fair share, and two of those preemption within queues.
  */
 final class QueuesRun implements ThemeRun, WorldObserver {
-  private final NaiveFit reader = new NaiveFit(List.of());
+  private final NaiveFit fit = new NaiveFit(List.of());
+  private @Nullable QueueReader reader;
+  private @Nullable LimitChecks limits;
   private @Nullable World world;
   private final Map<String, Long> counts = new HashMap<>();
+  private final Set<String> winners = new HashSet<>();
   private @Nullable ReclaimChecks reclaims;
+  private List<ThemeRun> others = List.of();
   private boolean fairShare;
   private boolean preempts;
 
   @Override
-  public void meet(List<ThemeRun> others) {
-    fairShare = others.isEmpty();
+  public void meet(List<ThemeRun> themes) {
+    others = themes;
   }
 
   @Override
   public void configure(long seed) {
-    fairShare &= seed % 8 != 0;
+    fairShare = seed % 8 != 0;
     preempts = fairShare && seed % 4 == 3;
+  }
+
+  @Override
+  public boolean evicts() {
+    return true;
   }
 
   @Override
   public boolean checks(String plugin) {
     return preempts && plugin.equals(DefaultPreemption.NAME);
+  }
+
+  @Override
+  public boolean needsControllers() {
+    return fairShare;
   }
 
   @Override
@@ -62,6 +79,12 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   @Override
   public void before(Action action) {
     requireNonNull(reclaims).before(action);
+    requireNonNull(limits).before(action);
+  }
+
+  @Override
+  public boolean admits(Pod old, Pod resized) {
+    return requireNonNull(limits).admits(old, resized);
   }
 
   /** Preemption need not come to rest, as upstream: the replacement of a victim can take the room of an anti-affine preemptor. */
@@ -92,38 +115,87 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   public void begin(World begun) {
     world = begun;
     begun.observe(this);
-    reclaims = new ReclaimChecks(begun, reader, counts);
+    reader = new QueueReader(begun, fit);
+    limits = new LimitChecks(begun, reader, EvictionChecks.among(others));
+    begun.observe(limits);
+    reclaims = new ReclaimChecks(begun, fit, reader, others, counts);
     if (fairShare) {
       begun.observe(reclaims);
-      begun.cluster().watch(ResourceKind.PODS, new Workloads(begun));
     }
   }
 
   @Override
   public @Nullable String objection(Question question) {
-    if (question.surely() && isRoomReserved(question.pod())) {
-      return "room may be reserved for a reclaim";
+    if (!isChecked(question.pod())) {
+      return null;
     }
     NaiveQueues queues = queuesOf(question);
-    return queues.mayEvict(question.pod(), question.gone()) ? queues.objection(question.pod()) : "a victim is protected by its queue";
+    if (question.surely() && queues.isChargeUncertain(question.pod())) {
+      return "devices may count for more before they are allocated";
+    }
+    return protects(queues, question) ? "a victim is protected by its queue" : queues.objection(question.pod());
   }
 
   @Override
   public boolean protectsVictim(Question question) {
-    return !queuesOf(question).mayEvict(question.pod(), question.gone());
+    return isChecked(question.pod()) && protects(queuesOf(question), question);
+  }
+
+  /** No preemptor is sure of a victim whose fate depends on its group, its age or an earlier reclaim. */
+  private boolean protects(NaiveQueues queues, Question question) {
+    return queues.placed(question.gone()).stream().anyMatch(victim -> !queues.mayPreempt(question.pod(), victim)
+        || (question.surely() && (queues.minMember(victim) > 1 || (fairShare && !isFairGame(queues, victim)))));
+  }
+
+  private boolean isFairGame(NaiveQueues queues, Pod victim) {
+    return queues.preemptMinRuntime(victim).isZero() && !winners.contains(victim.getMetadata().getUid());
+  }
+
+  @Override
+  public @Nullable String lack(Question question) {
+    List<PodInfo> reserved = Stream.concat(question.seen().chosen().stream(), question.beside().stream()).toList();
+    var queues = new NaiveQueues(question.seen(), reserved, requireNonNull(reader));
+    queues.remove(question.gone());
+    return isChecked(question.pod()) ? queues.objection(question.pod()) : null;
+  }
+
+  @Override
+  public void roomRequested(World here, Room room) {
+    if (room.cause() == EvictionCause.RECLAIM) {
+      room.winners().forEach(winner -> winners.add(winner.uid()));
+    }
+  }
+
+  @Override
+  public @Nullable String refusal(World here, Room room, PodInfo winner, PodInfo victim) {
+    if (!isChecked(winner.pod())) {
+      return null;
+    }
+    KnownCluster known = requireNonNull(here.known());
+    var queues = new NaiveQueues(Seen.by(known), List.copyOf(known.chosen()), requireNonNull(reader));
+    if (queues.minMember(victim.pod()) > 1) {
+      counts.merge("victims in gangs", 1L, Long::sum);
+    }
+    return new NaiveVictims(queues, room, fairShare, here.time().now(), EvictionChecks.among(others)::wasVictim)
+        .refusal(winner.pod(), victim);
+  }
+
+  private boolean isChecked(Pod pod) {
+    return PodStates.isServedBy(requireNonNull(world), pod, QueueCapacity.NAME);
   }
 
   private NaiveQueues queuesOf(Question question) {
     List<PodInfo> reserved = new ArrayList<>(question.seen().chosen());
     KnownCluster known = world == null ? null : world.known();
-    if (known != null && question.surely() && question.seen().isSchedulers()) {
-      reserved.addAll(known.leaving()); // the scheduler may still count them
+    if (known != null && question.surely()) {
+      reserved.addAll(requireNonNull(world).nominations()); // their room in the queue may be held
+      reserved.addAll(question.seen().isSchedulers() ? known.leaving() : List.of()); // the scheduler may still count them
     }
-    return new NaiveQueues(question.seen(), reserved, reader);
+    return new NaiveQueues(question.seen(), reserved, requireNonNull(reader));
   }
 
-  private boolean isRoomReserved(Pod pod) {
-    return requireNonNull(reclaims).reservesForOthers(pod);
+  private boolean isRoomHeld(Pod pod) {
+    return EvictionChecks.among(others).held().stream().anyMatch(promise -> !promise.room.isFor(pod.getMetadata().getUid()));
   }
 
   /** Fair share retries a pod whenever its answer from reclaim changes. */
@@ -134,9 +206,10 @@ final class QueuesRun implements ThemeRun, WorldObserver {
 
   @Override
   public void atRest(World here) {
-    var queues = new NaiveQueues(Seen.in(here), List.of(), reader);
+    var queues = new NaiveQueues(Seen.in(here), List.of(), requireNonNull(reader));
     for (PendingPod pod : requireNonNull(here.scheduler()).queue().pods()) {
-      if (QueueCapacity.NAME.equals(pod.gatedBy()) && !isRoomReserved(pod.pod().pod()) && queues.objection(pod.pod().pod()) == null) {
+      Pod bean = pod.pod().pod();
+      if (QueueCapacity.NAME.equals(pod.gatedBy()) && !isRoomHeld(bean) && !queues.isChargeUncertain(bean) && queues.objection(bean) == null) {
         here.violated("held in vain", "pod " + pod.key() + " has room in its queue, but is held");
       }
     }

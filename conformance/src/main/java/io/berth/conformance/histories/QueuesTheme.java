@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,8 @@ record QueuesTheme() implements Theme {
     private boolean contended;
     /** True if memory and GPUs also get quotas and weights, and GPUs get limits. */
     private boolean boundsAll;
+    /** True if another theme shapes the pods and replicates them. */
+    private boolean templates;
     private int pods;
 
     Draft(RandomGenerator random) {
@@ -49,10 +52,11 @@ record QueuesTheme() implements Theme {
 
     @Override
     public void meet(List<Theme> others) {
-      if (others.isEmpty()) {
+      templates = others.stream().anyMatch(Theme::isContended);
+      if (others.isEmpty() || templates) {
         int draw = random.nextInt(100);
-        contended = draw < 75;
-        boundsAll = draw % 3 == 0;
+        contended = templates || draw < 75;
+        boundsAll = draw % (templates ? 2 : 3) == 0;
       }
     }
 
@@ -72,6 +76,13 @@ record QueuesTheme() implements Theme {
 
     @Override
     public PodSpec pod(PodSpec pod) {
+      if (templates) {
+        boolean early = pods++ < 3 && chance(80);
+        if (chance(45)) {
+          return pod.plus(new Labelled(early ? "a" : pick(LEAVES), !early && chance(20), chance(50)));
+        }
+        return chance(85) ? pod.plus(new InGroup(pick(early ? List.of("g0", "g3") : GROUPS))) : pod;
+      }
       if (contended && chance(90)) {
         PodSpec.Life life = pod.life();
         return pod.with(chance(85) ? PodSpec.Rules.NONE : pod.rules())
@@ -86,12 +97,12 @@ record QueuesTheme() implements Theme {
 
     @Override
     public int share() {
-      return 15;
+      return templates ? 5 : 15;
     }
 
     @Override
     public Action next(Names there) {
-      if (contended && chance(20)) {
+      if (contended && !templates && chance(20)) {
         return new Action.Rest();
       }
       int draw = random.nextInt(100);
@@ -120,7 +131,7 @@ record QueuesTheme() implements Theme {
       String minRuntime = chance(20) ? random.nextInt(10) + "s" : null;
       List<Share> shares = new ArrayList<>();
       shares.add(contended
-          ? new Share("cpu", bound(name.equals("mid") ? 40 : 10, 750), bound(95, 250 * scale), cpuWeight)
+          ? new Share("cpu", bound(name.equals("mid") ? 40 : 10, 750, templates ? 3 : 0), bound(95, 250 * scale), cpuWeight)
           : new Share("cpu", bound(55, 500 * scale), bound(45, 250 * scale), cpuWeight));
       int memoryLimit = contended ? bound(5, 1200) : bound(20, 600 * scale);
       if (boundsAll) {
@@ -134,7 +145,12 @@ record QueuesTheme() implements Theme {
     }
 
     private int bound(int percent, int step) {
-      return chance(percent) ? random.nextInt(12) * step : -1;
+      return bound(percent, step, 0);
+    }
+
+    /** A higher minimum of steps goes with a higher chance of a bound, so that more queues are full and fewer are closed. */
+    private int bound(int percent, int step, int fewestSteps) {
+      return chance(percent + 8 * fewestSteps) ? random.nextInt(fewestSteps, 12) * step : -1;
     }
 
     private SetGroup group(String namespace, String name, Names there) {
@@ -156,6 +172,21 @@ record QueuesTheme() implements Theme {
     @Override
     public void applyTo(PodBuilder pod) {
       pod.editMetadata().addToAnnotations(KaiPodGroup.ANNOTATION, group).endMetadata();
+    }
+  }
+
+  /** A queue by labels alone, on the pod or on its top owner. An owner that does not exist has no labels. */
+  record Labelled(String queue, boolean nonPreemptible, boolean onOwner) implements PodTrait {
+    @Override
+    public void applyTo(PodBuilder pod) {
+      Map<String, String> labels = new TreeMap<>(Map.of(QueueReader.QUEUE, queue));
+      if (nonPreemptible) {
+        labels.put(QueueReader.PREEMPTIBILITY, "non-preemptible");
+      }
+      labels.forEach((key, value) -> {
+        var meta = pod.editMetadata();
+        (onOwner ? meta.addToAnnotations(OwnerExists.LABEL + key, value) : meta.addToLabels(key, value)).endMetadata();
+      });
     }
   }
 

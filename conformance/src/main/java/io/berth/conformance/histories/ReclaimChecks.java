@@ -3,6 +3,7 @@ package io.berth.conformance.histories;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
@@ -35,6 +36,9 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
 
   private final World world;
   private final NaiveFit fit;
+  private final QueueReader reader;
+  private final NaiveFit themed;
+  private final EvictionChecks evictions;
   private final Map<String, Long> counts;
   private final RestOfReclaims rest;
   private final Map<String, Reclaim> open = new LinkedHashMap<>();
@@ -48,9 +52,12 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   private Instant divided = Instant.MIN;
   private Instant calmFrom = Instant.MAX;
 
-  ReclaimChecks(World world, NaiveFit fit, Map<String, Long> counts) {
+  ReclaimChecks(World world, NaiveFit fit, QueueReader reader, List<ThemeRun> others, Map<String, Long> counts) {
     this.world = world;
     this.fit = fit;
+    this.reader = reader;
+    this.themed = new NaiveFit(others);
+    this.evictions = EvictionChecks.among(others);
     this.counts = counts;
     this.rest = new RestOfReclaims(world);
     world.observe(rest);
@@ -60,10 +67,6 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     undisturbed.clear();
     calmFrom = action instanceof Action.Rest ? world.time().now() : Instant.MAX;
     rest.changed();
-  }
-
-  boolean reservesForOthers(Pod pod) {
-    return open.keySet().stream().anyMatch(uid -> !uid.equals(pod.getMetadata().getUid()));
   }
 
   @Override
@@ -112,14 +115,15 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   }
 
   private boolean isCertain(KnownCluster known) {
-    return !known.isAhead() && known.leaving().isEmpty() && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
+    boolean alone = evictions.held().stream().allMatch(promise -> promise.room.cause() == EvictionCause.RECLAIM);
+    return alone && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty() && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
         ? !Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(30).isAfter(world.time().now())
-        : doubtful.contains(pod.getMetadata().getUid()));
+        : doubtful.contains(pod.getMetadata().getUid()) || (evictions.wasVictim(pod) && !named.contains(pod.getMetadata().getUid())));
   }
 
   private void checkRules(KnownCluster known, Reclaim reclaim, List<Pod> victims) {
     List<Pod> running = staying(known, Set.of());
-    var naive = new NaiveShares(Seen.by(known), fit, staying(known, open.keySet()));
+    var naive = new NaiveShares(Seen.by(known), reader, staying(known, open.keySet()));
     Pod asker = reclaim.pod().pod();
     checkShares(naive);
     require(naive.mayAsk(asker), "reclaim", reclaim + ", but may not ask");
@@ -137,7 +141,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
 
   private boolean isLeaving(Pod pod) {
     String uid = pod.getMetadata().getUid();
-    return pod.isMarkedForDeletion() || doubtful.contains(uid)
+    return pod.isMarkedForDeletion() || doubtful.contains(uid) || evictions.held().stream().anyMatch(promise -> promise.room.evicts(uid))
         || open.values().stream().flatMap(reclaim -> reclaim.victims().stream()).anyMatch(victim -> victim.pod().uid().equals(uid));
   }
 
@@ -148,7 +152,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     for (Pod pod : known.pods()) {
       seen = isLeaving(pod) ? seen.without(pod.getMetadata().getUid()) : seen;
     }
-    return node != null && asker != null && seen.with(reclaim.node(), newcomers).objectionOfNode(fit.read(asker), fit.read(node)) == null;
+    return node != null && asker != null
+        && seen.with(reclaim.node(), newcomers).objectionOfNode(themed.asking(Seen.by(known), fit.read(asker), node), fit.read(node)) == null;
   }
 
   @Override
@@ -162,8 +167,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
       }
       boolean takesNode = node.equals(reclaim.node())
           && fitsAfterwards(known, reclaim, List.of()) && !fitsAfterwards(known, reclaim, List.of(fit.read(pod.pod())));
-      boolean takesQueue = !new NaiveShares(Seen.by(known), fit, staying(known, Set.of(pod.uid()))).isWithinLimits(asker, List.of())
-          && new NaiveShares(Seen.by(known), fit, staying(known, Set.of())).isWithinLimits(asker, List.of());
+      boolean takesQueue = !new NaiveShares(Seen.by(known), reader, staying(known, Set.of(pod.uid()))).isWithinLimits(asker, List.of())
+          && new NaiveShares(Seen.by(known), reader, staying(known, Set.of())).isWithinLimits(asker, List.of());
       require(!takesNode && !takesQueue, "room taken", reclaim + ", but pod " + pod.key() + " takes it");
     }
   }
@@ -188,14 +193,18 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
       require(!calm || !hasReclaimOlderThan(LONGEST_RECLAIM), "rest", "a reclaim does not end: " + open.values());
       return;
     }
+    if (!new NaiveGpus(Seen.in(here)).areExact() || !evictions.held().isEmpty()) {
+      return;
+    }
     Collection<Pod> pods = Seen.in(here).all(ResourceKind.PODS);
     count("rests compared with all allowed reclaims");
     List<Pod> running = pods.stream().filter(PodStates::hasNode).toList();
-    var naive = new NaiveShares(Seen.in(here), fit, running);
+    var naive = new NaiveShares(Seen.in(here), reader, running);
     checkShares(naive);
     for (Pod pod : pods) {
       long members = running.stream().filter(other -> NaiveReclaim.job(other).equals(NaiveReclaim.job(pod))).count();
-      if (PodStates.waits(here, pod) && members + 1 >= naive.minMember(pod) && naive.mayAsk(pod)) {
+      boolean asks = PodStates.waits(here, pod) && !"Never".equals(pod.getSpec().getPreemptionPolicy());
+      if (asks && members + 1 >= naive.minMember(pod) && naive.mayAsk(pod)) {
         checkWaiting(pod, naive, running);
       }
     }
@@ -222,7 +231,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
           without = without.without(uid);
         }
         return naive.isWithinLimits(pod, taken) && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
-            && fit.objection(NaiveFit.Asked.surely(world, Seen.in(world)), without, fit.read(pod), node) == null;
+            && taken.stream().noneMatch(evictions::isBraked)
+            && themed.objection(new NaiveFit.Asked(world, Seen.in(world), NaiveReclaim.uids(taken), true), without, fit.read(pod), node) == null;
       });
       if (victims != null) {
         world.violated("reclaim missed", "pod " + pod.getMetadata().getName() + " waits, and could reclaim "

@@ -4,8 +4,10 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.scenario.World;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A history that is run: what actions of themes can see and do. */
 public record RunningHistory(World world, List<ThemeRun> themes) {
@@ -32,6 +34,13 @@ public record RunningHistory(World world, List<ThemeRun> themes) {
   /** The object, if there is one; the namespace is empty for kinds without namespaces. */
   public <T extends HasMetadata> Optional<T> find(ResourceKind<T> kind, String namespace, String name) {
     return Optional.ofNullable(cluster().get(kind, namespace, name));
+  }
+
+  /** Creates the pod, after the objects that its traits refer to. */
+  public void create(PodSpec spec, @Nullable String node) {
+    Pod pod = PodBeans.build(spec);
+    spec.traits().forEach(trait -> trait.prepare(this, pod));
+    cluster().create(node == null ? pod : pod.edit().editSpec().withNodeName(node).endSpec().build());
   }
 
   /** The object is there, like that: new or changed. */

@@ -48,7 +48,7 @@ final class SimplerSteps {
     return simpler.stream().map(action).toList();
   }
 
-  private static List<PodSpec> pods(PodSpec pod) {
+  static List<PodSpec> pods(PodSpec pod) {
     List<PodSpec> simpler = new ArrayList<>();
     for (PodSpec.Rules rules : rules(pod.rules())) {
       simpler.add(pod.with(rules));

@@ -17,6 +17,11 @@ public interface Theme {
    */
   ThemeDraft draft(RandomGenerator random);
 
+  /** Returns whether the other themes are to keep their set-up tight and plain and their changes rare, so that pods compete for room. */
+  default boolean isContended() {
+    return false;
+  }
+
   /** What it adds to one run of a history. Runs of several histories may go on at once. */
   ThemeRun run();
 }

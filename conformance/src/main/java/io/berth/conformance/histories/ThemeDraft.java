@@ -2,11 +2,15 @@ package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.ResourceKind;
 import java.util.List;
+import java.util.function.Function;
 
 /** What a theme adds to the making of one history. */
 public interface ThemeDraft {
   /** The other themes of the history. Called first of all. */
   default void meet(List<Theme> others) {}
+
+  /** Called after {@link #meet} with a function that makes a pod of a given name, with the traits of every theme. */
+  default void drawPodsFrom(Function<String, PodSpec> pods) {}
 
   /** How large histories are. Several themes narrow one after the other. */
   default Sizes narrow(Sizes sizes) {

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What a theme adds to one run of a history. All methods are called on the thread that runs the world. */
@@ -20,8 +21,18 @@ public interface ThemeRun {
     return false;
   }
 
-  /** Adds plugins to the profile, which starts as the default one. Called once, before {@link #begin}. */
+  /** Adds plugins to the profile, which starts as the default one. Called once for each profile, before {@link #begin}. */
   default void enable(Profile.Builder profile) {}
+
+  /** Returns profiles to run beside the usual one. The function starts a profile of a given name with the plugins of all themes. */
+  default List<Profile.Builder> moreProfiles(Function<String, Profile.Builder> profiles) {
+    return List.of();
+  }
+
+  /** Returns whether the theme needs controllers that replace evicted pods. */
+  default boolean needsControllers() {
+    return false;
+  }
 
   /** Called with the history's seed before the profile is made, for a theme whose histories differ in their configuration. */
   default void configure(long seed) {}
@@ -84,6 +95,42 @@ public interface ThemeRun {
 
   /** Returns whether the theme forbids one of the question's evictions. This is all that a theme is asked about a resize. */
   default boolean protectsVictim(Question question) {
+    return false;
+  }
+
+  /** Returns whether the theme's admission webhook allows a resize. Only a theme's own actions ask; other resizes bypass it. */
+  default boolean admits(Pod old, Pod resized) {
+    return true;
+  }
+
+  /** Returns whether the theme's plugins evict pods, so that the rules of all evictions are checked too. */
+  default boolean evicts() {
+    return false;
+  }
+
+  /** Called when the scheduler starts to evict for a request and to hold its room. */
+  default void roomRequested(World world, Room room) {}
+
+  /** Returns why the theme's rules forbid evicting the victim for the winner, or {@code null}. A moved pod is its own winner. */
+  default @Nullable String refusal(World world, Room room, PodInfo winner, PodInfo victim) {
+    return null;
+  }
+
+  /**
+   * Returns what a winner would lack once the question's pods are gone, whether or not they may be evicted; or {@code null}. The pods
+   * beside it are the other winners, on any node.
+   */
+  default @Nullable String lack(Question question) {
+    return null;
+  }
+
+  /** Returns whether a fault that the theme has set up earlier may keep the winner from its room. */
+  default boolean mayFail(World world, PodInfo winner) {
+    return false;
+  }
+
+  /** Returns whether the winner needs something of the theme's that the scheduler is documented not to hold. */
+  default boolean mayLoseHold(World world, PodInfo winner) {
     return false;
   }
 

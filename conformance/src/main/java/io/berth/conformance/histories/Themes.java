@@ -4,7 +4,9 @@ import io.berth.conformance.histories.dra.DraTheme;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** The themes that {@code --with} can name. */
@@ -14,26 +16,30 @@ final class Themes {
   static {
     ALL.put(OpscheTheme.NAME, OpscheTheme::new);
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
+    ALL.put(ProfilesTheme.NAME, ProfilesTheme::new);
     ALL.put(QueuesTheme.NAME, QueuesTheme::new);
+    ALL.put(WorkloadsTheme.NAME, WorkloadsTheme::new);
   }
 
   private Themes() {}
 
-  /** The themes, separated by commas, in their alphabetical order, each once. */
+  /** The themes, separated by commas, in their alphabetical order, each once. {@code all} has one of the two themes about devices. */
   static List<Theme> named(String names) {
+    Set<String> chosen = new TreeSet<>(List.of(names.split(",")));
+    if (chosen.remove("all")) {
+      String other = chosen.contains("dra-alpha") ? "dra" : "dra-alpha";
+      ALL.keySet().stream().filter(name -> !name.equals(other)).forEach(chosen::add);
+    }
     List<Theme> themes = new ArrayList<>();
-    for (String name : List.of(names.split(",")).stream().distinct().sorted().toList()) {
+    for (String name : chosen) {
       Supplier<Theme> theme = ALL.get(name);
       if (theme == null) {
-        throw new IllegalArgumentException("--with knows " + (ALL.isEmpty() ? "nothing" : String.join(", ", ALL.keySet())) + ", not " + name);
+        throw new IllegalArgumentException("--with knows all, " + String.join(", ", ALL.keySet()) + ", not " + name);
       }
       themes.add(theme.get());
     }
     if (themes.stream().filter(DraTheme.class::isInstance).count() > 1) {
       throw new IllegalArgumentException("dra-alpha is dra, and more: only one of them");
-    }
-    if (themes.size() > 1 && themes.contains(new OpscheTheme())) {
-      throw new IllegalArgumentException("opsche cannot be combined with other themes; it enables preemption by itself");
     }
     return themes;
   }

@@ -46,7 +46,7 @@ final class Workloads implements EventSink<Pod> {
 
   /** Returns whether plans must leave the pod alone. */
   static boolean isProtected(Pod pod) {
-    return ownerKind(pod).equals("DaemonSet");
+    return ownerKind(pod).equals("DaemonSet") || PodStates.isSystemCritical(pod);
   }
 
   /** Returns a key that is equal for pods that can stand in for each other in a plan. */
@@ -56,7 +56,12 @@ final class Workloads implements EventSink<Pod> {
       return meta.getUid();
     }
     String workload = ownerKind(pod) + "/" + meta.getNamespace() + "/" + meta.getOwnerReferences().get(0).getName();
-    return keepsName(pod) ? workload + "/" + meta.getName() : workload;
+    return keepsName(pod) ? workload + "/" + meta.getName().replace(" (replacement)", "") : workload;
+  }
+
+  /** Returns the time that the pod's controller takes to create a replacement. */
+  static Duration delay(Pod pod) {
+    return Duration.ofMillis(Long.parseLong(pod.getMetadata().getAnnotations().getOrDefault(DELAY, "0")));
   }
 
   private static boolean keepsName(Pod pod) {
@@ -104,7 +109,7 @@ final class Workloads implements EventSink<Pod> {
       return;
     }
     String name = keepsName(pod) ? pod.getMetadata().getName() : "r" + replacements++;
-    world.time().schedule(Duration.ofMillis(Long.parseLong(template.getMetadata().getAnnotations().getOrDefault(DELAY, "0"))), () -> {
+    world.time().schedule(delay(template), () -> {
       Pod replacement = replica(template, name);
       if (world.cluster().get(replacement) == null) {
         world.story().tell("pod " + name + " replaces " + pod.getMetadata().getName());

@@ -1,7 +1,6 @@
 package io.berth.conformance.histories;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.berth.opsche.enforce.PlanState;
 import java.util.Set;
@@ -32,10 +31,5 @@ final class OpscheHistoriesPropertyTest {
   void theSameSeedGivesTheSameHistory() {
     HistoryRun.Result first = run(3);
     assertThat(run(3)).isEqualTo(first);
-  }
-
-  @Test
-  void otherThemesAreRefused() {
-    assertThatIllegalArgumentException().isThrownBy(() -> Themes.named("dra,opsche")).withMessageContaining("cannot be combined");
   }
 }

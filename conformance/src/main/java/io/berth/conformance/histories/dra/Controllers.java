@@ -1,5 +1,6 @@
 package io.berth.conformance.histories.dra;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.scenario.Component;
 import io.berth.scenario.World;
 import io.berth.simulator.DeviceDriverOptions.BindingReply;
@@ -8,6 +9,7 @@ import io.berth.simulator.controllers.OwnerGarbageCollector;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,7 @@ final class Controllers {
             world.time(),
             world.time().executor(),
             Duration.ZERO,
-            OwnerGarbageCollector.WORKLOADS_AND_CLAIMS)
+            List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS))
         .start();
     start(Duration.ZERO);
     drivers = drivers();
@@ -53,6 +55,10 @@ final class Controllers {
           case 'x' -> Optional.empty();
           default -> Optional.of(new BindingReply(SOON, true));
         };
+  }
+
+  boolean getsReadySoon(String device) {
+    return kind || "lfx".indexOf(device.charAt(0)) < 0;
   }
 
   void start(Duration delay) {

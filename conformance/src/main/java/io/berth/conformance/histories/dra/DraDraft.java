@@ -4,6 +4,7 @@ import io.berth.conformance.histories.Action;
 import io.berth.conformance.histories.BreakRequest;
 import io.berth.conformance.histories.PodSpec;
 import io.berth.conformance.histories.RandomFaults;
+import io.berth.conformance.histories.Theme;
 import io.berth.conformance.histories.ThemeDraft;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.WriteInterceptor.Verb;
@@ -20,8 +21,10 @@ final class DraDraft implements ThemeDraft {
   private final RandomGenerator random;
   private final ClaimDraft claims;
   private final PoolDraft pools;
-  private final boolean network;
+  private boolean network;
   private final boolean standsForGpus;
+  private boolean contended;
+  private boolean everyForm;
 
   DraDraft(RandomGenerator random, boolean alpha) {
     this.random = random;
@@ -32,13 +35,19 @@ final class DraDraft implements ThemeDraft {
   }
 
   @Override
+  public void meet(List<Theme> others) {
+    contended = others.stream().anyMatch(Theme::isContended);
+    network &= !contended || chance(25);
+  }
+
+  @Override
   public Sizes narrow(Sizes sizes) {
     return new Sizes(Math.min(sizes.nodes(), 5), Math.min(sizes.fewestPods(), 4), Math.min(sizes.mostPods(), 14));
   }
 
   @Override
   public int share() {
-    return 32;
+    return contended ? 5 : 32;
   }
 
   @Override
@@ -62,9 +71,14 @@ final class DraDraft implements ThemeDraft {
       actions.add(new DraActions.AddClaim(claims.claim("c" + i)));
     }
     for (String node : there.nodes()) {
-      if (chance(75)) {
+      if (!contended && chance(75)) {
         actions.add(new PoolActions.SetPool(pools.pool(node), Integer.MAX_VALUE));
       }
+    }
+    if (contended) {
+      actions.addAll(ScarceDevices.opening(there.nodes(), random));
+      everyForm = chance(35);
+      actions.addAll(ScarceDevices.gpus(everyForm));
     }
     if (network) {
       actions.add(new PoolActions.SetPool(pools.pool("net0"), Integer.MAX_VALUE));
@@ -95,6 +109,9 @@ final class DraDraft implements ThemeDraft {
 
   @Override
   public PodSpec pod(PodSpec pod) {
+    if (contended && chance(85)) {
+      return chance(40) ? pod.plus(chance(75) ? ScarceDevices.gpuWish(random, everyForm) : ScarceDevices.wish(random)) : pod;
+    }
     boolean gpus = standsForGpus && chance(20);
     if (!gpus && !chance(70)) {
       return pod;

@@ -1,6 +1,7 @@
 package io.berth.conformance.histories.dra;
 
 import io.berth.conformance.histories.PodStates;
+import io.berth.conformance.histories.Room;
 import io.berth.conformance.histories.Seen;
 import io.berth.conformance.histories.ThemeRun;
 import io.berth.dynamicresources.DynamicResources;
@@ -44,6 +45,7 @@ final class DraRun implements ThemeRun {
 
   private final boolean alpha;
   private final Map<String, PoolSpec> unfinished = new TreeMap<>();
+  private final Map<String, Long> counts = new TreeMap<>();
   private final LostSlices lost = new LostSlices();
   private final NominationChecks nominations = new NominationChecks(this);
   private final HeldChecks held = new HeldChecks(this);
@@ -166,7 +168,7 @@ final class DraRun implements ThemeRun {
 
   @Override
   public @Nullable String objection(Question question) {
-    if (question.pod().getSpec().getResourceClaims().isEmpty() && Devices.gpus(question.pod()) == 0) {
+    if (!usesDevices(question.pod())) {
       return null;
     }
     Situation situation = situation(question);
@@ -177,6 +179,45 @@ final class DraRun implements ThemeRun {
       return "devices may have gone, of which nobody hears";
     }
     return situation.answer();
+  }
+
+  @Override
+  public @Nullable String lack(Question question) {
+    var alone = new Question(question.seen(), question.pod(), question.node(), List.of(), question.gone(), false);
+    return usesDevices(question.pod()) ? situation(alone).answer() : null;
+  }
+
+  private static boolean usesDevices(Pod pod) {
+    return !pod.getSpec().getResourceClaims().isEmpty() || Devices.gpus(pod) > 0;
+  }
+
+  /** The claim controller may be stopped, and a driver may never get its device ready. */
+  @Override
+  public boolean mayFail(World here, PodInfo winner) {
+    return usesDevices(winner.pod()) && (!controllers().isRunning() || mayLoseHold(here, winner)
+        || here.cluster().list(ResourceKind.RESOURCE_SLICES).stream().filter(slice -> winner.nodeName().equals(slice.getSpec().getNodeName()))
+            .flatMap(slice -> slice.getSpec().getDevices().stream()).anyMatch(device -> !controllers().getsReadySoon(device.getName())));
+  }
+
+  /** As in KEP-5690, holds leave out extended resources and devices that several nodes reach, and a claim's users decide its fate. */
+  @Override
+  public boolean mayLoseHold(World here, PodInfo winner) {
+    return (Devices.gpus(winner.pod()) > 0 && Devices.ofGpus(here.cluster().list(ResourceKind.DEVICE_CLASSES)) != null)
+        || winner.pod().getSpec().getResourceClaims().stream().anyMatch(claim -> claim.getResourceClaimName() != null)
+        || (usesDevices(winner.pod())
+            && here.cluster().list(ResourceKind.RESOURCE_SLICES).stream().anyMatch(slice -> slice.getSpec().getNodeName() == null));
+  }
+
+  @Override
+  public void roomRequested(World here, Room room) {
+    if (room.winners().stream().anyMatch(winner -> !winner.pod().getSpec().getResourceClaims().isEmpty())) {
+      counts.merge("requests for pods with claims: " + room.cause(), 1L, Long::sum);
+    }
+  }
+
+  @Override
+  public Map<String, Long> counts() {
+    return counts;
   }
 
   /** What is known of the pod's devices on the node. */

@@ -18,6 +18,7 @@ public final class ScarceDevices {
   private static final String ONE = "q1";
   private static final String TWO = "q2";
   private static final String PART = "q3";
+  private static final String GPUS = "whole-gpu";
   private static final int SHARED = 2;
 
   private ScarceDevices() {}
@@ -50,6 +51,26 @@ public final class ScarceDevices {
       actions.add(new PoolActions.SetPool(PoolSpec.ofNode(node, 1000, 0, devices), Integer.MAX_VALUE));
     }
     return actions;
+  }
+
+  /** Returns a class of devices that queues count as GPUs, and its templates and claims, in every form or with exact counts only. */
+  static List<Action> gpus(boolean everyForm) {
+    List<Action> actions = new ArrayList<>(List.of(
+        new DraActions.SetClass(GPUS, Selector.WHOLE, false, false),
+        new DraActions.AddTemplate(new ClaimSpec("t-one", List.of(Ask.of(Wish.of(GPUS, 1))))),
+        new DraActions.AddTemplate(new ClaimSpec("t-two", List.of(Ask.of(Wish.of(GPUS, 2)))))));
+    if (everyForm) {
+      actions.add(new DraActions.AddTemplate(new ClaimSpec("t-all", List.of(Ask.of(Wish.of(GPUS, 0))))));
+      actions.add(new DraActions.AddTemplate(new ClaimSpec("t-first", List.of(Ask.of(Wish.of(GPUS, 2), Wish.of(GPUS, 1))))));
+      actions.add(new DraActions.AddClaim(new ClaimSpec("c-named", List.of(Ask.of(Wish.of(GPUS, 1))))));
+    }
+    return actions;
+  }
+
+  /** Returns the use of one of the templates or claims of {@link #gpus}. */
+  static PodTrait gpuWish(RandomGenerator random, boolean everyForm) {
+    List<String> names = List.of("t-one", "t-one", "t-one", "t-two", "t-all", "t-first", "t-first", "c-named", "c-named");
+    return new UsesClaims(List.of(names.get(random.nextInt(everyForm ? names.size() : 4))));
   }
 
   private static String kind(RandomGenerator random) {

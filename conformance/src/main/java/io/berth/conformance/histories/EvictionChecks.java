@@ -1,0 +1,386 @@
+package io.berth.conformance.histories;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.conformance.histories.Promise.Excuse;
+import io.berth.framework.FeatureGates;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.scenario.KnownCluster;
+import io.berth.scenario.World;
+import io.berth.scenario.WorldObserver;
+import io.berth.scheduler.Scheduler;
+import io.berth.simulator.InMemoryCluster;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules that hold for every eviction, whichever plugin asked for it: its victims may go, its room stays held, its winner runs, and
+ * evictions stop while demand is constant. It joins every history in which a theme evicts, and asks the themes for their own rules.
+ */
+final class EvictionChecks implements ThemeRun, WorldObserver {
+  /** Longer than the longest backoff, grace period and delay of a controller. */
+  private static final Duration QUIET = Duration.ofSeconds(20);
+  private static final Duration CONVERGENCE = Duration.ofMinutes(5);
+  private static final Duration LONGEST_LAG = Duration.ofSeconds(7);
+  private static final int ENDLESS_PREEMPTIONS = 6;
+  private static final int BRAKE_ROUNDS = 3;
+
+  private final NaiveFit reader = new NaiveFit(List.of());
+  private final Map<String, Long> counts = new TreeMap<>();
+  private final List<Promise> promises = new ArrayList<>();
+  private final Set<String> victimNames = new HashSet<>();
+  private final Set<String> victims = new HashSet<>();
+  private final List<String> preemptors = new ArrayList<>();
+  private final List<String> evictedSinceChange = new ArrayList<>();
+  private final Set<String> braked = new HashSet<>();
+  private List<ThemeRun> themes = List.of();
+  private @Nullable World world;
+  private @Nullable HoldChecks holds;
+  private Instant lastEviction = Instant.MIN;
+  /** Until then a watch may lag or a component may be stopped. */
+  private Instant faultyUntil = Instant.MIN;
+  private long requestsHit;
+
+  static EvictionChecks among(List<ThemeRun> themes) {
+    return themes.stream().filter(EvictionChecks.class::isInstance).map(EvictionChecks.class::cast).findFirst().orElseThrow();
+  }
+
+  @Override
+  public void meet(List<ThemeRun> others) {
+    themes = others;
+  }
+
+  /** Devices are taken from victims, too, where a history has any. */
+  @Override
+  public FeatureGates gates(FeatureGates gates) {
+    return gates.with(FeatureGates.DRA_PREEMPTION, true);
+  }
+
+  @Override
+  public void begin(World begun) {
+    world = begun;
+    holds = new HoldChecks(begun, reader, themes, this::count);
+    begun.observe(this);
+  }
+
+  @Override
+  public void schedulerStarted(World here, Scheduler scheduler) {
+    excuseAll(Excuse.RESTART);
+    promises.forEach(promise -> promise.end(here.time().now()));
+    victims.clear();
+    scheduler.room().addListener(new RoomListener() {
+      @Override
+      public void opened(Reservation reservation) {
+        if (scheduler.equals(here.scheduler())) {
+          open(here, new Promise(reservation));
+        }
+      }
+
+      @Override
+      public void ended(Reservation reservation) {
+        if (!reservation.reason().isEmpty()) {
+          here.story().tell("abandoned, because " + reservation.reason() + ": " + reservation.request());
+        }
+        promises.stream().filter(promise -> promise.reservation.equals(reservation)).forEach(promise -> promise.end(here.time().now()));
+      }
+
+      @Override
+      public void brakeApplied(String workload, Instant until) {
+        braked(here, workload);
+      }
+    });
+  }
+
+  /** Returns the requests whose room is held now. */
+  List<Promise> held() {
+    return promises.stream().filter(Promise::isHeld).toList();
+  }
+
+  /** Returns whether a request of this scheduler has named the pod as a victim. */
+  boolean wasVictim(Pod pod) {
+    return victims.contains(pod.getMetadata().getUid());
+  }
+
+  /** The brake needs three rounds. It is excused if demand or the cluster changed, or a fault occurred, since the first of them. */
+  private void braked(World here, String workload) {
+    here.story().tell("the brake protects " + workload);
+    count("brakes after a fault or change");
+    braked.add(workload);
+    if (Collections.frequency(evictedSinceChange, workload) >= BRAKE_ROUNDS) {
+      here.violated("brake", "only the brake stops the evictions of " + workload + ", without a fault or change");
+    }
+  }
+
+  /** Returns whether the brake has protected the pod's workload. */
+  boolean isBraked(Pod pod) {
+    return !braked.isEmpty() && braked.contains(RoomService.workloadOf(PodInfo.of(pod, EffectiveRequests.upstream())));
+  }
+
+  private void open(World here, Promise promise) {
+    Room room = promise.room;
+    here.story().tell(room.toString());
+    List<PodInfo> evicted = room.victims().stream().filter(victim -> !victim.terminating()).toList();
+    evicted.forEach(victim -> checkVictim(here, room, victim));
+    for (Promise earlier : promises) {
+      compare(earlier, promise, evicted.stream().anyMatch(victim -> !victims.contains(victim.uid())));
+    }
+    promises.add(promise);
+    room.victims().forEach(victim -> victims.add(victim.uid()));
+    room.victims().forEach(victim -> victimNames.add(victim.name()));
+    lastEviction = here.time().now();
+    excuseAtStart(here, promise);
+    themes.forEach(theme -> theme.roomRequested(here, room));
+    if (room.cause() == EvictionCause.PREEMPTION) {
+      endUpstreamsLoop(here, room);
+    } else if (room.holdsAgainstAll() && promise.excuse() == null) {
+      evicted.stream().map(RoomService::workloadOf).distinct().forEach(evictedSinceChange::add);
+    }
+  }
+
+  private void checkVictim(World here, Room room, PodInfo victim) {
+    EvictionCause cause = room.causeOf(victim);
+    count("victims: " + cause);
+    List<PodInfo> claimants = cause == EvictionCause.PLAN_MOVE
+        ? List.of(victim) : room.winners().stream().filter(winner -> !room.isStandIn(winner)).toList();
+    String refusal = "no pod gets its room";
+    for (PodInfo winner : claimants) {
+      refusal = firstRefusal(here, room, winner, victim);
+      if (refusal == null) {
+        return;
+      }
+    }
+    here.violated("victim", room + ", but pod " + victim.key() + " must stay: " + refusal);
+  }
+
+  private @Nullable String firstRefusal(World here, Room room, PodInfo winner, PodInfo victim) {
+    EvictionCause cause = room.causeOf(victim);
+    if (cause != EvictionCause.PLAN_MOVE && winner.neverPreempts()) {
+      return "the winner never preempts";
+    }
+    if (!room.holdsAgainstAll() && victim.priority() >= winner.priority()) {
+      return "its priority is not lower";
+    }
+    return themes.stream().flatMap(theme -> Stream.ofNullable(theme.refusal(here, room, winner, victim))).findFirst().orElse(null);
+  }
+
+  /** A later request may take the room of an earlier one only if the hold does not exclude its winner. */
+  private void compare(Promise earlier, Promise later, boolean evictsMore) {
+    for (PodInfo winner : earlier.waiting()) {
+      if (later.room.isFor(winner.uid()) && !earlier.room.holdsAgainstAll() && earlier.room.victims().stream().anyMatch(this::leavesUnseen)) {
+        earlier.excuse(Excuse.UPSTREAM);
+      }
+      if (later.room.isFor(winner.uid()) && evictsMore && earlier.excuse() == null && !earlier.room.victims().isEmpty()
+          && earlier.room.victims().stream().noneMatch(PodInfo::terminating)) {
+        requireNonNull(world).violated("winner", earlier + " is followed by a " + later + ", without a fault or change");
+      }
+      for (PodInfo other : later.room.winners()) {
+        boolean outranks = !HoldChecks.excludes(earlier.room, winner, other) || (later.room.holdsAgainstAll() && !earlier.room.holdsAgainstAll());
+        if (outranks && !other.uid().equals(winner.uid()) && other.nodeName().equals(winner.nodeName())) {
+          earlier.excuse(Excuse.OUTRANKED);
+        }
+      }
+      if (later.room.evicts(winner.uid()) && earlier.room.cause() == EvictionCause.RESIZE) {
+        earlier.excuse(Excuse.OUTRANKED);
+      }
+    }
+  }
+
+  /** As upstream, a preemptor that is tried before the watch has shown its victim's deletion may choose other victims. */
+  private boolean leavesUnseen(PodInfo victim) {
+    Pod known = requireNonNull(requireNonNull(world).known()).pod(victim.key());
+    Pod there = world.cluster().get(victim.pod());
+    return known != null && !known.isMarkedForDeletion() && (there == null || there.isMarkedForDeletion());
+  }
+
+  private void excuseAtStart(World here, Promise promise) {
+    if (mayBeStale()) {
+      promise.excuse(Excuse.FAULT);
+    }
+    for (PodInfo winner : promise.room.winners()) {
+      if (!winner.pod().getMetadata().getAnnotations().getOrDefault(PodBeans.HELD, "").isEmpty()
+          || themes.stream().anyMatch(theme -> theme.mayFail(here, winner))) {
+        promise.excuse(Excuse.FAULT);
+      }
+      if (!promise.room.holdsAgainstAll() && dependsOnOtherNodes(here, winner)) {
+        promise.excuse(Excuse.UPSTREAM);
+      }
+    }
+  }
+
+  private boolean dependsOnOtherNodes(World here, PodInfo pod) {
+    return PodRules.dependOnOthers(pod.pod()) || reader.isKeptAway(here, pod.pod());
+  }
+
+  /** A nomination counts on one node only, so a victim's replacement can block the preemptor from a neighbouring node, for ever. */
+  private void endUpstreamsLoop(World here, Room room) {
+    PodInfo preemptor = room.winners().get(0);
+    preemptors.add(preemptor.uid());
+    if (Collections.frequency(preemptors, preemptor.uid()) >= ENDLESS_PREEMPTIONS && dependsOnOtherNodes(here, preemptor)) {
+      count("preemptors deleted to end upstream's loop");
+      InMemoryCluster cluster = here.cluster();
+      here.time().executor().execute(() -> Optional.ofNullable(cluster.get(preemptor.pod())).ifPresent(cluster::remove));
+    }
+  }
+
+  @Override
+  public void placed(World here, PodInfo pod, String node, KnownCluster known) {
+    if (!known.equals(here.known())) {
+      return;
+    }
+    boolean wins = false;
+    for (Promise promise : promises) {
+      PodInfo winner = promise.winner(pod, node);
+      if (winner != null) {
+        promise.fulfil(winner);
+        wins |= promise.isHeld() && winner.nodeName().equals(node);
+      }
+    }
+    requireNonNull(holds).placed(pod, node, wins, held());
+  }
+
+  @Override
+  public void before(Action action) {
+    Instant now = requireNonNull(world).time().now();
+    if (!(action instanceof Action.Rest || action instanceof WorkloadsTheme.Wait)) {
+      evictedSinceChange.clear();
+    }
+    if (action instanceof Action.Rest) {
+      faultyUntil = faultyUntil.equals(Instant.MAX) ? now.plus(LONGEST_LAG) : faultyUntil;
+    } else if (action instanceof Action.BreakWatch || action instanceof Action.CutWatches || action instanceof Action.StopKubelets
+        || (action instanceof Action.OfTheme own && own.mayDelayEvents())) {
+      faultyUntil = Instant.MAX;
+      excuseAll(Excuse.FAULT);
+    } else if (isChange(action)) {
+      excuseAll(Excuse.CHANGE);
+      faultyUntil = faultyUntil.isAfter(now) ? faultyUntil : now.plusNanos(1); // the scheduler may decide before it sees the change
+    }
+  }
+
+  /** Returns whether the action can invalidate an earlier decision. New pending pods cannot. */
+  static boolean isChange(Action action) {
+    if (action instanceof Action.OfTheme own) {
+      return own.mayDisturbWinners();
+    }
+    return !(action instanceof Action.AddPod || action instanceof Action.TouchPod || action instanceof Action.ExplainPod
+        || action instanceof Action.ActivatePod || action instanceof Action.BreakWrite || action instanceof Action.Start
+        || action instanceof Action.Rest);
+  }
+
+  /** Returns whether a fault or a change at this instant may have left the scheduler's knowledge behind the cluster. */
+  boolean mayBeStale() {
+    return faultyUntil.isAfter(requireNonNull(world).time().now());
+  }
+
+  private void excuseAll(Excuse reason) {
+    promises.forEach(promise -> promise.excuse(reason));
+    evictedSinceChange.clear();
+  }
+
+  @Override
+  public void afterEvent(World here) {
+    Instant now = here.time().now();
+    if (here.requestsHit() != requestsHit) {
+      requestsHit = here.requestsHit();
+      faultyUntil = faultyUntil.isAfter(now.plus(QUIET)) ? faultyUntil : now.plus(QUIET);
+      excuseAll(Excuse.FAULT);
+    }
+    requireNonNull(holds).afterEvent();
+    promises.removeIf(promise -> isSettled(here, promise));
+  }
+
+  private boolean isSettled(World here, Promise promise) {
+    if (promise.isHeld()) {
+      return false;
+    }
+    if (promise.room.cause() == EvictionCause.RESIZE) {
+      promise.waiting().stream().filter(winner -> !isDeferred(here, winner)).forEach(promise::fulfil);
+    }
+    if (promise.isFulfilled()) {
+      count("requests whose winners ran");
+    } else if (promise.excuse() != null) {
+      count("requests excused by " + promise.excuse());
+    } else if (!promise.endedBefore(here.time().now().minus(QUIET))) {
+      return false;
+    } else if (!promise.room.victims().isEmpty()) {
+      here.violated("winner", promise + ", but " + promise.waiting() + " did not get the room, without a fault or change");
+    }
+    return true;
+  }
+
+  private static boolean isDeferred(World here, PodInfo pod) {
+    Pod there = here.cluster().get(pod.pod());
+    return there != null && !PodStates.isEnded(there) && NaivePod.of(there).isDeferred();
+  }
+
+  /** Without faults and changes, evictions must cease. */
+  @Override
+  public void rest(World here) {
+    here.faults().clear();
+    here.kubelets().start();
+    here.startScheduler();
+    Instant limit = here.time().now().plus(CONVERGENCE);
+    while (isBusy(here) && here.time().now().isBefore(limit)) {
+      here.advance(QUIET.dividedBy(4));
+    }
+    if (isBusy(here)) {
+      here.violated("convergence", "evictions go on after " + CONVERGENCE.toMinutes() + " minutes without a fault or change");
+    }
+  }
+
+  private boolean isBusy(World here) {
+    return lastEviction.plus(QUIET).isAfter(here.time().now());
+  }
+
+  @Override
+  public boolean needsLongerRest() {
+    return isBusy(requireNonNull(world));
+  }
+
+  @Override
+  public void atRest(World here) {
+    here.removed().stream().filter(name -> !victimNames.contains(name))
+        .forEach(name -> here.violated("deletion", "pod " + name + " was evicted, but no request named it"));
+    for (Promise promise : isBusy(here) ? List.<Promise>of() : held()) {
+      if (promise.excuse() == null && !promise.isFulfilled()) {
+        here.violated("winner", promise + ", but " + promise.waiting() + " still wait at rest, without a fault or change");
+      }
+    }
+  }
+
+  @Override
+  public @Nullable String objection(Question question) {
+    return protectsVictim(question) ? "the room may be held for another pod" : null;
+  }
+
+  /** Topology domains reach beyond a winner's node, so no pod is sure of any node while room is held against all. */
+  @Override
+  public boolean protectsVictim(Question question) {
+    return question.surely() && promises.stream().anyMatch(promise -> promise.isHeld() && promise.room.holdsAgainstAll()
+        && promise.room.winners().stream().anyMatch(winner -> !winner.uid().equals(question.pod().getMetadata().getUid())));
+  }
+
+  void count(String name) {
+    counts.merge(name, 1L, Long::sum);
+  }
+
+  @Override
+  public Map<String, Long> counts() {
+    return counts;
+  }
+}

@@ -1,0 +1,126 @@
+package io.berth.conformance.histories;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.conformance.histories.Promise.Excuse;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.model.PodInfo;
+import io.berth.scenario.KnownCluster;
+import io.berth.scenario.World;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that no placement takes room that is held against the placed pod. A placement takes a winner's room if, once the pods that are
+ * leaving have gone, the winner would fit without the placed pod but not with it: on its node, in its topology domains, or by a theme.
+ */
+final class HoldChecks {
+  private final World world;
+  private final NaiveFit reader;
+  private final List<ThemeRun> themes;
+  private final Consumer<String> count;
+  private final List<Runnable> due = new ArrayList<>();
+
+  HoldChecks(World world, NaiveFit reader, List<ThemeRun> themes, Consumer<String> count) {
+    this.world = world;
+    this.reader = reader;
+    this.themes = themes;
+    this.count = count;
+  }
+
+  /** Returns whether the room of the winner is held against the pod. */
+  static boolean excludes(Room room, PodInfo winner, PodInfo pod) {
+    return room.holdsAgainstAll() ? !PodStates.isSystemCritical(pod.pod()) : pod.priority() <= winner.priority();
+  }
+
+  /**
+   * Notes a placement, which is checked after the event, when the scheduler's knowledge includes it.
+   *
+   * @param wins whether the pod takes room that was held for itself
+   */
+  void placed(PodInfo pod, String node, boolean wins, List<Promise> held) {
+    if (!held.isEmpty()) {
+      due.add(() -> check(pod, node, wins, held));
+    }
+  }
+
+  void afterEvent() {
+    due.forEach(Runnable::run);
+    due.clear();
+  }
+
+  private void check(PodInfo pod, String node, boolean wins, List<Promise> held) {
+    KnownCluster known = world.known();
+    if (known == null) {
+      return;
+    }
+    Set<String> leaving = known.pods().stream().filter(Pod::isMarkedForDeletion).map(it -> it.getMetadata().getUid())
+        .collect(Collectors.toCollection(HashSet::new));
+    held.forEach(promise -> promise.room.victims().forEach(victim -> leaving.add(victim.uid())));
+    leaving.remove(pod.uid());
+    Set<String> withoutPod = new HashSet<>(leaving);
+    withoutPod.add(pod.uid());
+    for (Promise promise : held) {
+      for (PodInfo winner : promise.waiting()) {
+        Pod current = promise.room.isStandIn(winner) ? winner.pod() : known.pod(winner.key());
+        if (current == null || !current.getMetadata().getUid().equals(winner.uid()) || current.isMarkedForDeletion()) {
+          continue;
+        }
+        boolean usesDevices = !current.getSpec().getResourceClaims().isEmpty();
+        if (usesDevices && !excludes(promise.room, winner, pod) && node.equals(winner.nodeName())) {
+          promise.excuse(Excuse.OUTRANKED); // it may have taken the held devices and left others, which are not held
+        }
+        count.accept("placements compared with a hold");
+        boolean excluded = excludes(promise.room, winner, pod);
+        List<PodInfo> others = held.stream().filter(other -> other.room.cause() != EvictionCause.RESIZE)
+            .flatMap(other -> other.waiting().stream().filter(it -> other.holdsFor(it) && (!excluded || excludes(other.room, it, pod))))
+            .filter(other -> !other.uid().equals(winner.uid())).toList();
+        String lack = lack(promise.room, current, winner.nodeName(), others, leaving);
+        if (lack == null || lack(promise.room, current, winner.nodeName(), others, withoutPod) != null) {
+          continue;
+        }
+        if (!excluded || (wins && promise.excuse() != null)) {
+          promise.excuse(Excuse.OUTRANKED);
+        } else if (promise.holdsFor(winner) && !(usesDevices && promise.mayHaveLostDevices())
+            && themes.stream().noneMatch(theme -> theme.mayLoseHold(world, winner))) {
+          world.violated("hold", promise + ", but after pod " + pod.key() + " is placed on node " + node + " there is no room for "
+              + winner.key() + ": " + lack);
+        }
+      }
+    }
+  }
+
+  /** Returns what the winner would lack beside the other winners and without the pods that are gone, or {@code null}. */
+  private @Nullable String lack(Room room, Pod winner, String nodeName, List<PodInfo> others, Set<String> gone) {
+    KnownCluster known = requireNonNull(world.known());
+    Node node = known.node(nodeName);
+    if (node == null) {
+      return "its node is gone";
+    }
+    NaiveWorld seen = reader.see(known);
+    for (String uid : gone) {
+      seen = seen.without(uid);
+    }
+    var fit = new NaiveFit(themes);
+    NaiveWorld crowded = seen.with(nodeName, others.stream().filter(other -> other.nodeName().equals(nodeName))
+        .map(other -> fit.asking(Seen.by(known), reader.read(other.pod()), node)).toList());
+    if (room.cause() == EvictionCause.RESIZE) {
+      return crowded.objectionToResize(reader.read(winner), reader.read(node));
+    }
+    NaivePod pod = fit.asking(Seen.by(known), reader.read(winner), node);
+    String lack = crowded.lacks(pod, reader.read(node));
+    if (lack == null && room.holdsAgainstAll()) {
+      lack = seen.objection(pod, reader.read(node));
+    }
+    var question = new ThemeRun.Question(Seen.by(known), winner, node, others, gone, false);
+    return lack != null ? lack : themes.stream().flatMap(theme -> Stream.ofNullable(theme.lack(question))).findFirst().orElse(null);
+  }
+}

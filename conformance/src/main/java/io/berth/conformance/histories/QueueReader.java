@@ -1,0 +1,64 @@
+package io.berth.conformance.histories;
+
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scenario.World;
+import io.berth.simulator.internal.ClusterKinds;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads a pod's amounts and its labels about queues without the plugin's code. Histories never change these labels. */
+final class QueueReader {
+  static final String QUEUE = "kai.scheduler/queue";
+  static final String PREEMPTIBILITY = "kai.scheduler/preemptibility";
+  static final List<ResourceKind<?>> OWNER_KINDS =
+      List.of(ClusterKinds.DEPLOYMENTS, ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, ClusterKinds.JOBS);
+
+  private final World world;
+  private final NaiveFit fit;
+  private final Map<String, Map<String, String>> labelsByUid = new HashMap<>();
+
+  QueueReader(World world, NaiveFit fit) {
+    this.world = world;
+    this.fit = fit;
+  }
+
+  /** Returns the pod's effective request for cpu in thousandths, for memory in MiB, or for the extended resource of GPUs. */
+  long takes(Pod pod, String resource) {
+    return fit.read(pod).takes().getOrDefault(resource.equals("gpu") ? NodeSpec.GPU : resource, 0L);
+  }
+
+  /** Returns the top owner's label, else the pod's, else the empty string. */
+  String label(Pod pod, String key) {
+    return labelsByUid.computeIfAbsent(pod.getMetadata().getUid(), uid -> labels(pod)).getOrDefault(key, "");
+  }
+
+  /** Returns whether a queue charges or holds the pod. */
+  boolean usesQueues(Pod pod) {
+    return NaiveQueues.groupName(pod) != null || !label(pod, QUEUE).isEmpty();
+  }
+
+  private Map<String, String> labels(Pod pod) {
+    Map<String, String> labels = new HashMap<>(pod.getMetadata().getLabels());
+    if (labels.containsKey(QUEUE) || PodStates.isServedBy(world, pod, QueueCapacity.NAME)) {
+      labels.putAll(topOwner(pod).getMetadata().getLabels());
+    }
+    return labels;
+  }
+
+  private HasMetadata topOwner(HasMetadata object) {
+    for (OwnerReference reference : object.getMetadata().getOwnerReferences()) {
+      for (ResourceKind<?> kind : OWNER_KINDS) {
+        HasMetadata owner = world.cluster().get(kind, object.getMetadata().getNamespace(), reference.getName());
+        if (owner != null && kind.kind().equals(reference.getKind())) {
+          return topOwner(owner);
+        }
+      }
+    }
+    return object;
+  }
+}

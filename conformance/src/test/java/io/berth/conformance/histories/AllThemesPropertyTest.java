@@ -1,0 +1,21 @@
+package io.berth.conformance.histories;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** A few histories with every theme; {@code conformance/histories --with all} runs any number. */
+final class AllThemesPropertyTest {
+  @Test
+  void everyRuleHoldsWhileTheMechanismsEvictTogether() {
+    Set<String> cases = new TreeSet<>();
+    for (long seed = 1; seed <= 10; seed++) {
+      HistoryRun.Result result = HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named("all"))));
+      assertThat(result.message()).as("conformance/histories --with all --count 1 --seed %d", seed).isEmpty();
+      cases.addAll(result.counts().keySet());
+    }
+    assertThat(cases).contains("victims: preemption", "victims: reclaim", "requests whose winners ran");
+  }
+}
