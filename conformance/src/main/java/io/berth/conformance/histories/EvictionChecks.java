@@ -182,7 +182,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   /** A later request may take the room of an earlier one only if the hold does not exclude its winner. */
   private void compare(Promise earlier, Promise later, boolean evictsMore) {
     for (PodInfo winner : earlier.waiting()) {
-      if (later.room.isFor(winner.uid()) && !earlier.room.holdsAgainstAll() && earlier.room.victims().stream().anyMatch(this::leavesUnseen)) {
+      if (later.room.isFor(winner.uid()) && !earlier.room.holdsAgainstAll()
+          && earlier.room.victims().stream().anyMatch(this::leavesUnseen)) {
         earlier.excuse(Excuse.UPSTREAM);
       }
       if (later.room.isFor(winner.uid()) && evictsMore && earlier.excuse() == null && !earlier.room.victims().isEmpty()
@@ -190,7 +191,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         requireNonNull(world).violated("winner", earlier + " is followed by a " + later + ", without a fault or change");
       }
       for (PodInfo other : later.room.winners()) {
-        boolean outranks = !HoldChecks.excludes(earlier.room, winner, other) || (later.room.holdsAgainstAll() && !earlier.room.holdsAgainstAll());
+        boolean outranks = !HoldChecks.excludes(earlier.room, winner, other) || (later.room.holdsAgainstAll()
+            && !earlier.room.holdsAgainstAll());
         if (outranks && !other.uid().equals(winner.uid()) && other.nodeName().equals(winner.nodeName())) {
           earlier.excuse(Excuse.OUTRANKED);
         }

@@ -49,7 +49,8 @@ final class NaiveGpus {
     Set<String> open = seen.all(ResourceKind.NODES).stream().filter(node -> !Boolean.TRUE.equals(node.getSpec().getUnschedulable()))
         .map(node -> node.getMetadata().getName()).collect(Collectors.toSet());
     List<ResourceSliceSpec> slices =
-        seen.all(ResourceKind.RESOURCE_SLICES).stream().map(ResourceSlice::getSpec).filter(slice -> slice.getDriver().contains("gpu")).toList();
+        seen.all(ResourceKind.RESOURCE_SLICES).stream().map(ResourceSlice::getSpec)
+            .filter(slice -> slice.getDriver().contains("gpu")).toList();
     return slices.stream()
         .filter(slice -> slice.getNodeName() == null || open.contains(slice.getNodeName()))
         .filter(slice -> slices.stream().map(ResourceSliceSpec::getPool)

@@ -158,12 +158,14 @@ final class NaiveQueues {
 
   String queueOf(Pod pod) {
     KaiPodGroup group = group(pod);
-    return group != null ? requireNonNullElse(group.getSpec().queue(), "") : groupName(pod) == null ? reader.label(pod, QueueReader.QUEUE) : "";
+    return group != null ? requireNonNullElse(group.getSpec().queue(), "") : groupName(pod) == null
+        ? reader.label(pod, QueueReader.QUEUE) : "";
   }
 
   boolean isProtected(Pod pod) {
     KaiPodGroup group = group(pod);
-    String mode = group != null ? group.getSpec().preemptibility() : reader.usesQueues(pod) ? reader.label(pod, QueueReader.PREEMPTIBILITY) : "";
+    String mode = group != null
+        ? group.getSpec().preemptibility() : reader.usesQueues(pod) ? reader.label(pod, QueueReader.PREEMPTIBILITY) : "";
     List<String> core = Optional.ofNullable(group).map(KaiPodGroup::getStatus).map(KaiPodGroup.Status::schedulingState)
         .map(KaiPodGroup.SchedulingState::corePods).orElse(List.of());
     return "non-preemptible".equals(mode) || ("semi-preemptible".equals(mode) && core.contains(pod.getMetadata().getName()));

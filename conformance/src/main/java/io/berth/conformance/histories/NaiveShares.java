@@ -51,7 +51,8 @@ final class NaiveShares {
       if (!Boolean.TRUE.equals(node.getSpec().getUnschedulable())) {
         total += amount(NaivePod.amounts(node.getStatus().getAllocatable()), resource);
         total -= seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod))
-            .filter(pod -> node.getMetadata().getName().equals(chosen.getOrDefault(pod.getMetadata().getUid(), pod.getSpec().getNodeName())))
+            .filter(pod -> node.getMetadata().getName()
+                .equals(chosen.getOrDefault(pod.getMetadata().getUid(), pod.getSpec().getNodeName())))
             .mapToLong(pod -> takes(pod, resource)).sum();
       }
     }

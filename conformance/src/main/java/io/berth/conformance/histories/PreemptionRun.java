@@ -152,7 +152,8 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
       here.violated("preemption", what + ", and never preempts");
     }
     for (PodInfo victim : candidate.victims()) {
-      if (victim.priority() >= preemptor.priority() || !(victim.nodeName().equals(candidate.node()) || leavesWithItsGroup(victim, candidate))) {
+      if (victim.priority() >= preemptor.priority() || !(victim.nodeName().equals(candidate.node())
+          || leavesWithItsGroup(victim, candidate))) {
         here.violated("preemption", what + ", but " + victim + " has priority " + victim.priority());
       }
     }
@@ -169,7 +170,8 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
 
   private static boolean leavesWithItsGroup(PodInfo victim, Candidate candidate) {
     return candidate.victims().stream()
-        .anyMatch(other -> other.nodeName().equals(candidate.node()) && NaiveReclaim.job(other.pod()).equals(NaiveReclaim.job(victim.pod())));
+        .anyMatch(other -> other.nodeName().equals(candidate.node())
+            && NaiveReclaim.job(other.pod()).equals(NaiveReclaim.job(victim.pod())));
   }
 
   /** Each victim is needed: with it, and without the others, the preemptor would not fit. Those that are going anyway are not asked about. */

@@ -93,7 +93,8 @@ final class Promise {
 
   /** Returns whether the winner's room must still be held. After an excuse the scheduler may have given up part of a request. */
   boolean holdsFor(PodInfo winner) {
-    return isHeld() && (excuses.isEmpty() || reservation.placements().stream().anyMatch(placement -> placement.pod().uid().equals(winner.uid())));
+    return isHeld() && (excuses.isEmpty()
+        || reservation.placements().stream().anyMatch(placement -> placement.pod().uid().equals(winner.uid())));
   }
 
   boolean endedBefore(Instant instant) {

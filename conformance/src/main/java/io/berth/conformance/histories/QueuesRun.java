@@ -209,7 +209,8 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     var queues = new NaiveQueues(Seen.in(here), List.of(), requireNonNull(reader));
     for (PendingPod pod : requireNonNull(here.scheduler()).queue().pods()) {
       Pod bean = pod.pod().pod();
-      if (QueueCapacity.NAME.equals(pod.gatedBy()) && !isRoomHeld(bean) && !queues.isChargeUncertain(bean) && queues.objection(bean) == null) {
+      if (QueueCapacity.NAME.equals(pod.gatedBy()) && !isRoomHeld(bean) && !queues.isChargeUncertain(bean)
+          && queues.objection(bean) == null) {
         here.violated("held in vain", "pod " + pod.key() + " has room in its queue, but is held");
       }
     }

@@ -116,7 +116,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
 
   private boolean isCertain(KnownCluster known) {
     boolean alone = evictions.held().stream().allMatch(promise -> promise.room.cause() == EvictionCause.RECLAIM);
-    return alone && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty() && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
+    return alone && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty()
+        && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
         ? !Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(30).isAfter(world.time().now())
         : doubtful.contains(pod.getMetadata().getUid()) || (evictions.wasVictim(pod) && !named.contains(pod.getMetadata().getUid())));
   }
@@ -153,7 +154,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
       seen = isLeaving(pod) ? seen.without(pod.getMetadata().getUid()) : seen;
     }
     return node != null && asker != null
-        && seen.with(reclaim.node(), newcomers).objectionOfNode(themed.asking(Seen.by(known), fit.read(asker), node), fit.read(node)) == null;
+        && seen.with(reclaim.node(), newcomers)
+            .objectionOfNode(themed.asking(Seen.by(known), fit.read(asker), node), fit.read(node)) == null;
   }
 
   @Override

@@ -93,7 +93,8 @@ record WorkloadsTheme() implements Theme {
       PodSpec.Life life = pod.life();
       boolean early = templates.size() < EARLY;
       int priority = early ? life.priority() / 20 * 10 : chance(4) ? PodStates.SYSTEM_CRITICAL : life.priority();
-      PodSpec.Rules rules = chance(rulesPercent) ? new PodSpec.Rules("", "", "", pod.rules().near(), pod.rules().spread()) : PodSpec.Rules.NONE;
+      PodSpec.Rules rules = chance(rulesPercent)
+          ? new PodSpec.Rules("", "", "", pod.rules().near(), pod.rules().spread()) : PodSpec.Rules.NONE;
       int milliCpu = random.nextInt(2, early ? 6 : 9) * 250;
       PodSpec plain = pod.with(rules)
           .with(new PodSpec.Size(milliCpu, random.nextInt(2) * 512, Math.min(1, pod.size().gpus()), 0))

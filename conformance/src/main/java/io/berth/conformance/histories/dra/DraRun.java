@@ -195,7 +195,8 @@ final class DraRun implements ThemeRun {
   @Override
   public boolean mayFail(World here, PodInfo winner) {
     return usesDevices(winner.pod()) && (!controllers().isRunning() || mayLoseHold(here, winner)
-        || here.cluster().list(ResourceKind.RESOURCE_SLICES).stream().filter(slice -> winner.nodeName().equals(slice.getSpec().getNodeName()))
+        || here.cluster().list(ResourceKind.RESOURCE_SLICES).stream()
+            .filter(slice -> winner.nodeName().equals(slice.getSpec().getNodeName()))
             .flatMap(slice -> slice.getSpec().getDevices().stream()).anyMatch(device -> !controllers().getsReadySoon(device.getName())));
   }
 
