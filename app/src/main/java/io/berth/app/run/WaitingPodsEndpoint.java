@@ -1,6 +1,7 @@
 package io.berth.app.run;
 
 import io.berth.framework.PodWait;
+import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.Scheduler;
 import io.berth.webhook.http.Reply;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -12,30 +13,42 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** {@code /waiting[/NAMESPACE[/NAME]]}: the pods that are not bound yet and what each waits for, as JSON. */
+/** {@code /waiting[/NAMESPACE[/NAME]]}: the pods that are not bound yet and what each waits for, and the requests for room, as JSON. */
 final class WaitingPodsEndpoint {
   static final String PATH = "/waiting";
   private static final long TIMEOUT_SECONDS = 5;
 
   private final Scheduler scheduler;
+  private final RoomStatus room;
   private final KubernetesSerialization json = new KubernetesSerialization();
+
+  private record Copy(List<PodWait> waits, Map<String, List<?>> room) {}
 
   WaitingPodsEndpoint(Scheduler scheduler) {
     this.scheduler = scheduler;
+    room = new RoomStatus(scheduler.room());
+    scheduler.room().addListener(room);
   }
 
   /** Blocks until the scheduler's thread has copied the list. */
   Reply answer(String path) {
     String filter = path.substring(PATH.length()).replaceAll("^/|/$", "");
     try {
-      List<PodWait> waits =
-          CompletableFuture.supplyAsync(() -> select(filter), scheduler.schedulingExecutor())
+      Copy copy =
+          CompletableFuture.supplyAsync(() -> new Copy(select(filter), room.select(filter, this::isWaiting)), scheduler.schedulingExecutor())
               .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .join();
-      return Reply.of(200, "application/json", json.asJson(Map.of("pods", waits.stream().map(WaitingPodsEndpoint::entry).toList())));
+      Map<String, Object> tree = new LinkedHashMap<>();
+      tree.put("pods", copy.waits.stream().map(WaitingPodsEndpoint::entry).toList());
+      tree.putAll(copy.room);
+      return Reply.of(200, "application/json", json.asJson(tree));
     } catch (CompletionException e) {
       return Reply.text(503, "the scheduler's thread does not answer (" + e.getCause() + "); the log names a plugin that blocks it");
     }
+  }
+
+  private boolean isWaiting(PodInfo pod) {
+    return scheduler.queue().waitOf(pod.key()).filter(wait -> wait.pod().uid().equals(pod.uid())).isPresent();
   }
 
   private List<PodWait> select(String filter) {

@@ -48,6 +48,9 @@ final class Simulation {
   private final Devices devicesBefore;
   private final Map<String, Applier.Result> applied = new LinkedHashMap<>();
 
+  /** The workloads that are applied, or created by the script. */
+  private final List<Manifest> laterWorkloads = new ArrayList<>();
+
   /** The replicas that were to be placed before the first change. */
   private List<Replica> initial = List.of();
 
@@ -114,6 +117,9 @@ final class Simulation {
 
   private void start(Plan plan) {
     Stream.of(input.manifests(), plan.script().brings()).forEach(this::runDevicesFor);
+    Stream.of(input.changes(), plan.script().brings()).flatMap(List::stream)
+        .filter(manifest -> Workloads.isWorkload(manifest.object()))
+        .forEach(laterWorkloads::add);
     plane.startNodeControllers();
     world.start();
     world.runDue(this::showProgress);
@@ -156,7 +162,8 @@ final class Simulation {
   /** Warns of what the input lacks for the decisions so far, which include evictions or not. */
   void warnOfGaps(boolean evictions, Problems out) {
     List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
-    InputGaps.warn(input.manifests(), scheduled, evictions, world.pluginInputs().kinds(), out);
+    List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
+    InputGaps.warn(known, scheduled, evictions, world.pluginInputs().kinds(), out);
   }
 
   World world() {

@@ -86,6 +86,7 @@ final class World {
   private final Loops loops;
   private final EvictionLoops evictionLoops;
   private final LoopGuard loopGuard;
+  private final SimulatedRoom room;
 
   /** Absent in replays of traces and recordings, which create their pods themselves. */
   private @Nullable ControlPlane controlPlane;
@@ -133,6 +134,8 @@ final class World {
     configuration.profiles().stream().map(resizes.shares()::watched)
         .forEach(profile -> builder.profile(heldDevices.watched(watching ? profile : loopGuard.guarded(plans.watched(profile)))));
     scheduler = builder.build();
+    room = new SimulatedRoom(time, evictionLoops);
+    scheduler.room().addListener(room);
     kinds().forEach(cluster::register);
     preemptions = new Preemptions(cluster, time);
     cluster.watch(ResourceKind.PODS, preemptions);
@@ -192,9 +195,6 @@ final class World {
 
   private void told(RecordedEvent event) {
     preemptions.told(event);
-    if (event.reason().equals("Preempted")) {
-      evictionLoops.evicts(event.regardingUid(), event.note().contains(" because ") ? "FairShare" : "DefaultPreemption", List.of(event.related()));
-    }
   }
 
   /** What is held for nominated pods now. */
@@ -239,6 +239,7 @@ final class World {
     resizes.record(recorder::note);
     plans.record(recorder::note);
     loops.record(recorder::note);
+    room.record(recorder::note);
     heldDevices.listen(recorder);
     recorder.watch(cluster);
   }
@@ -256,14 +257,14 @@ final class World {
     return plans;
   }
 
-  /** Returns the sections that loops, plans, resizes and queues add to a report. */
+  /** Returns the sections that loops, evictions, plans, resizes and queues add to a report. */
   String sections() {
-    return Loop.section(loops()) + plans.text() + resizes.text();
+    return Loop.section(loops()) + room.text() + plans.text() + resizes.text();
   }
 
   /** Returns the tree of a report with the same sections added. */
   Map<String, Object> withSections(Map<String, Object> report) {
-    return resizes.addTo(plans.addTo(Loop.addTo(report, loops())));
+    return resizes.addTo(plans.addTo(room.addTo(Loop.addTo(report, loops()))));
   }
 
   List<Loop> loops() {

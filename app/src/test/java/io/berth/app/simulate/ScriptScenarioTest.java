@@ -240,4 +240,15 @@ class ScriptScenarioTest {
     ran = Ran.berth("simulate", "--trace-format", "openb", dir.toString(), "--until", "8s");
     assertThat(ran.out()).endsWith("2 pods: 1 placed, 1 failed\n");
   }
+
+  @Test
+  void statefulSetThatAStepCreatesIsNotMissingFromTheInput(@TempDir Path files) {
+    String set = "{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}}, "
+        + "template: {metadata: {labels: {app: db}}, spec: {containers: [{name: c, image: db}]}}}}";
+
+    Ran ran = new WhatIf(files).script(WhatIf.node("n1", 1), "at: 1s, create: " + set);
+
+    assertThat(ran.out()).contains("default/db-0 bound to n1");
+    assertThat(ran.err()).isEmpty();
+  }
 }

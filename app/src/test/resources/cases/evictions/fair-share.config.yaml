@@ -1,0 +1,7 @@
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+leaderElection: {leaderElect: false}
+profiles:
+  - schedulerName: berth
+    plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}], disabled: [{name: PrioritySort}]}}
+    pluginConfig: [{name: QueueCapacity, args: {writeQueueStatus: true}}]

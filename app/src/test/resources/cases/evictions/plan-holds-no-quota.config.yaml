@@ -1,0 +1,6 @@
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+profiles:
+  - schedulerName: default-scheduler
+    plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: OPSche}]}}
+    pluginConfig: [{name: OPSche, args: {mode: periodic}}]

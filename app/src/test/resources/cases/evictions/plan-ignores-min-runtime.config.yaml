@@ -1,0 +1,7 @@
+apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+profiles:
+  - schedulerName: default-scheduler
+    plugins:
+      multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}, {name: OPSche}], disabled: [{name: PrioritySort}]}
+    pluginConfig: [{name: OPSche, args: {mode: periodic}}]
