@@ -82,10 +82,9 @@ class EvictionCasesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"fair-share.config.yaml", "all-features.config.yaml"})
-  void reclaimKeepsTheGpusOfPodsThatWereTerminatingAlready(String config) {
+  void podWithinItsQuotaGetsTheGpusThatABorrowersBacklogAlsoWants(String config) {
     Result result = simulate("gpu-reservation-lost", "--config", config);
 
-    assertThat(result.victims()).isEmpty();
     assertThat(result.pods("placements")).containsExactly("b");
   }
 
@@ -135,6 +134,30 @@ class EvictionCasesTest {
 
     assertThat(result.victims()).hasSize(1);
     assertThat(result.placed("dns-")).hasSize(1);
+  }
+
+  @Test
+  void requestIsNamedInTheTimelineThePageAndJson() throws IOException {
+    Path page = folder.resolve("run.html");
+    String request = "reclaim for default/solo on g1, victims default/fill-";
+
+    assertThat(run("reclaim-anti-affinity", "--timeline", "--html", page.toString()).out())
+        .containsSubsequence("FairShare begins a " + request, "completed: " + request);
+    assertThat(Files.readString(page)).contains("FairShare begins a reclaim");
+    JsonNode first = simulate("reclaim-anti-affinity").tree.path("requests").path(0);
+    assertThat(Stream.of("/plugin", "/cause", "/winners/0/pod", "/victims/5/node", "/state").map(field -> first.at(field).asString()))
+        .containsExactly("FairShare", "reclaim", "default/solo", "g1", "bound");
+  }
+
+  @Test
+  void requestThatIsOnlyReportedIsListedAndEvictsNoPod() throws IOException {
+    String config = configWith("- {name: OPSche, args: {", "- {name: FairShare, args: {reportOnly: true}}\n      - {name: OPSche, args: {");
+
+    assertThat(run("gpu-reservation-lost", "--config", config, "--timeline").out())
+        .containsSubsequence("FairShare only reports a reclaim for default/b on g1", "Only reported\n", "reclaim for default/b on g1");
+    Result result = simulate("gpu-reservation-lost", "--config", config);
+    assertThat(result.victims()).isEmpty();
+    assertThat(result.tree.path("reportedOnly").valueStream().map(each -> each.at("/winners/0/pod").asString())).contains("default/b");
   }
 
   private String configWith(String old, String replacement) throws IOException {

@@ -140,7 +140,8 @@ final class SharedCluster implements AutoCloseable {
   }
 
   private void expectNoDeviceTwice() {
-    List<String> devices = world.client().dynamicResourceAllocation().v1().resourceClaims().inNamespace(NAMESPACE).list().getItems().stream()
+    List<String> devices = world.client().dynamicResourceAllocation().v1().resourceClaims().inNamespace(NAMESPACE).list()
+        .getItems().stream()
         .filter(claim -> claim.getStatus() != null && claim.getStatus().getAllocation() != null)
         .flatMap(claim -> claim.getStatus().getAllocation().getDevices().getResults().stream())
         .map(result -> result.getPool() + "/" + result.getDevice())

@@ -153,7 +153,7 @@ public final class TogetherChecks {
   private void finishReclaim() throws InterruptedException {
     Map<String, Long> running = Map.of("tune", 1L, "index", 1L, "etl", 2L, "train", 1L, "db", 2L, "web", 4L, "api", 3L, "big", 1L);
     Map<String, Long> evictions = cluster.awaitRest(running, LONG_QUIET);
-    Checks.expect(List.of("batch", "urgent", "render", "notebook").containsAll(evictions.keySet()), "victims outside queue a: " + evictions);
+    Checks.expect(List.of("batch", "urgent", "render", "notebook").containsAll(evictions.keySet()), "victims outside a: " + evictions);
     Checks.expect(evictions.values().stream().mapToLong(Long::longValue).sum() <= 8, "over twice the four evictions needed: " + evictions);
   }
 
