@@ -24,4 +24,9 @@ record NamedFactory(String name, PluginFactory factory) implements PluginFactory
   public @Nullable RequestRule preferredRequestRule() {
     return factory.preferredRequestRule();
   }
+
+  @Override
+  public boolean isDisabledWith(String plugin) {
+    return factory.isDisabledWith(plugin);
+  }
 }

@@ -6,6 +6,7 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.plugins.DefaultPlugins;
 import io.berth.plugins.noderesources.NodeResourcesBalancedAllocation;
+import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionRules;
@@ -15,8 +16,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The default profile of kube-scheduler: {@link DefaultPlugins}, {@link DynamicResources} and {@link DefaultPreemption}, in upstream's
- * order and with upstream's weights.
+ * The default profile of kube-scheduler: {@link DefaultPlugins}, {@link VolumePlugins}, {@link DynamicResources} and
+ * {@link DefaultPreemption}, in upstream's order and with upstream's weights.
  *
  * <p>Source: pkg/scheduler/apis/config/v1/default_plugins.go, v1.38.0-rc.0.
  */
@@ -28,6 +29,7 @@ public final class DefaultProfile {
   private static List<String> order() {
     List<String> names = new ArrayList<>(DefaultPlugins.names());
     names.addAll(names.indexOf(NodeResourcesBalancedAllocation.NAME), List.of(DynamicResources.NAME, DefaultPreemption.NAME));
+    names.addAll(names.indexOf(VolumePlugins.GUARD) + 1, VolumePlugins.names());
     return List.copyOf(names);
   }
 
@@ -55,7 +57,7 @@ public final class DefaultProfile {
     return switch (name) {
       case DynamicResources.NAME -> DynamicResources.WEIGHT;
       case DefaultPreemption.NAME -> 1;
-      default -> DefaultPlugins.weight(name);
+      default -> VolumePlugins.names().contains(name) ? 1 : DefaultPlugins.weight(name);
     };
   }
 
@@ -70,7 +72,7 @@ public final class DefaultProfile {
     return switch (name) {
       case DynamicResources.NAME -> DynamicResources.factory(DynamicResourcesArgs.from(args));
       case DefaultPreemption.NAME -> DefaultPreemption.factory(DefaultPreemptionArgs.from(args));
-      default -> DefaultPlugins.factory(name, args);
+      default -> VolumePlugins.names().contains(name) ? VolumePlugins.factory(name, args) : DefaultPlugins.factory(name, args);
     };
   }
 

@@ -90,6 +90,10 @@ public final class FeatureGates {
   /** Preemption for devices (KEP-5690). */
   public static final Feature DRA_PREEMPTION = Feature.alpha("DRAPreemption");
 
+  /** VolumeBinding scores nodes by their storage. */
+  public static final Feature STORAGE_CAPACITY_SCORING = Feature.beta("StorageCapacityScoring", true);
+  /** A CSIDriver can keep its volumes off the nodes on which it is not installed. */
+  public static final Feature VOLUME_LIMIT_SCALING = Feature.beta("VolumeLimitScaling", true);
   /** Claims of devices. Kubernetes 1.38 has removed the gate, and the feature is always on. */
   public static final Feature DYNAMIC_RESOURCE_ALLOCATION = Feature.locked("DynamicResourceAllocation");
 
@@ -121,6 +125,8 @@ public final class FeatureGates {
           DRA_RESOURCE_CLAIM_DEVICE_STATUS,
           DRA_SCHEDULER_FILTER_TIMEOUT,
           DRA_PREEMPTION,
+          STORAGE_CAPACITY_SCORING,
+          VOLUME_LIMIT_SCALING,
           DYNAMIC_RESOURCE_ALLOCATION);
 
   private static final FeatureGates DEFAULTS = new FeatureGates(Map.of());

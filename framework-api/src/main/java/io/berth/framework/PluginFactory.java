@@ -17,4 +17,9 @@ public interface PluginFactory {
   default @Nullable RequestRule preferredRequestRule() {
     return null;
   }
+
+  /** Returns whether {@link Profile.Builder#disable disabling} the named plugin also disables the plugin of this factory. */
+  default boolean isDisabledWith(String plugin) {
+    return false;
+  }
 }

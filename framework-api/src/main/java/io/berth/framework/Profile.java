@@ -199,9 +199,10 @@ public final class Profile {
       return this;
     }
 
-    /** Takes a plugin out altogether. Logs a warning if it is not enabled. */
+    /** Takes out a plugin and those {@linkplain PluginFactory#isDisabledWith disabled with it}. Logs a warning if none is enabled. */
     public Builder disable(String name) {
-      if (plugins.remove(name) == null) {
+      boolean others = plugins.values().removeIf(plugin -> plugin.factory().isDisabledWith(name));
+      if (plugins.remove(name) == null && !others) {
         warnNotEnabled("disable", name);
       }
       return this;
@@ -251,6 +252,9 @@ public final class Profile {
     public Profile build() {
       unmatched.stream().filter(name -> !isEnabled(name)).forEach(name -> warnNotEnabled("disableAt", name));
       unmatched.clear();
+      // A plugin that only has PreFilter is also disabled by disabling that point.
+      disabled.getOrDefault(ExtensionPoint.PRE_FILTER, Set.of())
+          .forEach(name -> plugins.values().removeIf(plugin -> plugin.factory().isDisabledWith(name)));
       return new Profile(this);
     }
 

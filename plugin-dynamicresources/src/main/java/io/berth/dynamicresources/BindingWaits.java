@@ -7,18 +7,12 @@ import io.berth.dynamicresources.claims.ClaimListener;
 import io.berth.dynamicresources.claims.ClaimTracker;
 import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
-import io.berth.framework.Timers;
 import io.berth.framework.Status;
+import io.berth.framework.internal.PreBindWaits;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +31,13 @@ final class BindingWaits implements ClaimListener {
   private final Handle handle;
   private final ClaimTracker tracker;
   private final BindingConditions conditions;
-  private final Map<String, Set<Wait>> byClaim = new HashMap<>();
+  private final PreBindWaits waits;
 
   BindingWaits(Handle handle, ClaimTracker tracker, BindingConditions conditions) {
     this.handle = handle;
     this.tracker = tracker;
     this.conditions = conditions;
+    this.waits = new PreBindWaits(handle);
   }
 
   /**
@@ -52,41 +47,30 @@ final class BindingWaits implements ClaimListener {
    */
   CompletionStage<Status> await(List<ClaimInfo> claims, Cancellation cancellation) {
     Wait wait = new Wait(claims, handle.timers().now().plus(conditions.timeout()));
-    wait.look();
-    if (!wait.result.isDone()) {
-      wait.begin();
-      cancellation.onCancel(() -> handle.schedulingExecutor().execute(() -> wait.cancelled(cancellation)));
-    }
-    return wait.result;
+    return waits.await(claims.stream().map(ClaimInfo::key).toList(), wait, cancellation).whenComplete((status, failure) -> wait.measure());
   }
 
   @Override
   public void changed(@Nullable ClaimInfo before, @Nullable ClaimInfo after) {
     ClaimInfo some = after != null ? after : before;
-    Set<Wait> waits = some == null ? null : byClaim.get(some.key());
-    if (waits != null) {
-      List.copyOf(waits).forEach(Wait::look);
+    if (some != null) {
+      waits.changed(some.key());
     }
   }
 
-  private final class Wait {
+  private final class Wait implements PreBindWaits.Condition {
     private final List<ClaimInfo> claims;
     private final Instant end;
     private final long start = handle.timers().nanoTime();
-    private final CompletableFuture<Status> result = new CompletableFuture<>();
-    private Timers.@Nullable Timer timer;
+    private String outcome = ERROR;
 
     Wait(List<ClaimInfo> claims, Instant end) {
       this.claims = new ArrayList<>(claims);
       this.end = end;
     }
 
-    void begin() {
-      claims.forEach(claim -> byClaim.computeIfAbsent(claim.key(), key -> new LinkedHashSet<>()).add(this));
-      schedule(handle.timers().now());
-    }
-
-    private void schedule(Instant now) {
+    @Override
+    public Instant deadline(Instant now) {
       Instant next = end;
       for (ClaimInfo claim : claims) {
         ClaimInfo newest = tracker.get(claim.namespace(), claim.name());
@@ -95,71 +79,42 @@ final class BindingWaits implements ClaimListener {
           next = deadline;
         }
       }
-      if (timer != null) {
-        timer.cancel();
-      }
-      // A deadline has passed one tick after it.
-      Duration delay = Duration.between(now, next).plusNanos(1);
-      timer = handle.timers().schedule(delay, () -> handle.schedulingExecutor().execute(this::look));
+      return next;
     }
 
-    void look() {
-      if (result.isDone()) {
-        return;
-      }
-      Instant now = handle.timers().now();
+    @Override
+    public @Nullable Status check(Instant now) {
       boolean ready = true;
       for (int i = 0; ready && i < claims.size(); i++) {
         ClaimInfo known = claims.get(i);
         ClaimInfo claim = tracker.get(known.namespace(), known.name());
         if (claim == null) {
-          end(ERROR, Status.error("could not find ResourceClaim \"" + known.key() + "\""));
-          return;
+          return end(ERROR, Status.error("could not find ResourceClaim \"" + known.key() + "\""));
         }
         Readiness readiness = conditions.readiness(claim);
         if (readiness instanceof Readiness.Failed failed) {
-          end(FAILURE, Status.error(failed.message()));
-          return;
+          return end(FAILURE, Status.error(failed.message()));
         }
         if (readiness != Readiness.READY) {
           ready = false;
           if (conditions.isTimedOut(claim, now)) {
-            end(TIMEOUT, Status.error(BindingConditions.TIMEOUT + ": claim=" + claim.name()));
-            return;
+            return end(TIMEOUT, Status.error(BindingConditions.TIMEOUT + ": claim=" + claim.name()));
           }
         }
       }
       if (ready) {
-        end(SUCCESS, Status.SUCCESS);
-      } else if (!now.isBefore(end)) {
-        end(TIMEOUT, Status.error(BindingConditions.TIMEOUT + ": context deadline exceeded"));
-      } else if (timer != null) {
-        schedule(now);
+        return end(SUCCESS, Status.SUCCESS);
       }
+      return now.isBefore(end) ? null : end(TIMEOUT, Status.error(BindingConditions.TIMEOUT + ": context deadline exceeded"));
     }
 
-    void cancelled(Cancellation cancellation) {
-      if (!result.isDone()) {
-        end(ERROR, Status.error(String.valueOf(cancellation.reason())));
-      }
-    }
-
-    private void end(String outcome, Status status) {
-      measure(outcome);
-      if (timer != null) {
-        timer.cancel();
-      }
-      for (ClaimInfo claim : claims) {
-        Set<Wait> waits = byClaim.get(claim.key());
-        if (waits != null && waits.remove(this) && waits.isEmpty()) {
-          byClaim.remove(claim.key());
-        }
-      }
-      result.complete(status);
+    private Status end(String how, Status status) {
+      outcome = how;
+      return status;
     }
 
     /** The wait counts for each device, the allocation for each device with conditions. */
-    private void measure(String outcome) {
+    void measure() {
       long nanos = handle.timers().nanoTime() - start;
       for (ClaimInfo claim : claims) {
         ClaimInfo newest = tracker.get(claim.namespace(), claim.name());

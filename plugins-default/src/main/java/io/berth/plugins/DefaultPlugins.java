@@ -23,15 +23,15 @@ import io.berth.plugins.podtopologyspread.PodTopologySpreadArgs;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.plugins.schedulinggates.SchedulingGates;
 import io.berth.plugins.tainttoleration.TaintToleration;
-import io.berth.plugins.volumes.UnsupportedVolumes;
+import io.berth.plugins.volumes.VolumePlugins;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The default profile's plugins, in upstream's order and with upstream's weights. {@link UnsupportedVolumes} stands where upstream
- * has its volume plugins; a profile without it ignores volumes.
+ * The default profile's plugins, in upstream's order and with upstream's weights. The {@link VolumePlugins} are not among them;
+ * {@value VolumePlugins#GUARD} keeps pods with volumes pending in their place.
  *
  * <p>Source: pkg/scheduler/apis/config/v1/default_plugins.go and pkg/scheduler/framework/plugins/registry.go, v1.38.0-rc.0.
  */
@@ -62,7 +62,7 @@ public final class DefaultPlugins {
           NodeResourcesFitArgs read = NodeResourcesFitArgs.from(args);
           return handle -> new NodeResourcesFit(handle, read);
         });
-    plain(UnsupportedVolumes.NAME, 1, handle -> new UnsupportedVolumes());
+    plain(VolumePlugins.GUARD, 1, VolumePlugins.guard());
     configured(
         PodTopologySpread.NAME, 2, args -> PodTopologySpread.factory(PodTopologySpreadArgs.from(args)));
     configured(InterPodAffinity.NAME, 2, args -> InterPodAffinity.factory(InterPodAffinityArgs.from(args)));
@@ -95,8 +95,8 @@ public final class DefaultPlugins {
   }
 
   /**
-   * Returns a profile of this module's plugins for {@value Profile#DEFAULT_SCHEDULER_NAME}. It has <em>neither preemption nor devices</em>;
-   * the complete default profile is {@code DefaultProfile} of {@code berth-default-profile}.
+   * Returns a profile of this module's plugins for {@value Profile#DEFAULT_SCHEDULER_NAME}. It has <em>no preemption, devices or
+   * volumes</em>; the complete default profile is {@code DefaultProfile} of {@code berth-default-profile}.
    */
   public static Profile profile() {
     return builder(Profile.DEFAULT_SCHEDULER_NAME).build();

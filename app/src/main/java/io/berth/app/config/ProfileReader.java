@@ -7,9 +7,8 @@ import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.plugins.defaultbinder.DefaultBinder;
 import io.berth.plugins.queuesort.PrioritySort;
-import io.berth.plugins.volumes.UnsupportedVolumes;
+import io.berth.plugins.volumes.VolumePlugins;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,16 +31,7 @@ final class ProfileReader {
 
   /** Plugins of upstream's that a file may well name, and that Berth does not have. */
   private static final Set<String> UPSTREAM_ONLY =
-      Set.of(
-          "GangScheduling",
-          "NodeVolumeLimits",
-          "PodGroupPodsCount",
-          "TopologyPlacementGenerator",
-          "VolumeBinding",
-          "VolumeRestrictions",
-          "VolumeZone");
-
-  private static final Set<String> VOLUME_PLUGINS = Set.of("NodeVolumeLimits", "VolumeBinding", "VolumeRestrictions", "VolumeZone");
+      Set.of("GangScheduling", "PodGroupPodsCount", "TopologyPlacementGenerator");
 
   private static final List<String> POD_GROUP_POINTS =
       List.of("placementGenerate", "placementFeasible", "placementScore", "podGroupPostFilter");
@@ -61,6 +51,7 @@ final class ProfileReader {
   private final Set<String> enabledEverywhere = new LinkedHashSet<>();
   private final Map<String, ArgsReader> configured = new LinkedHashMap<>();
   private final List<String> warnings = new ArrayList<>();
+  private boolean ignoresVolumes;
 
   /**
    * A reader of one profile.
@@ -104,6 +95,9 @@ final class ProfileReader {
         warnings.add(config.path("name") + ": " + name + " is not enabled, so its args have no effect; see plugins.multiPoint.enabled");
       }
     });
+    if (ignoresVolumes) {
+      VolumePlugins.names().stream().filter(profile::isEnabled).forEach(profile::disable);
+    }
     return profile.build();
   }
 
@@ -157,9 +151,12 @@ final class ProfileReader {
       sets.put(point, set(plugins, field(point)));
     }
     List<PluginSet> filters = List.of(everywhere, sets.get(ExtensionPoint.PRE_FILTER), sets.get(ExtensionPoint.FILTER));
-    if (filters.stream().anyMatch(set -> !Collections.disjoint(set.missing, VOLUME_PLUGINS))
-        && filters.stream().noneMatch(set -> set.disabled.contains(UnsupportedVolumes.NAME))) {
-      keepEnabled(UnsupportedVolumes.NAME, sets.get(ExtensionPoint.PRE_FILTER));
+    ignoresVolumes = everywhere.disabled.contains(VolumePlugins.GUARD)
+        && sets.get(ExtensionPoint.PRE_FILTER).enabled.stream().noneMatch(plugin -> plugin.name.equals(VolumePlugins.GUARD))
+        && everywhere.enabled.stream().noneMatch(plugin -> plugin.name.equals(VolumePlugins.GUARD));
+    boolean guardOff = filters.stream().anyMatch(set -> set.disabled.contains(VolumePlugins.GUARD));
+    if (!guardOff && filters.stream().flatMap(set -> set.enabled.stream()).anyMatch(on -> VolumePlugins.names().contains(on.name))) {
+      keepEnabled(VolumePlugins.GUARD, sets.get(ExtensionPoint.PRE_FILTER));
     }
     // Any plugin under multiPoint might sort or bind. Only if no other is added must it have been a missing one.
     boolean addsOnlyMissing = !UPSTREAM_ONLY.containsAll(everywhere.missing) && registry.defaults().containsAll(enabledEverywhere);

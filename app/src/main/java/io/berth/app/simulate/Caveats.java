@@ -4,7 +4,7 @@ import io.berth.app.internal.dump.Owner;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
-import io.berth.plugins.volumes.UnsupportedVolumes;
+import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.simulator.RecordedEvent;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
@@ -30,7 +30,7 @@ final class Caveats {
   static void tellVolumes(List<Report.PendingPod> pending, Problems problems) {
     long held =
         pending.stream()
-            .filter(pod -> pod.rejections().stream().anyMatch(rejection -> UnsupportedVolumes.NAME.equals(rejection.plugin())))
+            .filter(pod -> pod.rejections().stream().anyMatch(rejection -> VolumePlugins.GUARD.equals(rejection.plugin())))
             .count();
     if (held > 0) {
       String what = held + (held == 1 ? " pod stays" : " pods stay") + " pending because of volumes, which are not simulated";

@@ -15,8 +15,8 @@ import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.resource.Resources;
-import io.berth.plugins.volumes.UnsupportedVolumes;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -284,7 +284,7 @@ final class Simulation {
   private Counts counts(Wishes wishes, Outcome outcome) {
     int volumes = 0;
     if (wishes.ignoreVolumes) {
-      volumes = (int) plane.history().toPlace().stream().filter(replica -> !UnsupportedVolumes.in(replica.pod()).isEmpty()).count();
+      volumes = (int) plane.history().toPlace().stream().filter(replica -> PodVolumes.hasScheduledVolume(replica.pod())).count();
     }
     return new Counts(
         nodeNames().size(),

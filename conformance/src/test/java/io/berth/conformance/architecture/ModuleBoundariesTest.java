@@ -19,7 +19,13 @@ import java.util.Set;
 @AnalyzeClasses(packages = "io.berth", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ModuleBoundariesTest {
   /** The modules whose internal packages a module may use. */
-  private static final Map<String, Set<String>> FRIENDS = Map.of("io.berth.scheduler", Set.of("io.berth.framework"));
+  private static final Map<String, Set<String>> FRIENDS = Map.of(
+      "io.berth.scheduler", Set.of("io.berth.framework"),
+      "io.berth.plugins", Set.of("io.berth.framework"),
+      "io.berth.dynamicresources", Set.of("io.berth.framework"),
+      "io.berth.opsche", Set.of("io.berth.framework"),
+      "io.berth.simulator", Set.of("io.berth.framework"),
+      "io.berth.app", Set.of("io.berth.framework"));
 
   @ArchTest
   static final ArchRule pluginsDoNotSeeTheEngine =

@@ -2,6 +2,7 @@ package io.berth.dynamicresources.claims;
 
 import io.berth.dynamicresources.allocator.Allocator;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
+import io.berth.framework.internal.AssumeCache;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -15,13 +16,10 @@ import org.jspecify.annotations.Nullable;
  * changed.
  */
 public final class ClaimInfo {
-  private static final long UNKNOWN_VERSION = -1;
-
   private final ResourceClaim claim;
   private final String namespace;
   private final String name;
   private final String uid;
-  private final long version;
   private final @Nullable ClaimAllocation allocation;
   private final List<ResourceClaimConsumerReference> reservedFor;
   private @Nullable ClaimToAllocate toAllocate; // made when it is first asked for; a race makes it twice, which is harmless
@@ -32,27 +30,11 @@ public final class ClaimInfo {
     this.namespace = Objects.requireNonNullElse(meta.getNamespace(), "");
     this.name = Objects.requireNonNullElse(meta.getName(), "");
     this.uid = meta.getUid() == null || meta.getUid().isEmpty() ? key() : meta.getUid();
-    this.version = version(meta.getResourceVersion());
     this.allocation = allocation;
     this.reservedFor =
         claim.getStatus() == null || claim.getStatus().getReservedFor() == null
             ? List.of()
             : claim.getStatus().getReservedFor();
-  }
-
-  private static long version(@Nullable String text) {
-    if (text == null || text.isEmpty()) {
-      return UNKNOWN_VERSION;
-    }
-    long value = 0;
-    for (int i = 0; i < text.length(); i++) {
-      int digit = text.charAt(i) - '0';
-      if (digit < 0 || digit > 9 || value > (Long.MAX_VALUE - digit) / 10) {
-        return UNKNOWN_VERSION;
-      }
-      value = value * 10 + digit;
-    }
-    return value;
   }
 
   /** Reads a claim. */
@@ -146,14 +128,9 @@ public final class ClaimInfo {
     return false;
   }
 
-  /** Whether this version is known to come after the other one. Versions that are no numbers come in the order in which they are told. */
-  boolean isNewerThan(ClaimInfo other) {
-    return version == UNKNOWN_VERSION || other.version == UNKNOWN_VERSION || version > other.version;
-  }
-
   /** Whether this version is known to come before the other one. */
   public boolean isOlderThan(ClaimInfo other) {
-    return version != UNKNOWN_VERSION && other.version != UNKNOWN_VERSION && version < other.version;
+    return AssumeCache.compareVersions(claim.getMetadata(), other.claim.getMetadata(), 0) < 0;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.berth.dynamicresources.claims;
 
 import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.framework.cluster.ResourceEventHandler;
+import io.berth.framework.internal.AssumeCache;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClaimTracker implements ResourceEventHandler<ResourceClaim> {
   private final DeviceBooks books;
-  private final Map<String, Map<String, ClaimInfo>> byName = new HashMap<>();
+  private final AssumeCache<ClaimInfo> byName = new AssumeCache<>(claim -> claim.claim().getMetadata(), this::changed);
   private final Map<String, ClaimInfo> byUid = new HashMap<>();
   private final Map<String, PendingAllocation> pending = new LinkedHashMap<>();
   private PersistentMap<String, ClaimAllocation> booked = PersistentMap.empty();
@@ -60,8 +61,7 @@ public final class ClaimTracker implements ResourceEventHandler<ResourceClaim> {
 
   /** The newest known version of the claim, or {@code null}. */
   public @Nullable ClaimInfo get(String namespace, String name) {
-    Map<String, ClaimInfo> inNamespace = byName.get(namespace);
-    return inNamespace == null ? null : inNamespace.get(name);
+    return byName.get(namespace, name);
   }
 
   /** The newest known version of the claim with this UID, or {@code null}. */
@@ -71,9 +71,7 @@ public final class ClaimTracker implements ResourceEventHandler<ResourceClaim> {
 
   /** All claims, in no order: for checks, not for cycles. */
   public Collection<ClaimInfo> list() {
-    List<ClaimInfo> all = new ArrayList<>();
-    byName.values().forEach(inNamespace -> all.addAll(inNamespace.values()));
-    return all;
+    return byName.list();
   }
 
   /** The allocation in flight for the claim with this UID, or {@code null}. */
@@ -177,27 +175,12 @@ public final class ClaimTracker implements ResourceEventHandler<ResourceClaim> {
    * @return whether it is the newest; false for a claim that is gone, is another one by now, or has changed since
    */
   public boolean assume(ResourceClaim written) {
-    ClaimInfo known = known(written);
-    ClaimInfo claim = ClaimInfo.of(written, known);
-    if (known == null || !known.uid().equals(claim.uid()) || claim.isOlderThan(known)) {
-      return false;
-    }
-    put(known, claim);
-    return true;
+    return byName.written(ClaimInfo.of(written, known(written)));
   }
 
   @Override
   public void onAdd(ResourceClaim object) {
-    ClaimInfo known = known(object);
-    ClaimInfo claim = ClaimInfo.of(object, known);
-    if (known == null) {
-      put(null, claim);
-    } else if (!known.uid().equals(claim.uid())) {
-      remove(known);
-      put(null, claim);
-    } else if (claim.isNewerThan(known)) {
-      put(known, claim);
-    }
+    byName.observe(ClaimInfo.of(object, known(object)));
   }
 
   @Override
@@ -207,9 +190,14 @@ public final class ClaimTracker implements ResourceEventHandler<ResourceClaim> {
 
   @Override
   public void onDelete(ResourceClaim object, boolean finalStateUnknown) {
-    ClaimInfo known = known(object);
-    if (known != null && known.uid().equals(ClaimInfo.of(object, known).uid())) {
-      remove(known);
+    byName.remove(object.getMetadata());
+  }
+
+  private void changed(@Nullable ClaimInfo before, @Nullable ClaimInfo after) {
+    if (after != null) {
+      put(before, after);
+    } else if (before != null) {
+      remove(before);
     }
   }
 
@@ -220,7 +208,6 @@ public final class ClaimTracker implements ResourceEventHandler<ResourceClaim> {
   }
 
   private void put(@Nullable ClaimInfo before, ClaimInfo after) {
-    byName.computeIfAbsent(after.namespace(), namespace -> new HashMap<>()).put(after.name(), after);
     byUid.put(after.uid(), after);
     if (!rebook(after.uid()) && (before == null || haveUsersChanged(before, after))) {
       touch(after.uid());
@@ -229,10 +216,6 @@ public final class ClaimTracker implements ResourceEventHandler<ResourceClaim> {
   }
 
   private void remove(ClaimInfo claim) {
-    Map<String, ClaimInfo> inNamespace = byName.get(claim.namespace());
-    if (inNamespace != null && inNamespace.remove(claim.name()) != null && inNamespace.isEmpty()) {
-      byName.remove(claim.namespace());
-    }
     byUid.remove(claim.uid());
     if (!rebook(claim.uid())) {
       touch(claim.uid()); // what is in flight for it is nobody's whom the claim names

@@ -6,6 +6,7 @@ import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.devices.DeviceTotals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.plugins.internal.shape.BrokenLine;
 import java.util.List;
 
 /**

@@ -2,6 +2,7 @@ package io.berth.plugins.noderesources;
 
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.Problems;
+import io.berth.plugins.internal.shape.BrokenLine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ public sealed interface ScoringStrategy {
     String type = reader.string("type");
     List<ResourceSpec> resources = ResourceSpec.read(reader, "resources");
     ArgsReader ratio = reader.object("requestedToCapacityRatio");
-    List<UtilizationShapePoint> shape = ratio == null ? List.of() : UtilizationShapePoint.read(ratio, "shape");
+    List<UtilizationShapePoint> shape = ratio == null ? List.of() : BrokenLine.read(ratio, "shape");
     if ("RequestedToCapacityRatio".equals(type)) {
       return new RequestedToCapacityRatio(resources, shape);
     }
@@ -96,7 +97,7 @@ public sealed interface ScoringStrategy {
       problems.add(path + ".resources", "at least one resource is needed");
     }
     if (strategy instanceof RequestedToCapacityRatio ratio) {
-      UtilizationShapePoint.check(ratio.shape(), path + ".requestedToCapacityRatio.shape", problems);
+      BrokenLine.check(ratio.shape(), path + ".requestedToCapacityRatio.shape", problems);
     }
   }
 }

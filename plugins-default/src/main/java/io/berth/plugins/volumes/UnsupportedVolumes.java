@@ -2,32 +2,57 @@ package io.berth.plugins.volumes;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.Handle;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.internal.volumes.PodVolumes;
+import io.berth.framework.internal.volumes.Storage;
+import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * Keeps pods pending whose volumes decide where they can run: claims, and inline volumes that are attached to nodes or must not be
- * mounted twice. Berth does not schedule such volumes yet, and a pod must not be placed where it cannot start.
+ * Keeps pods pending whose volumes decide where they can run, where the {@linkplain VolumePlugins volume plugins} cannot place them: in a
+ * profile without those plugins, and on a cluster or input without any storage object. Such volumes are claims, and inline volumes that are
+ * attached to nodes or must not be mounted twice. Disabling this plugin also disables the volume plugins, so that volumes are ignored.
  *
- * <p>A profile without this plugin ignores volumes. Volumes that any node can provide ({@code configMap}, {@code emptyDir}, {@code
- * hostPath}, {@code nfs} and the like) never matter.
- *
- * <p>Stands for upstream's VolumeBinding, VolumeRestrictions, VolumeZone and NodeVolumeLimits, v1.38.0-rc.0.
+ * @deprecated use {@link VolumePlugins}, which also has this plugin's name and factory
  */
+@Deprecated
 public final class UnsupportedVolumes implements PreFilterPlugin, EnqueueExtensions {
   /** The plugin's name. */
-  public static final String NAME = "UnsupportedVolumes";
+  public static final String NAME = VolumePlugins.GUARD;
 
-  private static final String ADVICE = "; Berth does not schedule volumes yet; --ignore-volumes places the pod as if it had none";
+  private static final String ADVICE = "; --ignore-volumes places the pod as if it had none";
+  private static final String NO_PLUGINS = "; the profile has no volume plugins";
+  private static final String NO_OBJECTS = "; there are no PersistentVolumeClaims, PersistentVolumes, StorageClasses, CSINodes, CSIDrivers,"
+      + " CSIStorageCapacities or VolumeAttachments";
+
+  /** Gives the storage objects of the profile's volume plugins, once all plugins are created. */
+  private final Supplier<Optional<Storage>> storage;
+
+  /** Creates a plugin that rejects every pod with such volumes. */
+  public UnsupportedVolumes() {
+    storage = Optional::empty;
+  }
+
+  UnsupportedVolumes(Handle handle) {
+    Map<String, Storage> byProfile = VolumePlugin.Profiles.of(handle).storage();
+    String profile = handle.profileName();
+    storage = () -> Optional.ofNullable(byProfile.get(profile));
+  }
 
   /**
    * The pod's volumes that would have to be scheduled.
@@ -38,55 +63,13 @@ public final class UnsupportedVolumes implements PreFilterPlugin, EnqueueExtensi
     List<String> found = new ArrayList<>(0);
     if (pod.getSpec() != null && pod.getSpec().getVolumes() != null) {
       for (Volume volume : pod.getSpec().getVolumes()) {
-        String kind = scheduledKind(volume);
+        String kind = PodVolumes.scheduledKind(volume);
         if (kind != null) {
           found.add("\"" + volume.getName() + "\" (" + kind + ")");
         }
       }
     }
     return found;
-  }
-
-  private static @Nullable String scheduledKind(Volume volume) {
-    if (volume.getPersistentVolumeClaim() != null) {
-      return "persistentVolumeClaim";
-    }
-    if (volume.getEphemeral() != null) {
-      return "ephemeral";
-    }
-    if (volume.getCsi() != null) {
-      return "csi";
-    }
-    if (volume.getIscsi() != null) {
-      return "iscsi";
-    }
-    if (volume.getRbd() != null) {
-      return "rbd";
-    }
-    return migratedKind(volume);
-  }
-
-  /** Inline disks that CSI drivers serve today, and that upstream counts against the drivers' limits. */
-  private static @Nullable String migratedKind(Volume volume) {
-    if (volume.getGcePersistentDisk() != null) {
-      return "gcePersistentDisk";
-    }
-    if (volume.getAwsElasticBlockStore() != null) {
-      return "awsElasticBlockStore";
-    }
-    if (volume.getAzureDisk() != null) {
-      return "azureDisk";
-    }
-    if (volume.getAzureFile() != null) {
-      return "azureFile";
-    }
-    if (volume.getCinder() != null) {
-      return "cinder";
-    }
-    if (volume.getVsphereVolume() != null) {
-      return "vsphereVolume";
-    }
-    return volume.getPortworxVolume() != null ? "portworxVolume" : null;
   }
 
   @Override
@@ -96,17 +79,28 @@ public final class UnsupportedVolumes implements PreFilterPlugin, EnqueueExtensi
 
   @Override
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
-    List<String> found = in(pod.pod());
-    if (found.isEmpty()) {
+    if (!PodVolumes.hasScheduledVolume(pod.pod())) {
       return PreFilterDecision.SKIP;
     }
-    String volumes = (found.size() == 1 ? "volume " : "volumes ") + String.join(", ", found);
-    return PreFilterDecision.reject(Status.unresolvable("pod has " + volumes + ADVICE).withPlugin(NAME));
+    Storage known = storage.get().orElse(null);
+    Status status = known == null ? null : VolumePlugin.missingRights(known);
+    if (status == null && (known == null || known.isEmpty())) {
+      List<String> found = in(pod.pod());
+      String volumes = (found.size() == 1 ? "volume " : "volumes ") + String.join(", ", found);
+      status = Status.unresolvable("pod has " + volumes + (known == null ? NO_PLUGINS : NO_OBJECTS) + ADVICE);
+    }
+    return status == null ? PreFilterDecision.SKIP : PreFilterDecision.reject(status.withPlugin(NAME));
   }
 
-  /** None: volumes of a pod never change. */
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return Storage.KINDS;
+  }
+
+  /** The first storage object, if the profile has volume plugins. */
   @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
-    return List.of();
+    return storage.get().isEmpty() ? List.of()
+        : VolumeKinds.ALL.stream().<ClusterEventWithHint<?>>map(kind -> kind.on(ActionType.ADD)).toList();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.model.NodeInfo;
 import io.berth.plugins.Cycle;
+import io.berth.plugins.internal.shape.BrokenLine;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.QueuedPodInfo;
 import io.berth.plugins.queuesort.PrioritySort;
-import io.berth.plugins.volumes.UnsupportedVolumes;
+import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.resize.plugins.FairShare;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class ProfileOptions {
 
   @Option(
       names = "--ignore-volumes",
-      description = "Place pods as if they had no volumes. Without it a pod whose volumes matter to scheduling stays pending.")
+      description = "Place pods as if they had no volumes. Without it they need their claims, volumes or classes in the input.")
   private boolean ignoreVolumes;
 
   @Spec(Spec.Target.MIXEE)
@@ -93,7 +93,7 @@ public final class ProfileOptions {
       return null;
     }
     SchedulerConfiguration gated = read.withGates(featureGates.gates());
-    return ignoreVolumes ? gated.without(UnsupportedVolumes.NAME) : gated;
+    return ignoreVolumes ? gated.without(VolumePlugins.GUARD) : gated;
   }
 
   /** Returns the file's profiles, and a default profile for each further scheduler name. */

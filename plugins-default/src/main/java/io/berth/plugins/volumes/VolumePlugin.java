@@ -1,0 +1,96 @@
+package io.berth.plugins.volumes;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.Handle;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.PodVolumes;
+import io.berth.framework.internal.volumes.Storage;
+import io.berth.framework.internal.volumes.VolumeClaimInfo;
+import io.berth.framework.internal.volumes.VolumeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The parts that the four volume plugins have in common. */
+abstract class VolumePlugin implements PreFilterPlugin, FilterPlugin, EnqueueExtensions {
+  /** The storage of each profile that has a volume plugin, by the profile's name. */
+  record Profiles(Map<String, Storage> storage) {
+    static Profiles of(Handle handle) {
+      return handle.shared(Profiles.class, () -> new Profiles(new HashMap<>()));
+    }
+  }
+
+  final Storage storage;
+  private final String name;
+
+  VolumePlugin(String name, Handle handle) {
+    this.name = name;
+    storage = Storage.of(handle);
+    Profiles.of(handle).storage().put(handle.profileName(), storage);
+  }
+
+  @Override
+  public final String name() {
+    return name;
+  }
+
+  @Override
+  public final Set<ResourceKind<?>> optionalKinds() {
+    return Storage.KINDS;
+  }
+
+  @Override
+  public final boolean isFilterPure() {
+    return true;
+  }
+
+  @Override
+  public final PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+    if (!PodVolumes.hasScheduledVolume(pod.pod())) {
+      return PreFilterDecision.SKIP;
+    }
+    Status missing = missingRights(storage);
+    return missing != null ? PreFilterDecision.reject(missing) : prepare(state, pod);
+  }
+
+  /** Runs PreFilter for a pod that has a claim or an inline disk. */
+  abstract PreFilterDecision prepare(CycleState state, PodInfo pod);
+
+  /** Returns the rejection of a pod with volumes while a storage kind cannot be listed, or {@code null}. */
+  static @Nullable Status missingRights(Storage storage) {
+    List<ResourceKind<?>> kinds = storage.unavailableKinds();
+    if (kinds.isEmpty()) {
+      return null;
+    }
+    String names = kinds.stream().map(kind -> kind.plural() + (kind.group().isEmpty() ? "" : "." + kind.group()))
+        .collect(Collectors.joining(", "));
+    return Status.unresolvable("pod has volumes, but the scheduler cannot read " + names + "; grant list and watch on them");
+  }
+
+  static PreFilterDecision reject(String reason) {
+    return PreFilterDecision.reject(Status.unresolvable(reason));
+  }
+
+  static String claimNotFound(String claim) {
+    return "persistentvolumeclaim \"" + claim + "\" not found";
+  }
+
+  static String notOwner(PodInfo pod, VolumeClaimInfo claim) {
+    return "PVC " + claim.key() + " was not created for pod " + pod.key() + " (pod is not owner)";
+  }
+
+  /** Returns the sentence that says where a claim's volume can be used. */
+  static String tie(VolumeClaimInfo claim, VolumeInfo volume) {
+    return "claim " + claim.name() + " has volume " + volume.name() + ", which is only reachable from " + volume.place();
+  }
+}
