@@ -1,6 +1,7 @@
 package io.berth.app.manifest;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -48,6 +49,7 @@ final class Kinds {
     add("batch/v1", Job.class, CronJob.class);
     add("scheduling.k8s.io/v1", PriorityClass.class);
     add("node.k8s.io/v1", RuntimeClass.class);
+    VolumeKinds.ALL.forEach(kind -> add(kind.apiVersion(), kind.type()));
     add("policy/v1", PodDisruptionBudget.class);
     add(
         "resource.k8s.io/v1",

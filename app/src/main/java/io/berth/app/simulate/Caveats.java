@@ -23,7 +23,7 @@ final class Caveats {
    * pod in PreFilter, but here it reads as if the volume were missing.
    */
   static String withoutNotFound(String message) {
-    return message.contains("--ignore-volumes") ? message.replace(". not found", ".") : message;
+    return message.contains("volume") || message.contains("Volume") ? message.replace(". not found", ".") : message;
   }
 
   /** Pods that stay pending only because volumes are not simulated can be placed without them. */
@@ -33,7 +33,7 @@ final class Caveats {
             .filter(pod -> pod.rejections().stream().anyMatch(rejection -> VolumePlugins.GUARD.equals(rejection.plugin())))
             .count();
     if (held > 0) {
-      String what = held + (held == 1 ? " pod stays" : " pods stay") + " pending because of volumes, which are not simulated";
+      String what = held + (held == 1 ? " pod stays" : " pods stay") + " pending because the input has no claims, volumes or storage classes";
       problems.warning("volumes", new Problem(null, "", "", what, "--ignore-volumes places pods as if they had none"));
     }
   }

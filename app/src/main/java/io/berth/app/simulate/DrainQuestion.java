@@ -39,6 +39,7 @@ record DrainQuestion(List<String> nodes) implements CapacityQuestion {
     List<Pod> runOnce = new ArrayList<>();
     Simulation simulation = inquiry.start();
     inquiry.warnOfUnfinishedChanges(simulation);
+    VolumeTies.warnIfIgnored(nodes, simulation.world(), inquiry.problems());
     for (Drain failure = drainAll(inquiry, simulation, order); failure != null; failure = drainAll(inquiry, simulation, order)) {
       boolean wasFirst = order.get(0).equals(failure.node());
       order.remove(failure.node());

@@ -11,13 +11,17 @@ import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -50,6 +54,9 @@ record HeadroomQuestion(String name) implements CapacityQuestion {
         .noneMatch(shortfall -> shortfall.isRefusal() && shortfall.workload().equals(Workloads.subject(subject)));
     simulation.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
     Pod model = model(subject, hasCurrentPods ? WorkloadNames.pods(WorkloadNames.of(subject), cluster) : List.of());
+    if (subject instanceof StatefulSet set && VolumeKinds.ALL.stream().anyMatch(kind -> !cluster.list(kind).isEmpty())) {
+      giveOwnClaims(model, set);
+    }
     refuseOtherScheduler(model, simulation.world(), inquiry);
     List<Pod> copies = new ArrayList<>();
     Optional<String> refusal = fill(simulation, model, copies);
@@ -100,6 +107,16 @@ record HeadroomQuestion(String name) implements CapacityQuestion {
         .withName(null).withGenerateName(subject.getMetadata().getName() + "-").endMetadata()
         .withNewSpecLike(template.getSpec()).withNodeName(null).endSpec()
         .build();
+  }
+
+  /** Each replica of a StatefulSet has its own claims. As ephemeral volumes, the set's templates give each copy its own too. */
+  private static void giveOwnClaims(Pod model, StatefulSet set) {
+    for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
+      String name = template.getMetadata().getName();
+      model.getSpec().getVolumes().removeIf(volume -> name.equals(volume.getName()));
+      model.getSpec().getVolumes().add(new VolumeBuilder().withName(name)
+          .withNewEphemeral().withNewVolumeClaimTemplate().withSpec(template.getSpec()).endVolumeClaimTemplate().endEphemeral().build());
+    }
   }
 
   /** Creates copies in growing batches until one stays pending. Returns the API server's message if it refused a copy. */

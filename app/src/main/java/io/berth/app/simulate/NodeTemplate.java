@@ -5,6 +5,8 @@ import io.berth.app.internal.dump.PodTemplates;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Origin;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.framework.internal.volumes.Capacity;
+import io.berth.framework.selector.Selector;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
@@ -14,13 +16,17 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
+import io.fabric8.kubernetes.api.model.storage.CSINode;
+import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * A kind of node, of which healthy copies are made.
  *
- * @param local the node's ResourceSlices and static pods, which each copy has too
+ * @param local the node's ResourceSlices, CSINode, storage capacities and static pods, which each copy has too
  */
 record NodeTemplate(Node node, List<HasMetadata> local) {
 
@@ -33,8 +39,24 @@ record NodeTemplate(Node node, List<HasMetadata> local) {
     String name = node.getMetadata().getName();
     return new NodeTemplate(node, objects.stream()
         .filter(object -> (object instanceof ResourceSlice slice && name.equals(slice.getSpec().getNodeName()))
+            || (object instanceof CSINode && name.equals(object.getMetadata().getName()))
+            || (object instanceof CSIStorageCapacity capacity && isLocal(capacity, node))
             || (object instanceof Pod pod && isStatic(pod) && PodStates.node(pod).equals(name)))
         .toList());
+  }
+
+  private static boolean isLocal(CSIStorageCapacity capacity, Node node) {
+    Selector topology = Capacity.of(capacity).topology();
+    Map<String, String> labels = node.getMetadata().getLabels();
+    return topology.matches(labels) && !renamed(topology.exactLabels(), node, "").equals(topology.exactLabels());
+  }
+
+  /** Replaces the node's name in labels. Drivers of local volumes have a topology label of their own with that value. */
+  private static Map<String, String> renamed(Map<String, String> labels, Node node, String name) {
+    Map<String, String> copy = new LinkedHashMap<>(labels);
+    copy.replaceAll((key, value) -> key.equals("kubernetes.io/hostname")
+        || ((key.endsWith("node") || key.endsWith("nodename")) && node.getMetadata().getName().equals(value)) ? name : value);
+    return copy;
   }
 
   /** Returns whether the pod exists because its node does: a static pod, or a DaemonSet's. */
@@ -52,7 +74,8 @@ record NodeTemplate(Node node, List<HasMetadata> local) {
         .filter(taint -> STATE_TAINTS.stream().noneMatch(taint.getKey()::startsWith))
         .toList();
     Node copy = new NodeBuilder()
-        .withNewMetadata().withName(name).addToLabels(node.getMetadata().getLabels()).addToLabels("kubernetes.io/hostname", name)
+        .withNewMetadata().withName(name).addToLabels(renamed(node.getMetadata().getLabels(), node, name))
+        .addToLabels("kubernetes.io/hostname", name)
         .withAnnotations(node.getMetadata().getAnnotations()).endMetadata()
         .withNewSpec().withTaints(taints).endSpec()
         .withNewStatusLike(node.getStatus()).withConditions(List.of()).withImages(List.of()).endStatus()
@@ -62,8 +85,16 @@ record NodeTemplate(Node node, List<HasMetadata> local) {
         .toList();
   }
 
-  private static HasMetadata copy(HasMetadata object, String node) {
+  private HasMetadata copy(HasMetadata object, String node) {
     String name = object.getMetadata().getName() + "-" + node;
+    if (object instanceof CSINode csiNode) {
+      return csiNode.edit().withNewMetadata().withName(node).withAnnotations(csiNode.getMetadata().getAnnotations()).endMetadata().build();
+    }
+    if (object instanceof CSIStorageCapacity capacity) {
+      return capacity.edit().withNewMetadata().withName(name).withNamespace(object.getMetadata().getNamespace()).endMetadata()
+          .withNewNodeTopology().withMatchLabels(renamed(Capacity.of(capacity).topology().exactLabels(), this.node, node)).endNodeTopology()
+          .build();
+    }
     if (object instanceof ResourceSlice slice) {
       return new ResourceSliceBuilder(slice).withNewMetadata().withName(name).endMetadata()
           .editSpec().withNodeName(node).editPool().withName(slice.getSpec().getPool().getName() + "-" + node).endPool().endSpec()

@@ -4,6 +4,7 @@ import io.berth.app.manifest.Manifest;
 import io.berth.app.workload.internal.PodHistory;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.scheduler.Explanation;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -72,7 +73,8 @@ record NodesNeededQuestion(String name) implements CapacityQuestion {
         ? Stream.ofNullable(cluster.node(DrainQuestion.nodeName(name)))
         : file.stream().filter(Node.class::isInstance).map(Node.class::cast);
     Stream<HasMetadata> existing =
-        Stream.concat(cluster.list(ResourceKind.RESOURCE_SLICES).stream(), cluster.list(ResourceKind.PODS).stream());
+        Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, ResourceKind.PODS)
+            .flatMap(kind -> cluster.list(kind).stream());
     return NodeTemplate.of(inquiry.single(nodes.toList(), "--nodes-needed " + name, "node"), file.isEmpty() ? existing.toList() : file);
   }
 

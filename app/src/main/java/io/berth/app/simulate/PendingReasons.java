@@ -55,7 +55,8 @@ final class PendingReasons {
       if (waiting != null) {
         pending.add(new PendingPod(namespace, pod.getMetadata().getName(), waiting, List.of()));
       } else {
-        pending.add(new PendingPod(namespace, pod.getMetadata().getName(), message, rejections(pod, key, message, all)));
+        String named = VolumeTies.named(message, pod, world.cluster());
+        pending.add(new PendingPod(namespace, pod.getMetadata().getName(), named, rejections(pod, key, message, all)));
       }
     }
     return pending;

@@ -1,5 +1,6 @@
 package io.berth.app.simulate;
 
+import io.berth.app.manifest.Printable;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Simulates the loss of all nodes of some zones, or of all nodes with a label. */
 record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
@@ -30,6 +32,8 @@ record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
     ControlPlane plane = simulation.controlPlane();
     Set<String> lost = new TreeSet<>();
     zones.forEach(zone -> lost.addAll(nodes(zone, inquiry, plane.cluster().list(ResourceKind.NODES))));
+    VolumeTies.warnIfIgnored(lost, simulation.world(), inquiry.problems());
+    Map<String, List<String>> lostVolumes = VolumeTies.lostWith(lost, plane.cluster());
     var displaced = new Displacement(simulation, lost);
     lost.forEach(plane.nodes()::lose);
     simulation.settle();
@@ -46,10 +50,16 @@ record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
     Map<String, Object> fields = ReportTree.map(
         "nodes", List.copyOf(lost), "moved", displaced.moved(), "pending", ReportTree.pending(pending), "notReplaced", notReplaced);
     fields.putAll(changes.tree());
+    String data = "";
+    if (!lostVolumes.isEmpty()) {
+      fields.put("lostVolumes", lostVolumes);
+      data = lostVolumes.entrySet().stream().map(pod -> Printable.line(pod.getKey() + ": " + String.join(", ", pod.getValue())))
+          .collect(Collectors.joining("\n", "Pods whose volumes are lost\n", "\n\n"));
+    }
     String headline = "Without " + String.join(", ", zones) + " (" + TableReport.count(lost.size(), "node") + "): "
         + TableReport.count(displaced.moved(), "pod") + " moved, " + pending.size() + " pending, " + notReplaced.size() + " not replaced.";
     String gone = notReplaced.isEmpty() ? "" : "Not replaced\n" + TableReport.names(notReplaced) + "\n\n";
-    return new Answer(headline, changes.text() + gone + TableReport.pending(pending), fields);
+    return new Answer(headline, changes.text() + data + gone + TableReport.pending(pending), fields);
   }
 
   private static Set<String> nodes(String zone, Inquiry inquiry, List<Node> all) {

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -42,9 +43,9 @@ public final class Constraints {
     this.snapshot = snapshot;
   }
 
-  /** Returns the indexes of the usable nodes that the pod's node selector, node affinity and tolerations admit, as a new set. */
+  /** Returns the indexes of the usable nodes that the pod's node selector, node affinity, tolerations and volumes admit, as a new set. */
   public BitSet allowedNodes(SnapshotPod pod) {
-    return (BitSet) allowed.computeIfAbsent(NodeRule.of(pod.arriving()), rule -> {
+    BitSet admitted = (BitSet) allowed.computeIfAbsent(NodeRule.of(pod.arriving()), rule -> {
       var nodes = new BitSet();
       for (int index = 0; index < snapshot.nodes().size(); index++) {
         SnapshotNode node = snapshot.nodes().get(index);
@@ -52,6 +53,11 @@ public final class Constraints {
       }
       return nodes;
     }).clone();
+    Set<String> reached = snapshot.volumeNodes(pod);
+    for (int index = 0; reached != null && index < snapshot.nodes().size(); index++) {
+      admitted.set(index, admitted.get(index) && reached.contains(snapshot.nodes().get(index).name()));
+    }
+    return admitted;
   }
 
   /** Computes the rules for required pod affinity and anti-affinity, hard topology spread and host ports. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class PlanSnapshot {
   private final List<SnapshotPod> pods;
   private final Map<String, Integer> budgets;
   private final Map<String, Map<String, String>> namespaceLabels;
+  private final Map<String, Set<String>> volumeNodes;
   private final FeatureGates gates;
   private volatile long fingerprint; // 0 until it is computed
 
@@ -29,7 +31,9 @@ public final class PlanSnapshot {
       List<SnapshotPod> pending,
       Map<String, Integer> budgets,
       Map<String, Map<String, String>> namespaceLabels,
+      Map<String, Set<String>> volumeNodes,
       FeatureGates gates) {
+    this.volumeNodes = volumeNodes;
     this.nodes = List.copyOf(nodes);
     this.pending = List.copyOf(pending);
     this.pods = Stream.concat(nodes.stream().flatMap(node -> node.pods().stream()), pending.stream()).toList();
@@ -76,6 +80,11 @@ public final class PlanSnapshot {
     return pod.arriving().tolerations().firstUntolerated(node.info().taints(), NodeTaint::preventsScheduling, comparisons);
   }
 
+  /** Returns the nodes that reach the volumes of a pod that is not pinned, or {@code null} if its volumes exclude no node. */
+  @Nullable Set<String> volumeNodes(SnapshotPod pod) {
+    return volumeNodes.get(pod.uid());
+  }
+
   Map<String, String> namespaceLabels(String namespace) {
     return namespaceLabels.getOrDefault(namespace, Map.of());
   }
@@ -97,6 +106,7 @@ public final class PlanSnapshot {
       PodInfo info = pod.info();
       hash = mix(hash, pod.uid(), pod.node(), pod.pin(), pod.budget(), info.priority(), info.labels(), info.tolerations());
       hash = mix(hash, info.resources().onNode(), info.resources().incoming());
+      hash = volumeNodes(pod) == null ? hash : mix(hash, volumeNodes(pod));
       PodInfo next = pod.arriving();
       if (!pod.isPending() && pod.pin() == null && !next.pod().getSpec().equals(info.pod().getSpec())) {
         hash = mix(hash, next.labels(), next.pod().getSpec().toString());

@@ -8,6 +8,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -48,6 +49,7 @@ public final class SnapshotReader {
   private final DeviceReader devices;
   private final PodFacts.Cache facts = new PodFacts.Cache();
   private final Owners owners;
+  private final Map<String, Storage> storageByProfile;
 
   /**
    * Creates a reader.
@@ -65,6 +67,7 @@ public final class SnapshotReader {
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
     devices = new DeviceReader(handle);
+    storageByProfile = Storage.byProfile(handle);
     owners = new Owners(handle, facts, lifted.contains(Pin.JOB));
   }
 
@@ -118,7 +121,10 @@ public final class SnapshotReader {
         .toList();
     Map<String, Integer> allowed = new HashMap<>(reading.retries);
     budgets.all().forEach(budget -> allowed.put(budget.key(), budget.evictionsAllowed()));
-    return new PlanSnapshot(nodes, pending, allowed, namespaceLabels(), handle.featureGates());
+    Map<String, Set<String>> volumeNodes = new HashMap<>();
+    Stream.concat(pods.stream().flatMap(List::stream), pending.stream()).filter(pod -> pod.pin() == null)
+        .forEach(pod -> volumeNodes.compute(pod.uid(), (uid, none) -> reading.volumes.reachedNodes(pod.arriving())));
+    return new PlanSnapshot(nodes, pending, allowed, namespaceLabels(), volumeNodes, handle.featureGates());
   }
 
   private Map<String, Map<String, String>> namespaceLabels() {
@@ -135,6 +141,7 @@ public final class SnapshotReader {
   private final class Reading {
     private final Instant now;
     private final OrderedSets orderedSets;
+    private final VolumeReader volumes;
     private final Set<String> holders = new HashSet<>();
     private final Map<String, Integer> jobSizes = new HashMap<>();
     /** The retries of each Job that has fewer retries than running pods. They limit a plan as a disruption budget does. */
@@ -142,6 +149,7 @@ public final class SnapshotReader {
 
     Reading(List<NodeInfo> nodes, Instant now) {
       this.now = now;
+      volumes = new VolumeReader(storageByProfile, nodes);
       List<PodInfo> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
       orderedSets = new OrderedSets(owners, facts, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
       if (lifted.contains(Pin.JOB.name())) {
@@ -171,7 +179,7 @@ public final class SnapshotReader {
         return pinned(pod, pin);
       }
       Owners.Prediction next = owners.predict(pod);
-      List<Pin> pins = new ArrayList<>(next.pins());
+      List<Pin> pins = new ArrayList<>(volumes.refine(next.pins(), next.replacement()));
       handle.room().refusalsToMove(pod, node).forEach(refusal -> pins.add(Pin.ofRefusal(refusal.reason())));
       pin = ownScheduler.test(next.replacement().schedulerName()) ? firstNotLifted(pins) : Pin.OTHER_SCHEDULER;
       if (pin != null) {
@@ -200,7 +208,7 @@ public final class SnapshotReader {
 
     private @Nullable Pin ownPin(PodInfo pod, NodeInfo node) {
       PodFacts own = facts.of(pod);
-      Pin pin = handle.room().isVictim(pod) ? Pin.TERMINATING : firstNotLifted(own.pins());
+      Pin pin = handle.room().isVictim(pod) ? Pin.TERMINATING : firstNotLifted(volumes.refine(own.pins(), pod));
       if (pin != null || !ownScheduler.test(pod.schedulerName())) {
         return pin != null ? pin : Pin.OTHER_SCHEDULER;
       }

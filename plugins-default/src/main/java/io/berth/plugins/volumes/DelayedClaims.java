@@ -122,7 +122,7 @@ final class DelayedClaims {
     if (selected != null && !selected.equals(node.name())) {
       return wanted + " waits for a volume on node " + selected + (snapshot.node(selected) == null ? ", which does not exist" : "");
     } else if (reserved != null && !reserved.reach().matchesAffinity(node.labels())) {
-      return VolumePlugin.tie(claim, reserved);
+      return reserved.describeTie(claim.name());
     } else if (unmatched.reason.equals(NO_SPACE)) {
       return wanted + " fits no CSIStorageCapacity of the node";
     }

@@ -49,7 +49,7 @@ public final class UnsupportedVolumes implements PreFilterPlugin, EnqueueExtensi
   }
 
   UnsupportedVolumes(Handle handle) {
-    Map<String, Storage> byProfile = VolumePlugin.Profiles.of(handle).storage();
+    Map<String, Storage> byProfile = Storage.byProfile(handle);
     String profile = handle.profileName();
     storage = () -> Optional.ofNullable(byProfile.get(profile));
   }

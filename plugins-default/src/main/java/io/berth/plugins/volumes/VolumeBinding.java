@@ -157,7 +157,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, ScoreP
       if (claim != null && volume == null && claim.isBound()) {
         causes.add("claim " + name + " has volume " + claim.volumeName() + ", which does not exist");
       } else if (claim != null && volume != null && !volume.reach().isUnrestricted()) {
-        causes.add(tie(claim, volume));
+        causes.add(volume.describeTie(name));
       }
     }
     DelayedClaims delayed = delayed(state);

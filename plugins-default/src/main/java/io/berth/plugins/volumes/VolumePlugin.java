@@ -12,31 +12,20 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
-import io.berth.framework.internal.volumes.VolumeInfo;
 import io.berth.framework.model.PodInfo;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The parts that the four volume plugins have in common. */
 abstract class VolumePlugin implements PreFilterPlugin, FilterPlugin, EnqueueExtensions {
-  /** The storage of each profile that has a volume plugin, by the profile's name. */
-  record Profiles(Map<String, Storage> storage) {
-    static Profiles of(Handle handle) {
-      return handle.shared(Profiles.class, () -> new Profiles(new HashMap<>()));
-    }
-  }
-
   final Storage storage;
   private final String name;
 
   VolumePlugin(String name, Handle handle) {
     this.name = name;
     storage = Storage.of(handle);
-    Profiles.of(handle).storage().put(handle.profileName(), storage);
   }
 
   @Override
@@ -87,10 +76,5 @@ abstract class VolumePlugin implements PreFilterPlugin, FilterPlugin, EnqueueExt
 
   static String notOwner(PodInfo pod, VolumeClaimInfo claim) {
     return "PVC " + claim.key() + " was not created for pod " + pod.key() + " (pod is not owner)";
-  }
-
-  /** Returns the sentence that says where a claim's volume can be used. */
-  static String tie(VolumeClaimInfo claim, VolumeInfo volume) {
-    return "claim " + claim.name() + " has volume " + volume.name() + ", which is only reachable from " + volume.place();
   }
 }

@@ -90,7 +90,7 @@ final class VolumeZone extends VolumePlugin {
       VolumeClaimInfo claim = storage.claims().get(pod.namespace(), name);
       VolumeInfo volume = claim == null ? null : storage.volumeOf(claim);
       if (claim != null && volume != null && !volume.reach().zones().isEmpty()) {
-        causes.add(tie(claim, volume));
+        causes.add(volume.describeTie(name));
       }
     }
     return causes;

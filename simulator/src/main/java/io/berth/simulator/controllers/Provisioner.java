@@ -15,6 +15,7 @@ import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.Session;
+import io.berth.simulator.internal.WorkQueue.Next;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  * Runs one pod for each ordinal of a StatefulSet, in order or in parallel, and replaces outdated pods from the highest ordinal down to the
  * {@code partition}, within {@code maxUnavailable}, or all at once ({@code Recreate}).
  *
- * <p>Left out: PersistentVolumeClaims (pods name them, but they are not created), adoption, and ControllerRevisions. A pod below the
+ * <p>Left out: claims (pods name them, and {@link VolumeController} creates them), adoption, and ControllerRevisions. A pod below the
  * partition is re-created from its old template only if the controller has seen that template since it was started.
  *
  * <p>Source: pkg/controller/statefulset/stateful_set_control.go, v1.38.0-rc.0.

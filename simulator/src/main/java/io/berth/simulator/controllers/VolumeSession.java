@@ -11,6 +11,7 @@ import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.Session;
 import io.berth.simulator.internal.WorkQueue;
+import io.berth.simulator.internal.WorkQueue.Next;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
@@ -22,12 +23,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The binding of claims and volumes from one start to the next stop. Each reconciliation makes one write. Confined to its executor. */
 final class VolumeSession {
   private final Cluster cluster;
+  private final Executor executor;
   private final WorkQueue<ObjectKey> claimQueue;
   private final WorkQueue<ObjectKey> volumeQueue;
   private final Mirror<PersistentVolumeClaim> claims;
@@ -43,6 +46,7 @@ final class VolumeSession {
 
   VolumeSession(Session session) {
     cluster = session.cluster();
+    executor = session.executor();
     volumeQueue = session.queue(this::reconcileVolume);
     claimQueue = session.queue(this::reconcileClaim);
     claims = session.mirror(VolumeKinds.CLAIMS, this::claimChanged);
@@ -139,7 +143,7 @@ final class VolumeSession {
         taken.remove(volume.name());
       }
       return outcome;
-    }, provisioner.executor()));
+    }, executor));
   }
 
   /** Of several default classes the newest counts, then the first by name. */

@@ -12,6 +12,7 @@ import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.berth.simulator.internal.Session;
 import io.berth.simulator.internal.WorkQueue;
+import io.berth.simulator.internal.WorkQueue.Next;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;

@@ -1,10 +1,12 @@
 package io.berth.simulator.record;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Replaces names by numbers, counted as they come, so that what matched before matches afterwards: selectors and labels, tolerations and
@@ -25,6 +27,9 @@ final class Anonymiser implements Names {
           "topology.kubernetes.io/region",
           "failure-domain.beta.kubernetes.io/zone",
           "failure-domain.beta.kubernetes.io/region",
+          "topology.ebs.csi.aws.com/zone",
+          "topology.gke.io/zone",
+          "topology.cinder.csi.openstack.org/zone",
           "node.kubernetes.io/instance-type",
           "node.kubernetes.io/not-ready",
           "node.kubernetes.io/unreachable",
@@ -86,7 +91,9 @@ final class Anonymiser implements Names {
       case "kubernetes.io/metadata.name" -> name("namespace", value);
       case "statefulset.kubernetes.io/pod-name" -> name("pod", value);
       case "kubernetes.io/arch", "kubernetes.io/os" -> SYSTEMS.contains(value) ? value : value(value);
-      case "topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone" -> name("zone", value);
+      case "topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone", "topology.ebs.csi.aws.com/zone",
+          "topology.gke.io/zone", "topology.cinder.csi.openstack.org/zone" ->
+          Arrays.stream(value.split("__", -1)).map(zone -> name("zone", zone)).collect(Collectors.joining("__")); // a volume may have several
       case "topology.kubernetes.io/region", "failure-domain.beta.kubernetes.io/region" -> name("region", value);
       default -> value(value);
     };

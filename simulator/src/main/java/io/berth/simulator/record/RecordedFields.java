@@ -33,7 +33,7 @@ final class RecordedFields {
   private static final Field LABEL_KEY = word(Names::labelKey);
   private static final Field IMAGE = word(Names::image);
   private static final Field REQUIREMENT = keyed(object("operator", oneOf(OPERATORS)));
-  private static final Field SELECTOR = object("matchLabels", labels(), "matchExpressions", list(REQUIREMENT));
+  static final Field SELECTOR = object("matchLabels", labels(), "matchExpressions", list(REQUIREMENT));
 
   /** The annotation of claims that a scheduler makes for extended resources. */
   static final String EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
@@ -91,6 +91,11 @@ final class RecordedFields {
   private static final Field CLAIM_OF_POD =
       object("name", name("claim"), "resourceClaimName", name("claim"), "resourceClaimTemplateName", name("claim"));
 
+  /** The identity of an in-tree disk of any type. */
+  static final Field DISK =
+      object(
+          "pdName", name("disk"), "volumeID", name("disk"), "diskURI", name("disk"), "iqn", name("disk"), "image", name("disk"),
+          "pool", name("disk"), "monitors", list(name("disk")), "readOnly", amount());
   private static final Field VOLUME =
       objectWithMoreThan(
           "name",
@@ -99,15 +104,15 @@ final class RecordedFields {
           "persistentVolumeClaim", object("claimName", name("claim")),
           "ephemeral", presence(),
           "csi", presence(),
-          "iscsi", presence(),
-          "rbd", presence(),
-          "gcePersistentDisk", presence(),
-          "awsElasticBlockStore", presence(),
-          "azureDisk", presence(),
+          "iscsi", DISK,
+          "rbd", DISK,
+          "gcePersistentDisk", DISK,
+          "awsElasticBlockStore", DISK,
+          "azureDisk", DISK,
           "azureFile", presence(),
-          "cinder", presence(),
+          "cinder", DISK,
           "vsphereVolume", presence(),
-          "portworxVolume", presence());
+          "portworxVolume", DISK);
 
   private static final Field POD_SPEC =
       object(

@@ -27,7 +27,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
           new RecordedKind<>(ResourceKind.RESOURCE_CLAIMS, DeviceFields.CLAIM));
 
   private static final List<RecordedKind<?>> OTHERS =
-      List.of(
+      Stream.concat(VolumeFields.KINDS.stream(), Stream.<RecordedKind<?>>of(
           new RecordedKind<>(ResourceKind.NAMESPACES, RecordedFields.NAMESPACE),
           new RecordedKind<>(ResourceKind.NODES, RecordedFields.NODE),
           new RecordedKind<>(ResourceKind.SERVICES, RecordedFields.SERVICE),
@@ -35,7 +35,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
           new RecordedKind<>(ResourceKind.REPLICA_SETS, RecordedFields.REPLICA_SET),
           new RecordedKind<>(ResourceKind.STATEFUL_SETS, RecordedFields.STATEFUL_SET),
           new RecordedKind<>(ResourceKind.POD_DISRUPTION_BUDGETS, RecordedFields.POD_DISRUPTION_BUDGET),
-          new RecordedKind<>(ResourceKind.PODS, RecordedFields.POD));
+          new RecordedKind<>(ResourceKind.PODS, RecordedFields.POD))).toList();
 
   /** What each kind needs from others is before it: the order in which they are created. */
   static final List<RecordedKind<?>> ALL = Stream.concat(DEVICES.stream(), OTHERS.stream()).toList();

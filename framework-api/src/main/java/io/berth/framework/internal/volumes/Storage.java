@@ -81,7 +81,16 @@ public final class Storage {
   /** Returns the scheduler's instance, and makes the scheduler watch the seven kinds. Call it when the plugin is created. */
   public static Storage of(Handle handle) {
     VolumeKinds.ALL.forEach(handle::lister);
-    return handle.shared(Storage.class, () -> new Storage(handle));
+    Storage storage = handle.shared(Storage.class, () -> new Storage(handle));
+    byProfile(handle).put(handle.profileName(), storage);
+    return storage;
+  }
+
+  private record Profiles(Map<String, Storage> storage) {}
+
+  /** Returns the instance under the name of each profile that has a volume plugin; complete once all plugins exist. Watches nothing. */
+  public static Map<String, Storage> byProfile(Handle handle) {
+    return handle.shared(Profiles.class, () -> new Profiles(new HashMap<>())).storage();
   }
 
   /** Calls {@code change} with each new version and {@code true}, and with a deleted object and {@code false}. */

@@ -137,8 +137,13 @@ public final class VolumeInfo {
     return new VolumeInfo(bound.build());
   }
 
+  /** Returns the sentence that says where the claim of this name can be used. */
+  public String describeTie(String claim) {
+    return "claim " + claim + " has volume " + name() + ", which is only reachable from " + place();
+  }
+
   /** Returns the places that reach the volume, such as {@code kubernetes.io/hostname=n1}; empty if all nodes do. */
-  public String place() {
+  private String place() {
     String terms = affinityTerms().stream()
         .map(term -> Metadata.list(term.getMatchExpressions()).stream().map(VolumeInfo::text).collect(Collectors.joining(" and ")))
         .collect(Collectors.joining(" or "));
