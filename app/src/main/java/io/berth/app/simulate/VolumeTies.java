@@ -1,10 +1,10 @@
 package io.berth.app.simulate;
 
 import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.config.Problems;
 import io.berth.framework.internal.volumes.NodeDrivers;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;

@@ -18,14 +18,16 @@ public final class SnapshotPod {
   private final @Nullable String budget;
   private final int moveCost;
   private final PodDevices devices;
+  private final boolean uncheckedVolumes;
 
   /** Creates a pod that is pending, or pinned for the given reason. */
   SnapshotPod(PodInfo info, @Nullable Pin pin, PodDevices devices) {
-    this(info, info, pin, null, 0, OrderedSets.NONE, false, devices);
+    this(info, info, pin, null, 0, OrderedSets.NONE, false, devices, false);
   }
 
   SnapshotPod(PodInfo info, PodInfo replacement, @Nullable Pin pin, @Nullable String budget, int moveCost, int ordinal,
-      boolean nonPreemptible, PodDevices devices) {
+      boolean nonPreemptible, PodDevices devices, boolean uncheckedVolumes) {
+    this.uncheckedVolumes = uncheckedVolumes;
     this.nonPreemptible = nonPreemptible;
     this.info = info;
     this.replacement = replacement;
@@ -92,6 +94,11 @@ public final class SnapshotPod {
   /** Returns whether the pod is movable only because {@link Pin#NON_PREEMPTIBLE} is lifted. A plan must give it another node. */
   public boolean isNonPreemptible() {
     return nonPreemptible;
+  }
+
+  /** Returns whether the pod has claims whose volumes are unknown, and is movable only because {@link Pin#VOLUME_CLAIM} is lifted. */
+  public boolean hasUncheckedVolumes() {
+    return uncheckedVolumes;
   }
 
   /** Returns whether the pod must leave before its node counts as empty. Node agents and terminating pods need not. */

@@ -203,7 +203,8 @@ public final class SnapshotReader {
         }
       }
       return new SnapshotPod(pod, next.replacement(), null, budget, Pods.moveCost(pod, now), orderedSets.position(pod),
-          pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod));
+          pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod),
+          volumes.refine(facts.of(pod).pins(), pod).contains(Pin.VOLUME_CLAIM));
     }
 
     private @Nullable Pin ownPin(PodInfo pod, NodeInfo node) {

@@ -48,7 +48,8 @@ record PlanReport(
         return step.isPlacement() ? "was pending" : "replacement, from " + step.from() + otherSize();
       }
       String budget = step.pod().budget();
-      return (step.isMove() ? "moves to " + step.to() : "gets no other node") + (budget == null ? "" : "; uses budget " + budget);
+      return (step.isMove() ? "moves to " + step.to() : "gets no other node") + (budget == null ? "" : "; uses budget " + budget)
+          + (step.isMove() && step.pod().hasUncheckedVolumes() ? "; its volumes were not considered" : "");
     }
 
     private String otherSize() {
