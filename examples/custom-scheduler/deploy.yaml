@@ -9,6 +9,12 @@ metadata: {name: my-scheduler}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:kube-scheduler"}
 subjects: [{kind: ServiceAccount, name: my-scheduler, namespace: kube-system}]
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: my-scheduler-volumes}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:volume-scheduler"}
+subjects: [{kind: ServiceAccount, name: my-scheduler, namespace: kube-system}]
+---
 # The rights of your plugins: list and watch for each lister. TeamQuota reads one ConfigMap.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -81,8 +81,8 @@ class UnsupportedVolumesTest {
   void theReasonNamesEveryVolumeAndWhatToDo() {
     assertThat(rejection(pod("p").pvc("data").pvc("logs")).reasons())
         .containsExactly(
-            "pod has volumes \"data\" (persistentVolumeClaim), \"logs\" (persistentVolumeClaim); Berth does not schedule"
-                + " volumes yet; --ignore-volumes places the pod as if it had none");
+            "pod has volumes \"data\" (persistentVolumeClaim), \"logs\" (persistentVolumeClaim); the profile has no"
+                + " volume plugins; --ignore-volumes places the pod as if it had none");
   }
 
   @Test

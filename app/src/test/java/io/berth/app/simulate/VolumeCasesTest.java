@@ -1,0 +1,64 @@
+package io.berth.app.simulate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The questions, plans and recordings on inputs with volumes. */
+class VolumeCasesTest {
+  private static final String EXAMPLE = "../examples/manifests/storage";
+  private static final String NETWORK = "src/test/resources/cases/bound-volume-blocks-answer/in.yaml";
+  private static final String LOCAL = "src/test/resources/cases/volume-bound-to-place/in.yaml";
+
+  private static Ran run(String... args) {
+    return Ran.withStdin("", args);
+  }
+
+  @Test
+  void aStatefulSetGetsItsVolumesFromTheDefaultClass() {
+    Ran ran = run("simulate", EXAMPLE);
+    assertThat(ran.out()).contains("3 placed, 0 pending");
+    assertThat(ran.err()).isEmpty();
+  }
+
+  @Test
+  void aNetworkVolumeDoesNotBlockADrainOrAPlan() {
+    assertThat(run("simulate", NETWORK, "--drain", "n1").out()).contains("1 of 1 node can be drained");
+    assertThat(run("plan", NETWORK, "--empty", "n1").out()).contains("moves to n2").doesNotContain("not considered");
+  }
+
+  @Test
+  void aLocalVolumeBlocksADrainAndIsNamed() {
+    assertThat(run("simulate", LOCAL, "--drain", "n1").out())
+        .contains("0 of 1 node can be drained", "volume pv-data, which is only reachable from kubernetes.io/hostname=n1");
+    assertThat(run("plan", LOCAL, "--empty", "n1").out()).contains("no other node reaches (pv-data)").doesNotContain("moves to");
+  }
+
+  @Test
+  void ignoredVolumesAreNotedBesideTheMovedPod() {
+    assertThat(run("simulate", LOCAL, "--drain", "n1", "--ignore-volumes").err()).contains("shop/db-0", "as if it had no volumes");
+    assertThat(run("plan", LOCAL, "--empty", "n1", "--ignore-volumes").out()).containsPattern("db-0.*its volumes were not considered");
+  }
+
+  @Test
+  void aZonalVolumeMovesWithinItsZoneOnly() {
+    assertThat(run("simulate", EXAMPLE, "--drain", "a1").out()).contains("1 of 1 node can be drained");
+    assertThat(run("simulate", EXAMPLE, "--lose-zone", "b").out()).contains("0 pods moved, 1 pending", "Pods whose volumes are lost");
+  }
+
+  @Test
+  void headroomCountsAttachLimits() {
+    assertThat(run("simulate", EXAMPLE, "--headroom", "statefulset/db").out()).contains("room for 3 more", "exceed max volume count");
+  }
+
+  @Test
+  void newNodesHaveTheAttachLimitOfTheirModel(@TempDir Path folder) throws IOException {
+    String more = Files.readString(Path.of(EXAMPLE, "storage.yaml")).replace("replicas: 3", "replicas: 9\n  podManagementPolicy: Parallel");
+    String file = Files.writeString(folder.resolve("more.yaml"), more).toString();
+    assertThat(run("simulate", file, "--nodes-needed", "b1").out()).contains("2 more nodes like b1 are needed for 3 pending pods");
+  }
+}
