@@ -20,6 +20,7 @@ enum SuiteKind {
   PREEMPTION("who may preempt, victims and violated budgets on every candidate node, and the choice", PreemptionSuite::new),
   MESSAGES("what a failed cycle tells of a pod: condition, event, and who rejected it", MessagesSuite::new),
   TIMELINE("scripts played to the complete scheduler: order of cycles, bindings, who sleeps where", TimelineSuite::new),
+  VOLUMES("the four volume plugins: statuses, scores and hints", VolumesSuite::new),
   CLAIMNOMINATION("scripts of preemption for devices: victims, nominations, bindings, allocations", ClaimNominationSuite::new);
 
   private final String description;

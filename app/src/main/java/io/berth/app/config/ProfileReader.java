@@ -98,7 +98,16 @@ final class ProfileReader {
     if (ignoresVolumes) {
       VolumePlugins.names().stream().filter(profile::isEnabled).forEach(profile::disable);
     }
+    putGuardFirst(profile);
     return profile.build();
+  }
+
+  /** Without storage objects, the guard's reason is more helpful than that of a volume plugin. */
+  private static void putGuardFirst(Profile.Builder profile) {
+    List<Profile.EnabledPlugin> plugins = profile.build().plugins();
+    plugins.stream().filter(plugin -> plugin.name().equals(VolumePlugins.GUARD)).findFirst().ifPresent(guard ->
+        plugins.subList(0, plugins.indexOf(guard)).stream().map(Profile.EnabledPlugin::name).filter(VolumePlugins.names()::contains)
+            .findFirst().ifPresent(first -> profile.enableBefore(first, guard)));
   }
 
   /** Returns the settings of the profile that have no effect. */

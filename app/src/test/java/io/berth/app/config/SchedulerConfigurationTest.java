@@ -125,14 +125,14 @@ class SchedulerConfigurationTest {
                 + """
                 profiles:
                 - plugins:
-                    multiPoint: {enabled: [{name: VolumeBinding}], disabled: [{name: VolumeZone}]}
+                    multiPoint: {enabled: [{name: GangScheduling}], disabled: [{name: PodGroupPodsCount}]}
                   pluginConfig:
-                  - name: VolumeBinding
-                    args: {bindTimeoutSeconds: 10}
+                  - name: GangScheduling
+                    args: {timeoutSeconds: 10}
                 """);
     assertThat(configuration).isNotNull();
     assertThat(problems.warnings())
-        .containsExactly(dir + "/c.yaml: Berth has no VolumeBinding; what the file says of them has no effect");
+        .containsExactly(dir + "/c.yaml: Berth has no GangScheduling; what the file says of them has no effect");
   }
 
   @Test

@@ -109,7 +109,7 @@ class InputCasesTest {
   @ValueSource(strings = {"-ojson", "--timeline"})
   void theReasonOfAPodWithVolumesNamesTheOption(String option) {
     assertThat(output(Cases.simulate("volume-message", "in.yaml", option)))
-        .contains("does not schedule volumes yet; --ignore-volumes places the pod as if it had none")
+        .contains("or VolumeAttachments; --ignore-volumes places the pod as if it had none")
         .doesNotContain("not found");
   }
 

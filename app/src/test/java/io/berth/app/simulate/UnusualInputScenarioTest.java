@@ -73,7 +73,8 @@ class UnusualInputScenarioTest {
             + "volumes: [{name: v, persistentVolumeClaim: {claimName: v}}]}}\n";
     assertThat(Ran.withStdin(node("n1", "1Gi") + claim, "simulate", "-").err())
         .isEqualTo(
-            "warning: 1 pod stays pending because of volumes, which are not simulated; --ignore-volumes places pods as if they had none\n");
+            "warning: 1 pod stays pending because the input has no claims, volumes or storage classes; "
+                + "--ignore-volumes places pods as if they had none\n");
     assertThat(Ran.withStdin(node("n1", "1Gi") + claim, "simulate", "-", "--ignore-volumes").err()).isEmpty();
   }
 

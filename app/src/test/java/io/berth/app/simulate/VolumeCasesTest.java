@@ -47,7 +47,7 @@ class VolumeCasesTest {
   @Test
   void aZonalVolumeMovesWithinItsZoneOnly() {
     assertThat(run("simulate", EXAMPLE, "--drain", "a1").out()).contains("1 of 1 node can be drained");
-    assertThat(run("simulate", EXAMPLE, "--lose-zone", "b").out()).contains("0 pods moved, 1 pending", "Pods whose volumes are lost");
+    assertThat(run("simulate", EXAMPLE, "--lose-zone", "b").out()).contains("0 pods moved", "Pods whose volumes are lost\ndefault/db-1: pvc-");
   }
 
   @Test

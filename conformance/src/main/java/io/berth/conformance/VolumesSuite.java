@@ -1,0 +1,82 @@
+package io.berth.conformance;
+
+import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.Plugin;
+import io.berth.framework.Profile;
+import io.berth.framework.ScorePlugin;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.plugins.volumes.VolumePlugins;
+import io.berth.profile.DefaultProfile;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.storage.CSIDriver;
+import io.fabric8.kubernetes.api.model.storage.CSINode;
+import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Compares the statuses, scores and hints of the four volume plugins, each by itself. */
+final class VolumesSuite implements Suite {
+  private static final List<ResourceKind<?>> KINDS = List.of(
+      ResourceKind.of(PersistentVolumeClaim.class), ResourceKind.of(PersistentVolume.class), ResourceKind.of(StorageClass.class),
+      ResourceKind.of(CSINode.class), ResourceKind.of(CSIDriver.class), ResourceKind.of(CSIStorageCapacity.class),
+      ResourceKind.of(VolumeAttachment.class));
+
+  @Override
+  public List<Mismatch> checkHeader(JsonNode header) {
+    return HeaderCheck.of(header);
+  }
+
+  @Override
+  public Verdict run(Case one) {
+    Profile.Builder profile = Profile.builder(Profile.DEFAULT_SCHEDULER_NAME);
+    VolumePlugins.names().forEach(name -> profile.enable(name, DefaultProfile.factory(name, Map.of())));
+    var bench = new PluginBench(profile.build());
+    KINDS.forEach(kind -> put(bench, kind, one.input().path("storage").path(kind.kind())));
+    CaseCluster cluster = CaseCluster.of(one.input());
+    cluster.layOut(bench);
+    PodInfo pod = cluster.incoming();
+    var pass = new SoloPass(bench, pod);
+    ObjectNode actual = KubeObjects.object();
+    actual.set("preFilter", pass.preFilter());
+    ObjectNode filter = actual.putObject("filter");
+    ObjectNode score = actual.putObject("score");
+    boolean scored = actual.at("/preFilter/VolumeBinding/code").asString().equals("Success");
+    for (NodeInfo node : bench.snapshot().nodes()) {
+      Map<String, Status> failed = pass.filter(node);
+      failed.forEach((plugin, status) -> filter.withObject("/" + node.name()).set(plugin, Statuses.tree(status)));
+      if (scored && !failed.containsKey(VolumePlugins.VOLUME_BINDING)) {
+        score.put(node.name(), pass.score(bench.plugins(ScorePlugin.class).get(0), List.of(node))[0]);
+      }
+    }
+    var wakes = actual.putArray("wakes");
+    for (JsonNode change : one.input().path("changes")) {
+      List<Told> event = List.of(event(change));
+      wakes.add(KubeObjects.strings(bench.plugins(EnqueueExtensions.class).stream()
+          .filter(plugin -> Hints.wakes(Hints.answers(plugin, pod, event))).map(Plugin::name).toList()));
+    }
+    return Verdict.of(JsonDiff.between(one.expected(), actual));
+  }
+
+  private static <T extends HasMetadata> void put(PluginBench bench, ResourceKind<T> kind, JsonNode objects) {
+    bench.put(kind, KubeObjects.readAll(objects, kind.type()));
+  }
+
+  private static Told event(JsonNode change) {
+    ResourceKind<?> kind = KINDS.stream().filter(each -> each.kind().equals(change.path("kind").asString())).findFirst().orElseThrow();
+    Object before = change.has("old") ? KubeObjects.read(change.path("old"), kind.type()) : null;
+    Object after = change.has("new") ? KubeObjects.read(change.path("new"), kind.type()) : null;
+    ActionType action = before == null ? ActionType.ADD : after == null ? ActionType.DELETE : ActionType.UPDATE;
+    return new Told(ClusterEvent.of(kind.events(), action), before, after);
+  }
+}
