@@ -29,7 +29,9 @@ public enum Workload {
   /** Pods of high priority on nodes that are full of pods of low priority: each preempts one. */
   PREEMPT,
   /** Pods of high priority that claim one of the devices of a node, all of which pods of low priority hold: each preempts one. */
-  DRA_PREEMPT;
+  DRA_PREEMPT,
+  /** Pods with a claim each, bound to a zonal volume, on nodes with attach limits. */
+  VOLUMES;
 
   private static final Map<String, Quantity> NODE_RESOURCES =
       Map.of(
@@ -61,7 +63,7 @@ public enum Workload {
 
   /** Those that upstream's scheduler can be given, too. */
   static List<Workload> comparable() {
-    return List.of(BASIC, SPREAD, ANTIAFFINITY, DRA, PREEMPT, DRA_PREEMPT);
+    return List.of(BASIC, SPREAD, ANTIAFFINITY, DRA, PREEMPT, DRA_PREEMPT, VOLUMES);
   }
 
   /** The name on the command line. */
@@ -74,7 +76,7 @@ public enum Workload {
   int usualNodes() {
     return switch (this) {
       case BASIC, SPREAD, ANTIAFFINITY -> 5000;
-      case PREEMPT -> 1000;
+      case PREEMPT, VOLUMES -> 1000;
       case DRA, DRA_PREEMPT -> 500;
     };
   }
@@ -82,7 +84,7 @@ public enum Workload {
   /** How many pods come unless somebody says otherwise. */
   int usualPods() {
     return switch (this) {
-      case BASIC, SPREAD, ANTIAFFINITY -> 5000;
+      case BASIC, SPREAD, ANTIAFFINITY, VOLUMES -> 5000;
       case DRA -> 2000;
       case PREEMPT, DRA_PREEMPT -> 500;
     };
@@ -103,6 +105,7 @@ public enum Workload {
     return switch (this) {
       case BASIC, SPREAD, ANTIAFFINITY -> List.of();
       case DRA -> Devices.of(nodes, pods);
+      case VOLUMES -> Disks.of(nodes, pods);
       case PREEMPT -> Victims.of(nodes);
       case DRA_PREEMPT -> DeviceHolders.of(nodes);
     };
@@ -154,6 +157,7 @@ public enum Workload {
       case DRA -> spec.addNewResourceClaim().withName("gpu").withResourceClaimName(Devices.claimName(i)).endResourceClaim();
       case DRA_PREEMPT ->
           spec.withPriority(1000).addNewResourceClaim().withName("gpu").withResourceClaimTemplateName(Devices.model(i)).endResourceClaim();
+      case VOLUMES -> spec.addNewVolume().withName("data").withNewPersistentVolumeClaim(Disks.name(i), null).endVolume();
       case SPREAD ->
           spec.addNewTopologySpreadConstraint()
               .withMaxSkew(5)
