@@ -102,10 +102,10 @@ class SchedulingBenchmarkTest {
     assertThat(out.size()).isZero();
     assertThat(err.toString(StandardCharsets.UTF_8).lines())
         .containsExactly(
-            "benchmarks/run: unknown workload tiny; known: basic, spread, antiaffinity, dra, preempt, dra-preempt",
+            "benchmarks/run: unknown workload tiny; known: basic, spread, antiaffinity, dra, preempt, dra-preempt, volumes",
             "benchmarks/run: unknown option --speed; known: nodes, pods, warmups, runs",
             "benchmarks/run: --nodes needs a number from 1, not many",
-            "benchmarks/run: name a workload: basic, spread, antiaffinity, dra, preempt, dra-preempt",
+            "benchmarks/run: name a workload: basic, spread, antiaffinity, dra, preempt, dra-preempt, volumes",
             "benchmarks/run: missing bool value for DRAPreemption; write DRAPreemption=true or DRAPreemption=false");
   }
 

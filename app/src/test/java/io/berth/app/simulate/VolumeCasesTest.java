@@ -3,8 +3,10 @@ package io.berth.app.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +50,16 @@ class VolumeCasesTest {
   void aZonalVolumeMovesWithinItsZoneOnly() {
     assertThat(run("simulate", EXAMPLE, "--drain", "a1").out()).contains("1 of 1 node can be drained");
     assertThat(run("simulate", EXAMPLE, "--lose-zone", "b").out()).contains("0 pods moved", "Pods whose volumes are lost\ndefault/db-1: pvc-");
+  }
+
+  @Test
+  void anAnonymousRecordingKeepsVolumesAndHidesTheirNames(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("r.berth");
+    run("record", EXAMPLE, "--anonymise", "--out", file.toString());
+    try (var in = new GZIPInputStream(Files.newInputStream(file))) {
+      assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8)).contains("volumeHandle", "selected-node")
+          .doesNotContain("disk.example.com", "zonal", "data-db", "pvc-");
+    }
   }
 
   @Test
