@@ -3,10 +3,11 @@ package io.berth.conformance.histories;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.World;
-import io.berth.simulator.internal.ClusterKinds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ final class QueueReader {
   static final String QUEUE = "kai.scheduler/queue";
   static final String PREEMPTIBILITY = "kai.scheduler/preemptibility";
   static final List<ResourceKind<?>> OWNER_KINDS =
-      List.of(ClusterKinds.DEPLOYMENTS, ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, ClusterKinds.JOBS);
+      List.of(ResourceKind.of(Deployment.class), ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, ResourceKind.of(Job.class));
 
   private final World world;
   private final NaiveFit fit;
