@@ -11,4 +11,5 @@ profiles:
     pluginConfig:
       - name: QueueCapacity
         args:
+          preemptAtLimit: true # a pod at a limit preempts lower priorities of its queue
           writeQueueStatus: false # true only where KAI's queue controller does not run

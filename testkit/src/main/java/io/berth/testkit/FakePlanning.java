@@ -153,8 +153,9 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
 
     @Override
     public Map<String, Status> fits(PodInfo pod, Collection<String> nodeNames) {
+      boolean resize = pod.resizeDeferred() && cache.pod(pod.uid()) != null;
       Map<String, Status> statuses = new LinkedHashMap<>();
-      nodeNames.forEach(name -> statuses.put(name, filter(new CycleState(), pending(pod), name)));
+      nodeNames.forEach(name -> statuses.put(name, filter(new CycleState(), resize ? pod : pending(pod), name)));
       return statuses;
     }
 

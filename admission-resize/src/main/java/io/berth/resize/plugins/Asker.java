@@ -5,14 +5,25 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 
 /**
- * A pending pod that asks for the room of other queues.
+ * A pending pod, or a pod with a deferred resize, that asks for the room of other queues.
  *
  * @param handle the handle of the pod's profile
  */
 record Asker(PodInfo pod, QueuePod counted, QueueShare queue, boolean preemptible, Handle handle) {
+  boolean isResize() {
+    return counted.placed();
+  }
+
+  /** Returns what the pod adds to its queues. A deferred resize is charged already. */
+  QueueAmounts demand(QueueAccounting accounting, String node) {
+    return isResize() ? QueueAmounts.ZERO : accounting.demand(counted, node);
+  }
+
   VictimRules rules() {
     return handle.room().victimRules(EvictionCause.RECLAIM, pod);
   }

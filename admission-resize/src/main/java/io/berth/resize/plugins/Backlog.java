@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.model.ResizeEvaluation;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
@@ -79,7 +80,7 @@ final class Backlog {
 
   private void addLastTried() {
     QueuePod counted = lastTried == null ? null : queues.counted(lastTried);
-    if (counted != null && !counted.placed()) {
+    if (counted != null && mayAsk(counted)) {
       entry(queues.info(counted));
     }
     lastTried = null;
@@ -104,9 +105,9 @@ final class Backlog {
     for (Entry entry : List.copyOf(byUid.values())) {
       retryIfDue(entry, now);
       QueuePod counted = queues.counted(entry.pod);
-      if (counted == null || (counted.placed() && !queues.planned().isReserved(counted) && entry.retryAt.equals(Instant.MAX))) {
+      if (counted == null || (!mayAsk(counted) && !queues.planned().isReserved(counted) && entry.retryAt.equals(Instant.MAX))) {
         byUid.remove(entry.pod.uid());
-      } else if (shared.args.reclaim() && !counted.placed() && !awaitsRoom(entry.pod) && !served.contains(counted.uid())) {
+      } else if (shared.args.reclaim() && mayAsk(counted) && !awaitsRoom(entry.pod) && !served.contains(counted.uid())) {
         asker(counted).ifPresentOrElse(askers::add, () -> refuse(entry.pod, ""));
       }
     }
@@ -119,6 +120,11 @@ final class Backlog {
       shared.ticker.request();
     }
     requestsAtPause = shared.ticker.requests();
+  }
+
+  /** Returns whether the pod is pending, or has a deferred resize that may reclaim. */
+  boolean mayAsk(QueuePod pod) {
+    return !pod.placed() || (shared.args.reclaimForResizes() && ResizeEvaluation.isPending(queues.info(pod)));
   }
 
   /** Returns whether the pod has a request for room that is still under way. A preemptor whose victims are gone may ask again. */
@@ -144,8 +150,8 @@ final class Backlog {
     Handle profile = shared.profiles.get(pod.schedulerName());
     PodWait wait = handle.podWait(pod.uid());
     Hold hold = queues.planned().newCapacityCheck().hold(counted);
-    boolean held = wait == null || (wait.isHeld() && !wait.isHeldBy(QueueCapacity.NAME))
-        || (hold != null && hold.queue().equals(member.queue()));
+    boolean held = !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(QueueCapacity.NAME))
+        || (hold != null && hold.queue().equals(member.queue())));
     return held || queue == null || profile == null || pod.terminating()
         ? Optional.empty()
         : Optional.of(new Asker(pod, counted, queue, member.preemptible(), profile));
@@ -162,7 +168,9 @@ final class Backlog {
         entry.askedAgain = false;
         shared.observers.forEach(observer -> observer.refused(pod, reason));
       }
-      if (!entry.refusedWhileHeld) {
+      if (entry.refusedWhileHeld) {
+        queues.mayPreemptAtLimit(pod);
+      } else {
         handle.activate(pod);
       }
     }

@@ -20,6 +20,7 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.QueuedPodInfo;
+import io.berth.framework.RelevancePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
@@ -58,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Enable it after {@link QueueCapacity} and instead of PrioritySort, with the same arguments in every profile.
  */
 public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlugin, FilterPlugin, PostFilterPlugin, PostBindPlugin,
-    PreemptionExtensions, EnqueueExtensions {
+    PreemptionExtensions, EnqueueExtensions, RelevancePlugin {
   /** The plugin's name in a profile. */
   public static final String NAME = "FairShare";
 
@@ -93,7 +94,7 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
   /**
    * Returns the plugin's factory. The arguments are {@code reclaim}, {@code defaultReclaimMinRuntime}, {@code defaultPreemptMinRuntime},
    * {@code queuePriorityInQuotaReclaim}, {@code reclaimerSaturationMultiplier}, {@code usageWindow}, {@code kValue},
-   * {@code respectBudgets}, {@code maxEvictionsPerMinute} and {@code reportOnly}.
+   * {@code reclaimForResizes}, {@code respectBudgets}, {@code maxEvictionsPerMinute} and {@code reportOnly}.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
@@ -146,6 +147,16 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
     return counted == null || counted.placed() ? null : counted;
   }
 
+  private boolean mayAsk(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    return counted != null && shared.backlog.mayAsk(counted);
+  }
+
+  @Override
+  public boolean isRelevantForPodResize() {
+    return shared.args.reclaimForResizes();
+  }
+
   @Override
   public QueueRank groupKey(String group, PodInfo next) {
     shared.ensureDivided();
@@ -186,7 +197,7 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
       Status status = Status.of(Code.SUCCESS, "reclaim: waiting for room on node " + reclaim.node());
       return CompletableFuture.completedStage(new PostFilterResult(status, NominatingInfo.override(reclaim.node())));
     }
-    String refusal = pending(pod) == null ? "" : requireNonNullElse(shared.backlog.add(pod), "");
+    String refusal = !mayAsk(pod) ? "" : requireNonNullElse(shared.backlog.add(pod), "");
     return CompletableFuture.completedStage(
         refusal.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusal));
   }
@@ -197,7 +208,7 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
 
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor) {
-    boolean waits = shared.args.reclaim() && pending(preemptor) != null
+    boolean waits = shared.args.reclaim() && mayAsk(preemptor)
         && (shared.reclaims.of(preemptor) != null || (!shared.backlog.awaitsRoom(preemptor) && shared.backlog.add(preemptor) == null));
     return waits && !preemptor.isSystemCritical() ? RECLAIM_FIRST : PreemptionEligibility.ELIGIBLE;
   }

@@ -16,6 +16,7 @@ record FairShareArgs(
     BigDecimal reclaimerSaturationMultiplier,
     Duration usageWindow,
     BigDecimal kValue,
+    boolean reclaimForResizes,
     boolean respectBudgets,
     EvictionLimits limits) {
 
@@ -29,6 +30,7 @@ record FairShareArgs(
         factor(reader, "reclaimerSaturationMultiplier", 1),
         duration(reader, "usageWindow"),
         factor(reader, "kValue", 0),
+        reader.bool("reclaimForResizes", false),
         reader.bool("respectBudgets", false),
         EvictionLimits.read(reader));
     if (reader.has("kValue") && !reader.has("usageWindow")) {

@@ -47,7 +47,7 @@ final class NodeReclaim {
     this.node = node;
     this.leaving = node.pods().stream().filter(queues.planned()::isLeaving).toList();
     this.requested = node.requested().plus(requests(round.arrivingOn(node, asker.pod()))).minus(requests(leaving.stream()));
-    QueueAmounts demand = queues.accounting().demand(asker.counted(), node.name());
+    QueueAmounts demand = asker.demand(queues.accounting(), node.name());
     this.none = VictimSet.empty(round.check(asker, demand));
     for (QueueShare level : asker.queue().path()) {
       breaches.addAll(Breach.ofPlacement(level.queue(), queues.planned().of(level.name()), demand, true));
@@ -150,11 +150,12 @@ final class NodeReclaim {
     return false;
   }
 
-  /** A resource that the node does not list is left to the filters, because devices may provide it. */
+  /** A resource that the node does not list is left to the filters, because devices may provide it. So is a resize. */
   private boolean hasRoomWithout(Stream<Candidate> gone) {
     Resources rest = requested.minus(requests(gone.filter(this::isHere).map(Candidate::pod)));
     Resources wanted = asker.pod().resources().incoming();
-    return wanted.names().stream().allMatch(name -> node.allocatable().get(name) == 0 || wanted.fits(name, node.allocatable(), rest));
+    return asker.isResize() || wanted.names().stream().allMatch(
+        name -> node.allocatable().get(name) == 0 || wanted.fits(name, node.allocatable(), rest));
   }
 
   private List<Breach> openBreaches(VictimSet victims) {

@@ -55,7 +55,7 @@ final class PodReclaim {
     this.round = round;
     this.asker = asker;
     this.rules = new ReclaimRules(shared, round, asker);
-    ReclaimCheck check = round.check(asker, queues.accounting().demand(asker.counted(), ""));
+    ReclaimCheck check = round.check(asker, asker.demand(queues.accounting(), ""));
     var lastFirst = new PriorityQueue<Map.Entry<QueueShare, List<QueueRank>>>((a, b) -> Shares.comparePaths(b.getValue(), a.getValue()));
     for (QueueShare queue : shared.shares.byName().values()) {
       if (check.mayTakeFrom(queue) && !round.candidates().of(queue).isEmpty()) {
@@ -73,12 +73,13 @@ final class PodReclaim {
     if (donors.isEmpty() && leaving.isEmpty()) {
       return null;
     }
-    List<String> names = round.snapshot().nodes().stream().map(NodeInfo::name).toList();
+    List<String> names =
+        asker.isResize() ? List.of(asker.pod().nodeName()) : round.snapshot().nodes().stream().map(NodeInfo::name).toList();
     Map<String, Status> statuses = queues.nodeTrial(trial -> trial.fits(asker.pod(), names));
     round.spend(names.size() / 10);
     List<String> withRoom = names.stream().filter(name -> requireNonNull(statuses.get(name)).isSuccess()).toList();
     CapacityCheck capacity = queues.planned().newCapacityCheck();
-    fitsAlready = withRoom.stream().anyMatch(name -> capacity.hold(asker.counted(), name) == null);
+    fitsAlready = withRoom.stream().anyMatch(name -> asker.isResize() || capacity.hold(asker.counted(), name) == null);
     if (fitsAlready) {
       return null;
     }

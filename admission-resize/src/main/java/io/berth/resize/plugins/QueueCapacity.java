@@ -53,7 +53,8 @@ import org.jspecify.annotations.Nullable;
  * Places a pod only while its queue and all ancestors stay within their limits and, for a non-preemptible pod, their quotas. Pods
  * without a queue (see {@link JobRules}) are not checked.
  *
- * <p>A pod without room is held before the active queue, so a full queue never causes a preemption. When a pod has room in its queue
+ * <p>A pod without room is held before the active queue, and preempts only with the argument {@code preemptAtLimit}.
+ * When a pod has room in its queue
  * but not on a node, preemption may evict only preemptible pods of the same queue; for a system-critical pod, of any queue. The job's
  * priority counts, and a PodGroup loses its surplus first and then all pods or none.
  */
@@ -76,7 +77,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   private final SharedGpus sharedGpus;
   private boolean preEnqueueEnabled;
 
-  private record Factory(boolean writeQueueStatus, JobRules rules) implements PluginFactory {
+  private record Factory(boolean writeQueueStatus, boolean preemptAtLimit, JobRules rules) implements PluginFactory {
     @Override
     public Plugin create(Handle handle) {
       return new QueueCapacity(handle, this);
@@ -91,6 +92,9 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   private QueueCapacity(Handle handle, Factory args) {
     queues = SchedulerQueues.of(handle);
     queues.addProfile(handle.profileName(), args.rules);
+    if (args.preemptAtLimit) {
+      queues.preemptAtLimit(handle);
+    }
     if (args.writeQueueStatus) {
       queues.writeStatus();
     }
@@ -109,13 +113,14 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
 
   /**
    * Returns the plugin's factory. The arguments are {@code queueLabel}, {@code defaultQueue} and {@code requireQueue} (see
-   * {@link JobRules#of}), and {@code writeQueueStatus}, false by default because KAI's own controller writes the same fields.
+   * {@link JobRules#of}), {@code preemptAtLimit}, and {@code writeQueueStatus}. The last is false
+   * by default because KAI's own controller writes the same fields.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or has the wrong type
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
-    var factory = new Factory(reader.bool("writeQueueStatus", false), rules(reader));
+    var factory = new Factory(reader.bool("writeQueueStatus", false), reader.bool("preemptAtLimit", false), rules(reader));
     reader.finish();
     return factory;
   }
@@ -156,7 +161,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
 
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
-    return Set.of(ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
+    return Set.of(ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
   }
 
   /** A nominated pod passes, because only a failed cycle releases the node's room that its nomination holds. */
@@ -169,6 +174,9 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     QueuePod pending = pending(pod);
     Hold hold = pending == null ? null : capacity.hold(pending);
     held.set(pod, hold);
+    if (hold != null) {
+      queues.mayPreemptAtLimit(pod);
+    }
     return status(hold);
   }
 

@@ -82,19 +82,19 @@ final class ReclaimRound {
   private Turn turn(Deque<Asker> askers) {
     spend(1);
     Asker next = askers.element();
-    return new Turn(askers, shared.shares.rankPath(next.queue(), ShareAmounts.of(accounting.demand(next.counted(), ""))), reclaims);
+    return new Turn(askers, shared.shares.rankPath(next.queue(), ShareAmounts.of(next.demand(accounting, ""))), reclaims);
   }
 
   private void serveNext(Deque<Asker> askers) {
     QueuePod next = askers.element().counted();
-    int missing = missingMembers(next);
+    int missing = next.placed() ? 1 : missingMembers(next);
     if (missing <= 1) {
       serve(askers.remove());
       return;
     }
     Set<QueuePod> job = Set.copyOf(accounting.members(next));
-    List<Asker> members = askers.stream().filter(asker -> job.contains(asker.counted())).toList();
-    askers.removeIf(asker -> job.contains(asker.counted()));
+    List<Asker> members = askers.stream().filter(asker -> job.contains(asker.counted()) && !asker.isResize()).toList();
+    askers.removeIf(asker -> job.contains(asker.counted()) && !asker.isResize());
     spend(askers.size() / 100);
     serveGroup(members, missing);
   }
@@ -188,13 +188,14 @@ final class ReclaimRound {
   /** Returns a reclaim, or passes on why there is none. Equal pods share a refusal until the next reclaim. */
   private @Nullable Reclaim search(Asker asker, Consumer<String> onRefusal) {
     PodInfo pod = asker.pod();
-    QueueAmounts demand = accounting.demand(asker.counted(), "");
+    QueueAmounts demand = asker.demand(accounting, "");
     String refusal = entryRefusal(asker, demand);
     if (refusal != null) {
       onRefusal.accept(refusal);
       return null;
     }
-    Object shape = List.of(asker.queue(), asker.preemptible(), demand, pod.nominatedNodeName(), PodShape.of(pod.pod()));
+    Object shape = List.of(asker.queue(), asker.preemptible(), demand, pod.nominatedNodeName(),
+        asker.isResize() ? pod.uid() : PodShape.of(pod.pod()));
     refusal = refusalsByShape.get(shape);
     if (refusal == null) {
       var search = new PodReclaim(shared, this, asker);

@@ -12,7 +12,12 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.ReclaimCheck;
+import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.QueuePod;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,6 +88,20 @@ final class Reclaims {
         if (status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !FairShare.NAME.equals(status.plugin())) {
           progress.reservation.release(progress.reclaim.pod(), "node " + node + " cannot take the pod any more: " + status.message());
         }
+      }
+    }
+  }
+
+  /** Gives up, newest first, the reclaims that have evicted no pod and no longer fit the share of their queue. */
+  void releaseOverShare() {
+    List<Progress> open = new ArrayList<>(byWinner.values());
+    Collections.reverse(open);
+    for (Progress progress : open) {
+      QueueShare share = shared.shares.byName().get(progress.reclaim.queue());
+      QueuePod counted = queues.counted(progress.reclaim.pod());
+      if (progress.reservation.request().victims().isEmpty() && share != null && counted != null && !counted.placed()
+          && ReclaimCheck.of(share, ShareAmounts.ZERO, true, queues.planned()::of).entryRefusal() != null) {
+        progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");
       }
     }
   }

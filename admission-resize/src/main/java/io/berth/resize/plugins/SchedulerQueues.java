@@ -56,6 +56,7 @@ final class SchedulerQueues implements QueueListener {
   private final FindingReporter queueFindings;
   private final FindingReporter groupFindings;
   private @Nullable QueueStatusWriter statusWriter;
+  private @Nullable LimitPreemption limitPreemption;
   private QueueListener listener = new QueueListener() {};
   private boolean suspended;
 
@@ -89,6 +90,7 @@ final class SchedulerQueues implements QueueListener {
       @Override
       public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
         planned.release(placement.pod());
+        retryAtLimit();
         if (!bound) {
           accounting.tree().path(job(placement.pod()).membership().queue()).forEach(queue -> held.roomReleased(queue.name()));
         }
@@ -183,6 +185,25 @@ final class SchedulerQueues implements QueueListener {
     return suspended;
   }
 
+  /** Lets the held pods of the handle's profile preempt. */
+  void preemptAtLimit(Handle profile) {
+    limitPreemption = limitPreemption == null ? new LimitPreemption(this, profile) : limitPreemption;
+    limitPreemption.enableFor(profile.profileName());
+  }
+
+  /** Has a held pod search for victims, if its profile allows that. */
+  void mayPreemptAtLimit(PodInfo pod) {
+    if (limitPreemption != null) {
+      limitPreemption.held(pod);
+    }
+  }
+
+  private void retryAtLimit() {
+    if (limitPreemption != null) {
+      limitPreemption.changed();
+    }
+  }
+
   void writeStatus() {
     if (statusWriter == null) {
       statusWriter = new QueueStatusWriter(handle, queues, accounting.tree());
@@ -215,6 +236,7 @@ final class SchedulerQueues implements QueueListener {
       @Override
       public void onAdd(T object) {
         accounting.put(object, handle.effectiveRequests());
+        retryAtLimit();
         if (statusWriter != null && object instanceof KaiQueue) {
           unpublished.add(object.getMetadata().getName()); // the status that has arrived may be outdated
         }
@@ -249,6 +271,7 @@ final class SchedulerQueues implements QueueListener {
     listener.usageChanged(queue, released);
     if (released) {
       held.roomReleased(queue);
+      retryAtLimit();
     }
     unpublished.add(queue);
   }
@@ -259,6 +282,9 @@ final class SchedulerQueues implements QueueListener {
     planned.podChanged(pod);
     held.podChanged(pod);
     unqueued.podChanged(pod);
+    if (limitPreemption != null) {
+      limitPreemption.podChanged(pod);
+    }
   }
 
   /** A pending pod has another place in the order now, and may have other victims. */

@@ -203,6 +203,7 @@ final class SharedFairShare implements QueueListener {
       RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).ifPresent(end -> awaitUntil(pod, end.plus(OVERDUE), now));
     }
     divide(now);
+    reclaims.releaseOverShare();
     replaced.takeReleased().forEach(handle::activate);
     if (pathsChanged) {
       pathsChanged = false;

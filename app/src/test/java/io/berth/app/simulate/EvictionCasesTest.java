@@ -86,6 +86,7 @@ class EvictionCasesTest {
     Result result = simulate("gpu-reservation-lost", "--config", config);
 
     assertThat(result.pods("placements")).containsExactly("b");
+    assertThat(result.victims()).isEmpty();
   }
 
   @Test
@@ -151,13 +152,14 @@ class EvictionCasesTest {
 
   @Test
   void requestThatIsOnlyReportedIsListedAndEvictsNoPod() throws IOException {
-    String config = configWith("- {name: OPSche, args: {", "- {name: FairShare, args: {reportOnly: true}}\n      - {name: OPSche, args: {");
+    String config = Files.writeString(folder.resolve("report.yaml"), Files.readString(CASES.resolve("reclaim-anti-affinity.config.yaml"))
+        + "    pluginConfig: [{name: FairShare, args: {reportOnly: true}}]\n").toString();
 
-    assertThat(run("gpu-reservation-lost", "--config", config, "--timeline").out())
-        .containsSubsequence("FairShare only reports a reclaim for default/b on g1", "Only reported\n", "reclaim for default/b on g1");
-    Result result = simulate("gpu-reservation-lost", "--config", config);
+    assertThat(run("reclaim-anti-affinity", "--config", config, "--timeline").out())
+        .containsSubsequence("FairShare only reports a reclaim for default/solo on g1", "Only reported\n", "reclaim for default/solo on g1");
+    Result result = simulate("reclaim-anti-affinity", "--config", config);
     assertThat(result.victims()).isEmpty();
-    assertThat(result.tree.path("reportedOnly").valueStream().map(each -> each.at("/winners/0/pod").asString())).contains("default/b");
+    assertThat(result.tree.path("reportedOnly").valueStream().map(each -> each.at("/winners/0/pod").asString())).contains("default/solo");
   }
 
   private String configWith(String old, String replacement) throws IOException {

@@ -210,6 +210,14 @@ final class QueuedWorkloadsTest {
         .contains("worker");
   }
 
+  @Test
+  void aPodAtItsQueuesLimitPreemptsALowerPriority() throws IOException {
+    var result = json(input("limit-preemption"), "simulate", "--config", FAIR_SHARE);
+
+    assertThat(result.get("preempted").findValuesAsString("pod")).containsExactly("sweep");
+    assertThat(result.get("placements").findValuesAsString("pod")).containsExactly("notebook");
+  }
+
   private static Ran resize(String input, String options) {
     return Ran.withStdin(input, ("resize check - " + options).split(" ", -1));
   }

@@ -21,10 +21,11 @@ public interface Trial {
   void remove(PodInfo pod);
 
   /**
-   * Runs PreFilter once and Filter on each node, with the plugins of the pod's profile and beside nominated pods.
+   * Runs PreFilter once and Filter on each node, with the plugins of the pod's profile and beside held room. For a pod with a deferred
+   * resize that is still on its node, the question is whether its new size fits there.
    *
    * @return each node's status, in the given order; a rejection names its plugin, and an unknown node is unresolvable
-   * @throws IllegalArgumentException if the pod is on a node in this trial
+   * @throws IllegalArgumentException if any other pod is on a node in this trial
    */
   Map<String, Status> fits(PodInfo pod, Collection<String> nodeNames);
 

@@ -10,6 +10,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
+import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.annotations.State;
 
 /** The transitions of one reservation, as {@link RoomService} draws them. Most states are derived from the pods as the watch shows them. */
 final class OpenReservation implements Reservation {
@@ -289,6 +291,10 @@ final class OpenReservation implements Reservation {
   void evicted(RoomRequest.Victim victim, Eviction outcome) {
     PodInfo pod = victim.pod();
     room.victims.evicted(pod, this, outcome instanceof Eviction.InMemory);
+    Slot own = room.slotOf(pod);
+    if (own != null && own.reservation.hasDeadlines()) {
+      own.reservation.release(pod, "pod " + pod.key() + " was evicted itself");
+    }
     if (!(outcome instanceof Eviction.AlreadyGone)) {
       notify(each -> each.evicted(this, victim));
     }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The victim rules of one decision: those of the profile's plugins, then those of the service. */
 final class PluginRules implements VictimRules {
   private static final PreemptionEligibility HAS_ROOM = PreemptionEligibility.notEligible("not eligible while room is held for the pod.");
+  private static final PreemptionEligibility ARRIVING = PreemptionEligibility.notEligible("pods are being bound to room held for them");
 
   private final RoomTracker room;
   private final List<PreemptionExtensions> plugins;
@@ -69,6 +70,11 @@ final class PluginRules implements VictimRules {
       if (answer instanceof PreemptionEligibility.NotEligible not) {
         return noted(rule.plugin, not);
       }
+    }
+    OpenReservation.Slot arriving = room.slotOf(victim);
+    if (arriving != null && arriving.reservation.isExclusive() && !arriving.isResize() && !preemptor.isSystemCritical()) {
+      arriving.reservation.exclude(preemptor);
+      return ARRIVING;
     }
     return cause.isPreemption() ? PreemptionEligibility.ELIGIBLE : room.brake.mayEvict(victim);
   }

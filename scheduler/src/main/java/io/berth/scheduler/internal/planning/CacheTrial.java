@@ -68,7 +68,8 @@ final class CacheTrial implements Trial {
 
   @Override
   public Map<String, Status> fits(PodInfo pod, Collection<String> nodeNames) {
-    Function<String, Status> filter = prepare(new CycleState(), pod);
+    boolean resize = pod.resizeDeferred() && placed(pod) != null;
+    Function<String, Status> filter = prepare(new CycleState(), resize ? pod : pending(pod));
     Map<String, Status> statuses = new LinkedHashMap<>();
     nodeNames.forEach(name -> statuses.put(name, filter.apply(name)));
     return statuses;
@@ -77,7 +78,7 @@ final class CacheTrial implements Trial {
   @Override
   public Status place(PodInfo pod, String nodeName) {
     CycleState state = new CycleState();
-    Status status = prepare(state, pod).apply(nodeName);
+    Status status = prepare(state, pending(pod)).apply(nodeName);
     if (status.isSuccess()) {
       PodInfo placed = pod.withNodeName(nodeName);
       draft.add(placed);
@@ -87,19 +88,23 @@ final class CacheTrial implements Trial {
     return status;
   }
 
-  /** Runs PreFilter, and returns the function that filters a node by its name. */
-  private Function<String, Status> prepare(CycleState state, PodInfo pod) {
-    Snapshot snapshot = snapshot();
+  private PodInfo pending(PodInfo pod) {
+    checkOpen();
     if (placed(pod) != null) {
       throw new IllegalArgumentException("pod " + pod.key() + " is on a node in this trial; remove it first");
     }
-    PodInfo pending = pod.withNodeName("");
+    return pod.withNodeName("");
+  }
+
+  /** Runs PreFilter, and returns the function that filters a node by its name. */
+  private Function<String, Status> prepare(CycleState state, PodInfo pod) {
+    Snapshot snapshot = snapshot();
     ProfileRunner runner = runners.computeIfAbsent(pod.schedulerName(), name -> parts.profileOf(pod).quiet(services));
     Status readiness = parts.readiness(runner);
     if (!readiness.isSuccess()) {
       return name -> readiness;
     }
-    PreFilterOutcome preFilter = runner.runPreFilterPlugins(state, pending, snapshot);
+    PreFilterOutcome preFilter = runner.runPreFilterPlugins(state, pod, snapshot);
     Set<String> only = preFilter.nodes();
     return name -> {
       NodeInfo node = snapshot.node(name);
@@ -109,7 +114,7 @@ final class CacheTrial implements Trial {
       if (only != null && !only.contains(name)) {
         return preFilter.excluded().withPlugin(preFilter.narrowedBy().get(0));
       }
-      return preFilter.status().isSuccess() ? runner.runFilterPluginsWithNominatedPods(state, pending, node) : preFilter.status();
+      return preFilter.status().isSuccess() ? runner.runFilterPluginsWithNominatedPods(state, pod, node) : preFilter.status();
     };
   }
 

@@ -1,0 +1,152 @@
+package io.berth.resize.plugins;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.queues.PodJob;
+import io.berth.resize.queues.QueuePod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Lets pods that a limit holds preempt lower priorities of their own queue. A pod searches when it is held, and again at most once a
+ * second while the cluster changes.
+ */
+final class LimitPreemption {
+  private final SchedulerQueues queues;
+  private final Handle handle;
+  private final DisruptionBudgets budgets;
+  private final Batch newlyHeld;
+  private final Ticker ticker;
+  private final Set<String> profiles = new HashSet<>();
+  /** The keys of the held pods, oldest first. */
+  private final Set<String> waiting = new LinkedHashSet<>();
+  /** The keys of the placed, preemptible pods, by queue and priority. */
+  private final Map<String, NavigableMap<Integer, Set<String>>> placed = new HashMap<>();
+  private final Map<String, Place> places = new HashMap<>();
+  /** The kinds of pod whose search has failed since the last change. */
+  private final Set<Object> refused = new HashSet<>();
+  private boolean searching;
+
+  private record Place(String queue, int priority) {}
+
+  LimitPreemption(SchedulerQueues queues, Handle handle) {
+    this.queues = queues;
+    this.handle = handle;
+    budgets = DisruptionBudgets.of(handle);
+    newlyHeld = new Batch(handle, Duration.ZERO, this::serve);
+    ticker = new Ticker(handle, () -> {
+      refused.clear();
+      serve(waiting);
+    });
+  }
+
+  void enableFor(String profile) {
+    profiles.add(profile);
+  }
+
+  /** Reports that a queue holds the pod, or that an obstacle to its preemption has gone. */
+  void held(PodInfo pod) {
+    if (profiles.contains(pod.schedulerName()) && !pod.neverPreempts()) {
+      waiting.add(pod.key());
+      newlyHeld.add(pod.key());
+    }
+  }
+
+  /** Reports a change that may give a held pod victims or a node. */
+  void changed() {
+    if (!searching && !waiting.isEmpty()) {
+      ticker.request();
+    }
+  }
+
+  void podChanged(String key) {
+    QueuePod pod = queues.accounting().pod(key);
+    PodJob job = pod == null || !pod.placed() ? null : queues.accounting().job(pod);
+    Place after = job == null || !job.membership().preemptible() ? null : new Place(job.membership().queue(), job.priority());
+    Place before = after == null ? places.remove(key) : places.put(key, after);
+    if (before != null) {
+      placedIn(before.queue).computeIfPresent(before.priority, (priority, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
+    }
+    if (after != null) {
+      placedIn(after.queue).computeIfAbsent(after.priority, priority -> new HashSet<>()).add(key);
+    }
+    if (before != null || after != null) {
+      changed();
+    }
+  }
+
+  private NavigableMap<Integer, Set<String>> placedIn(String queue) {
+    return placed.computeIfAbsent(queue, name -> new TreeMap<>());
+  }
+
+  private void serve(Set<String> keys) {
+    if (!handle.planning().isRunning()) {
+      changed();
+      return;
+    }
+    List<PodInfo> pods = new ArrayList<>();
+    for (String key : List.copyOf(keys)) {
+      QueuePod pod = queues.accounting().pod(key);
+      if (pod == null || pod.placed()) {
+        waiting.remove(key);
+      } else {
+        pods.add(queues.info(pod));
+      }
+    }
+    pods.sort(Comparator.comparingInt(queues::priority).reversed());
+    searching = true;
+    try {
+      pods.forEach(this::serve);
+    } finally {
+      searching = false;
+    }
+  }
+
+  private void serve(PodInfo pod) {
+    QueuePod counted = requireNonNull(queues.counted(pod));
+    String queue = queues.accounting().membership(counted).queue();
+    Collection<Set<String>> lower = placedIn(queue).headMap(queues.priority(pod), false).values();
+    PodWait wait = lower.isEmpty() ? null : handle.podWait(pod.uid());
+    if (wait == null || !Set.of(QueueCapacity.NAME).containsAll(wait.holds().keySet()) || !pod.schedulingGates().isEmpty()
+        || pod.terminating() || handle.room().reservationOf(pod) != null || queues.planned().newCapacityCheck().hold(counted) == null) {
+      return;
+    }
+    Object shape = List.of(queue, queues.priority(pod), queues.accounting().demand(counted, ""), PodShape.of(pod.pod()));
+    VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
+    if (refused.contains(shape) || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
+      return;
+    }
+    List<PodInfo> candidates = lower.stream().flatMap(Set::stream).map(key -> queues.info(requireNonNull(queues.accounting().pod(key))))
+        .filter(other -> queues.priority(other) < queues.priority(pod)).sorted(queues.victimOrder()).toList();
+    LimitSearch.Result found = new LimitSearch(handle, budgets, pod, rules, candidates).find();
+    if (found == null) {
+      refused.add(shape);
+      return;
+    }
+    RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).place(pod, found.node());
+    found.victims().forEach(victim -> request.evict(victim, "Preempted by pod " + pod.key() + " at a limit of queue " + queue));
+    if (handle.room().open(request.build(), new RoomListener() {}) instanceof RoomService.Opening.Opened && !found.victims().isEmpty()) {
+      handle.metrics().preemptionVictims(found.victims().size());
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.berth.conformance.queues;
+
+import static io.berth.conformance.queues.SharedCluster.SETTLE;
+import static io.berth.conformance.queues.SharedCluster.cluster;
+import static io.berth.conformance.queues.SharedCluster.evicted;
+import static io.berth.conformance.queues.SharedCluster.in;
+import static io.berth.conformance.queues.SharedCluster.many;
+import static io.berth.conformance.queues.SharedCluster.placed;
+import static io.berth.conformance.queues.SharedCluster.queue;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pdb;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.Status;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.model.PodInfo;
+import io.berth.plugins.queuesort.PrioritySort;
+import io.berth.preemption.DefaultPreemption;
+import io.berth.preemption.DefaultPreemptionArgs;
+import io.berth.preemption.PreemptionRules;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scenario.Scenario;
+import io.berth.testkit.Fixtures;
+import io.berth.testkit.NodeFixture;
+import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The options for evictions in queues, and the rules that all causes share. */
+class QueueEvictionsScenarioTest {
+  private static Scenario atLimit(boolean preempt, int limit, int... gpus) {
+    NodeFixture[] nodes = IntStream.range(0, gpus.length)
+        .mapToObj(i -> node("n" + i).cpu("8").resource(SharedCluster.GPU, "" + gpus[i])).toArray(NodeFixture[]::new);
+    return Scenario.withNodes(nodes).using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", preempt)))
+        .with(queue("a", "", 0).withLimit("gpu", limit), queue("b", "", 0)).inThisOrderOnly();
+  }
+
+  @Test
+  void aPodAtTheLimitPreemptsTheLowestPrioritiesOfItsQueueOnSeveralNodes() {
+    atLimit(true, 3, 1, 1, 1, 2)
+        .running(in("a", "a0", 1).priority(1).on("n0"), in("a", "a1", 1).priority(5).on("n1"), in("a", "a2", 1).priority(2).on("n2"))
+        .arrives(in("a", "big", 2).priority(10)).after(SETTLE).then(evicted("a0", "a2")).then(placed("big", 1)).run();
+  }
+
+  @Test
+  void aPodAtTheLimitTakesTheVictimThatAlsoFreesANode() {
+    atLimit(true, 3, 1, 2).running(in("a", "small", 1).priority(1).on("n0"), in("a", "large", 2).priority(2).on("n1"))
+        .arrives(in("a", "big", 2).priority(10)).after(SETTLE).then(evicted("large")).then(placed("big", 1)).run();
+  }
+
+  @Test
+  void noPodIsPreemptedAtTheLimitWithoutTheArgumentOrForAnEqualPriorityOrWithoutANode() {
+    atLimit(false, 1, 2).running(in("a", "a0", 1).on("n0")).arrives(in("a", "new", 1).priority(10)).after(SETTLE).then(evicted()).run();
+    atLimit(true, 1, 2).running(in("a", "a0", 1).on("n0")).arrives(in("a", "new", 1)).after(SETTLE).then(evicted()).run();
+    atLimit(true, 2, 2).running(in("a", "a0", 1).on("n0"), in("b", "b0", 1).on("n0"))
+        .arrives(in("a", "new", 2).priority(10)).after(SETTLE).then(evicted()).run();
+  }
+
+  @Test
+  void twoPodsAtTheLimitPreemptOneVictimEach() {
+    atLimit(true, 3, 8).running(many("a", 3, "n0")).arrives(in("a", "new0", 1).priority(10), in("a", "new1", 1).priority(10))
+        .after(SETTLE).then(stage -> assertThat(stage.world().removed()).hasSize(2)).then(placed("new", 2)).run();
+  }
+
+  @Test
+  void aPodGroupAtTheLimitLosesAllItsPods() {
+    atLimit(true, 2, 8).with(KaiPodGroup.of("default", "gang", "a").withMinMember(2))
+        .running(many("a", 2, pod -> pod.on("n0").annotation(KaiPodGroup.ANNOTATION, "gang")))
+        .arrives(in("a", "new", 1).priority(10)).after(SETTLE).then(evicted("a0", "a1")).then(placed("new", 1)).run();
+  }
+
+  private static Scenario borrowed(Map<String, ?> args) {
+    return cluster(FairShare.factory(args), 1, 1, 1).with(queue("a", "", 3), queue("b", "", 0))
+        .running(IntStream.range(0, 3).mapToObj(i -> in("b", "b" + i, 1).label("app", "b").on("n" + i)).toArray(PodFixture[]::new));
+  }
+
+  @Test
+  void aCapSpreadsReclaimsOverMinutes() {
+    borrowed(Map.of("maxEvictionsPerMinute", 2)).arrives(many("a", 3)).after(Duration.ofSeconds(50)).then(placed("a", 2))
+        .after(Duration.ofSeconds(30)).then(placed("a", 3)).run();
+  }
+
+  @Test
+  void aReclaimThatRespectsBudgetsTakesOnlyWhatTheyAllow() {
+    borrowed(Map.of("respectBudgets", true)).with(pdb("b").matchLabel("app", "b").minAvailable("3").obj())
+        .arrives(many("a", 3)).after(Duration.ofMinutes(1)).then(evicted()).then(placed("a", 0)).run();
+  }
+
+  private static Scenario growing(boolean reclaims, int quota) {
+    return Scenario.withNodes(node("n").cpu("8")).without(PrioritySort.NAME).using(DefaultPreemption.withDefaults())
+        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory(Map.of("reclaimForResizes", reclaims)))
+        .with(KaiQueue.of("a", "").withQuota("cpu", quota * 1000), KaiQueue.of("b", "").withQuota("cpu", (8 - quota) * 1000))
+        .running(onCpus("a", "db", "4"), onCpus("b", "b0", "2").priority(5), onCpus("b", "b1", "2").priority(1)).after(SETTLE)
+        .when("db grows", stage -> stage.changePod("db", pod -> pod.editSpec().editFirstContainer().editResources()
+            .addToRequests("cpu", new Quantity("6")).endResources().endContainer().endSpec()))
+        .after(Duration.ofMinutes(2)).inThisOrderOnly();
+  }
+
+  private static PodFixture onCpus(String queue, String name, String cpu) {
+    return Fixtures.pod(name).label("kai.scheduler/queue", queue).cpu(cpu).on("n");
+  }
+
+  @Test
+  void aDeferredResizeWithinItsQuotaReclaimsOnItsNode() {
+    growing(true, 6).then(evicted("b1")).then(stage ->
+        assertThat(stage.cluster().pod("db").getStatus().getContainerStatuses().get(0).getAllocatedResources())
+            .containsEntry("cpu", new Quantity("6"))).run();
+  }
+
+  @Test
+  void aDeferredResizeReclaimsNothingWithoutTheArgumentOrBeyondItsShare() {
+    growing(false, 6).then(evicted()).run();
+    growing(true, 4).then(evicted()).run();
+  }
+
+  @Test
+  void anEmbeddersRuleBindsReclaimsAndSeesTheCause() {
+    VictimEligibility spareTwo = (preemptor, victim, node) ->
+        victim.name().equals("b1") ? PreemptionEligibility.ELIGIBLE : PreemptionEligibility.notEligible("pods are protected");
+    PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim(
+        VictimEligibility.byCause(cause -> cause == EvictionCause.RECLAIM ? spareTwo : VictimEligibility.ALL));
+    borrowed(Map.of()).using(DefaultPreemption.NAME, DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT, rules))
+        .arrives(many("a", 3)).after(SETTLE).then(evicted("b1")).then(placed("a", 1)).run();
+  }
+
+  @Test
+  void theBrakeProtectsAWorkloadAfterThreeAbandonedReclaims() {
+    List<String> braked = new ArrayList<>();
+    Scenario scenario = cluster(1).with(queue("a", "", 1), queue("b", "", 0)).using("Listener", handle -> {
+      handle.room().addListener(new RoomListener() {
+        @Override
+        public void evicted(Reservation reservation, RoomRequest.Victim victim) {
+          handle.schedulingExecutor().execute(() -> reservation.abandon("the winner cannot run"));
+        }
+
+        @Override
+        public void brakeApplied(String workload, Instant until) {
+          braked.add(workload);
+        }
+      });
+      return new PreEnqueuePlugin() {
+        @Override
+        public String name() {
+          return "Listener";
+        }
+
+        @Override
+        public Status preEnqueue(PodInfo pod) {
+          return Status.SUCCESS;
+        }
+      };
+    });
+    for (int round = 0; round < 4; round++) {
+      String winner = "a" + round;
+      scenario = scenario.arrives(in("b", "b" + round, 1).ownerReference("apps/v1", "ReplicaSet", "b")).after(SETTLE)
+          .arrives(in("a", winner, 1)).after(SETTLE)
+          .when("the winner is deleted", stage -> stage.cluster().delete(stage.cluster().pod(winner))).after(SETTLE);
+    }
+    scenario.then(stage -> assertThat(stage.world().removed()).contains("b0", "b1", "b2").doesNotContain("b3"))
+        .then(stage -> assertThat(braked).containsExactly("ReplicaSet/default/b")).run();
+  }
+}
