@@ -72,10 +72,11 @@ public final class ResizeReviewHandler {
       return invalid("request.resource or request.operation is missing");
     }
     if (!isEmpty(resource.getGroup()) || !resource.getResource().equals("pods")
-        || !"resize".equals(request.subResource()) || !request.operation().equals("UPDATE")) {
+        || !"resize".equals(request.subResource()) || !"UPDATE".equals(request.operation())) {
       return allow("OtherResource");
     }
-    if (!isEmpty(request.namespace()) && !scope.coversNamespace(request.namespace())) {
+    String namespace = request.namespace();
+    if (namespace != null && !namespace.isEmpty() && !scope.coversNamespace(namespace)) {
       return allow("OtherNamespace");
     }
     Pod old;

@@ -256,8 +256,8 @@ final class SharedFairShare implements QueueListener {
 
     private void follow(RoomRequest.Victim victim) {
       PodInfo latest = handle.pod(victim.pod().key());
-      boolean runs = latest != null && latest.uid().equals(victim.pod().uid()) && !latest.terminating();
-      queues.planned().setVictim(victim.pod(), runs && handle.room().isVictim(latest));
+      queues.planned().setVictim(victim.pod(),
+          latest != null && latest.uid().equals(victim.pod().uid()) && !latest.terminating() && handle.room().isVictim(latest));
       ticker.request();
     }
   }

@@ -112,8 +112,8 @@ final class Evictor {
 
   private CompletionStage<Eviction> mark(ObjectRef<Pod> ref, PodInfo victim, String message) {
     PodCondition old = condition(victim.pod());
-    boolean sameStatus = old != null && "True".equals(old.getStatus());
-    if (sameStatus && PREEMPTION_BY_SCHEDULER.equals(old.getReason()) && message.equals(old.getMessage())) {
+    PodCondition inForce = old != null && "True".equals(old.getStatus()) ? old : null;
+    if (inForce != null && PREEMPTION_BY_SCHEDULER.equals(inForce.getReason()) && message.equals(inForce.getMessage())) {
       return CompletableFuture.completedStage(new Eviction.Accepted());
     }
     PodCondition condition =
@@ -124,7 +124,7 @@ final class Evictor {
             .withMessage(message)
             .withObservedGeneration(victim.pod().getMetadata().getGeneration())
             .withLastTransitionTime(
-                sameStatus ? old.getLastTransitionTime() : handle.timers().now().truncatedTo(ChronoUnit.SECONDS).toString())
+                inForce != null ? inForce.getLastTransitionTime() : handle.timers().now().truncatedTo(ChronoUnit.SECONDS).toString())
             .build();
     return handle.writes().patchPodStatus(ref, new PodStatusPatch(List.of(condition), null)).thenApply(Evictor::marked);
   }
