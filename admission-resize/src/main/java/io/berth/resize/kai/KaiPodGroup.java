@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespaced;
@@ -40,6 +41,7 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
 
   private ObjectMeta metadata = new ObjectMeta();
   private Spec spec = Spec.UNSET;
+  private @Nullable Boolean safeToDisrupt;
   private @Nullable Status status;
 
   /**
@@ -115,10 +117,37 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
     return copy;
   }
 
-  /** Returns whether plans may move the group's pods: unless it has the annotation {@code kai.scheduler/safe-to-disrupt: "false"}. */
+  /** Returns whether plans may move the group's pods: unless {@code spec.safeToDisrupt} or KAI's annotation is false. */
   @JsonIgnore
   public boolean isSafeToDisrupt() {
-    return metadata.getAnnotations() == null || !"false".equals(metadata.getAnnotations().get("kai.scheduler/safe-to-disrupt"));
+    return !Boolean.FALSE.equals(safeToDisrupt)
+        && (metadata.getAnnotations() == null || !"false".equals(metadata.getAnnotations().get("kai.scheduler/safe-to-disrupt")));
+  }
+
+  /** The spec as it is stored, with the fields that the released record cannot gain. */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record StoredSpec(
+      @Nullable String queue,
+      @Nullable String preemptibility,
+      @Nullable String priorityClassName,
+      @Nullable Integer minMember,
+      @Nullable Integer minSubGroup,
+      @Nullable List<Map<String, Object>> subGroups,
+      @Nullable Map<String, Object> topologyConstraint,
+      @Nullable Boolean safeToDisrupt) {}
+
+  @JsonProperty("spec")
+  StoredSpec storedSpec() {
+    return new StoredSpec(spec.queue, spec.preemptibility, spec.priorityClassName, spec.minMember, spec.minSubGroup, spec.subGroups,
+        spec.topologyConstraint, safeToDisrupt);
+  }
+
+  @JsonProperty("spec")
+  void storedSpec(@Nullable StoredSpec stored) {
+    spec = stored == null ? Spec.UNSET : new Spec(stored.queue, stored.preemptibility, stored.priorityClassName, stored.minMember,
+        stored.minSubGroup, stored.subGroups, stored.topologyConstraint);
+    safeToDisrupt = stored == null ? null : stored.safeToDisrupt;
   }
 
   /** Returns a copy with another spec. */
@@ -126,6 +155,7 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
     var copy = new KaiPodGroup();
     copy.metadata = new ObjectMetaBuilder(metadata).build();
     copy.spec = other;
+    copy.safeToDisrupt = safeToDisrupt;
     copy.status = status;
     return copy;
   }
@@ -167,7 +197,8 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof KaiPodGroup that
-        && metadata.equals(that.metadata) && spec.equals(that.spec) && Objects.equals(status, that.status);
+        && metadata.equals(that.metadata) && spec.equals(that.spec) && Objects.equals(status, that.status)
+        && Objects.equals(safeToDisrupt, that.safeToDisrupt);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import java.util.Optional;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Checks of KAI's objects in files. Their classes skip unknown fields, but a misspelt limit means 0 and a misspelt parent means none. */
@@ -14,14 +15,15 @@ final class KaiFields {
   @JsonIgnoreProperties
   private interface AllRead {}
 
-  @JsonIgnoreProperties({"preemptionDelay", "stalenessGracePeriod", "schedulingBackoff", "markUnschedulable", "safeToDisrupt"})
+  @JsonIgnoreProperties({"preemptionDelay", "stalenessGracePeriod", "schedulingBackoff", "markUnschedulable"})
   private interface PartlyRead {}
 
   /** Makes the mapper notice unknown fields in the specs of queues and PodGroups. */
   static JsonMapper.Builder strictSpecs(JsonMapper.Builder mapper) {
-    return mapper.addMixIn(KaiQueue.Spec.class, AllRead.class)
-        .addMixIn(KaiQueue.Share.class, AllRead.class)
-        .addMixIn(KaiPodGroup.Spec.class, PartlyRead.class);
+    // A PodGroup's spec is decoded through a record that is not public.
+    Stream.of(KaiPodGroup.class.getDeclaredClasses()).filter(type -> type.getSimpleName().endsWith("Spec"))
+        .forEach(type -> mapper.addMixIn(type, PartlyRead.class));
+    return mapper.addMixIn(KaiQueue.Spec.class, AllRead.class).addMixIn(KaiQueue.Share.class, AllRead.class);
   }
 
   /** Returns the advice for an invalid bound of a queue, whose units differ from a pod's. */

@@ -72,6 +72,12 @@ class PlanVictimsTest {
   }
 
   @Test
+  void thePodsOfAGroupThatIsNotSafeToDisruptStay() throws IOException {
+    assertThat(run("plan --config @queues.config", edited("pod-group", "minMember: 2", "safeToDisrupt: false")))
+        .contains("Not moved without --also-move not-safe-to-evict: 2 pods");
+  }
+
+  @Test
   void aNonPreemptiblePodMovesOnRequest() {
     JsonNode plan = json("plan @non-preemptible --config @kai.config --also-move non-preemptible");
     assertThat(plan.get("moves")).hasSize(1);
