@@ -67,7 +67,9 @@ final class LimitPreemption {
   /** Reports that a queue holds the pod, or that an obstacle to its preemption has gone. */
   void held(PodInfo pod) {
     if (profiles.contains(pod.schedulerName()) && !pod.neverPreempts()) {
-      waiting.add(pod.key());
+      if (!waiting.add(pod.key())) {
+        changed();
+      }
       newlyHeld.add(pod.key());
     }
   }
@@ -145,6 +147,7 @@ final class LimitPreemption {
     }
     RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).place(pod, found.node());
     found.victims().forEach(victim -> request.evict(victim, "Preempted by pod " + pod.key() + " at a limit of queue " + queue));
+    found.leaving().forEach(request::await);
     if (handle.room().open(request.build(), new RoomListener() {}) instanceof RoomService.Opening.Opened && !found.victims().isEmpty()) {
       handle.metrics().preemptionVictims(found.victims().size());
     }

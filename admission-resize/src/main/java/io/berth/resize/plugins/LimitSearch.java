@@ -36,7 +36,7 @@ final class LimitSearch {
   private final List<PodInfo> leaving;
   private final List<PodInfo> candidates;
 
-  record Result(String node, List<PodInfo> victims) {}
+  record Result(String node, List<PodInfo> victims, List<PodInfo> leaving) {}
 
   /** The pods are those of lower priority, least important first. Pods that a disruption budget protects are taken last. */
   LimitSearch(Handle handle, DisruptionBudgets budgets, PodInfo preemptor, VictimRules rules, List<PodInfo> lower) {
@@ -44,15 +44,12 @@ final class LimitSearch {
     this.preemptor = preemptor;
     this.rules = rules;
     this.snapshot = handle.planning().currentSnapshot();
-    this.leaving = lower.stream().filter(this::isLeaving).toList();
+    this.leaving = lower.stream().filter(handle.room()::isLeaving).toList();
     DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
-    Map<Boolean, List<PodInfo>> byProtection = lower.stream().filter(pod -> !isLeaving(pod) && isAllowed(pod))
+    Map<Boolean, List<PodInfo>> byProtection = lower.stream().filter(pod -> !pod.terminating() && !handle.room().isVictim(pod))
+        .filter(this::isAllowed)
         .collect(Collectors.partitioningBy(pod -> account.take(pod) != null));
     this.candidates = Stream.of(false, true).flatMap(last -> requireNonNull(byProtection.get(last)).stream()).toList();
-  }
-
-  private boolean isLeaving(PodInfo pod) {
-    return pod.terminating() || handle.room().isVictim(pod);
   }
 
   private boolean isAllowed(PodInfo pod) {
@@ -71,8 +68,8 @@ final class LimitSearch {
     List<PodInfo> picks = shortestPrefix(candidates, prefix -> !fitting(prefix, nodes).isEmpty());
     Set<String> vacated = Stream.concat(picks.stream(), leaving.stream()).map(PodInfo::nodeName).collect(Collectors.toSet());
     return fitting(picks, nodes).stream().sorted(Comparator.comparing(node -> !vacated.contains(node))).limit(COMPARED_NODES)
-        .map(node -> new Result(node, withGroups(spare(picks, node)))).min(Comparator.comparingInt(result -> result.victims.size()))
-        .orElse(null);
+        .map(node -> new Result(node, withGroups(spare(picks, node)), leaving))
+        .min(Comparator.comparingInt(result -> result.victims.size())).orElse(null);
   }
 
   /** Returns the picks that the node and the limits need. Most of those on other nodes are spared at once. */

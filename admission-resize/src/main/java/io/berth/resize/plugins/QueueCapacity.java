@@ -276,7 +276,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   @Override
   public @Nullable VictimGroup groupOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
-    if (counted == null || accounting.membership(counted).podGroup().isEmpty()) {
+    if (counted == null || !queues.mayBeGroup(counted, pod.namespace())) {
       return null;
     }
     VictimGroup group = new RunningJobs(queues, handle).of(counted).group();

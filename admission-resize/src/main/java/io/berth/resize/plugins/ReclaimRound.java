@@ -87,14 +87,16 @@ final class ReclaimRound {
 
   private void serveNext(Deque<Asker> askers) {
     QueuePod next = askers.element().counted();
-    int missing = next.placed() ? 1 : missingMembers(next);
+    int missing = next.placed() || shared.queues.planned().isReserved(next) ? 1 : missingMembers(next);
     if (missing <= 1) {
       serve(askers.remove());
       return;
     }
     Set<QueuePod> job = Set.copyOf(accounting.members(next));
-    List<Asker> members = askers.stream().filter(asker -> job.contains(asker.counted()) && !asker.isResize()).toList();
-    askers.removeIf(asker -> job.contains(asker.counted()) && !asker.isResize());
+    Predicate<Asker> lacksRoom =
+        asker -> job.contains(asker.counted()) && !asker.isResize() && !shared.queues.planned().isReserved(asker.counted());
+    List<Asker> members = askers.stream().filter(lacksRoom).toList();
+    askers.removeIf(lacksRoom);
     spend(askers.size() / 100);
     serveGroup(members, missing);
   }

@@ -15,6 +15,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.QueuePod;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,6 +63,7 @@ final class Reclaims {
         RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits()).respectBudgets(shared.args.respectBudgets());
     for (Reclaim reclaim : reclaims) {
       request.place(reclaim.pod(), reclaim.node());
+      leavingUnderItsLimit(reclaim).forEach(request::await);
       reclaim.victims().forEach(victim -> request.evict(victim.pod(), "Reclaimed for pod " + reclaim.pod().key() + " of queue "
           + reclaim.queue() + " on node " + victim.pod().nodeName() + " because " + victim.reason()
           + (overBudget.contains(victim.pod().uid()) ? "; this violates its disruption budget" : "")));
@@ -75,6 +77,16 @@ final class Reclaims {
       handle.metrics().preemptionPdbViolations(false, overBudget.size());
     }
     return Status.SUCCESS;
+  }
+
+  /** Returns the leaving pods, on any nodes, below a queue whose limit holds the winner. */
+  private List<PodInfo> leavingUnderItsLimit(Reclaim reclaim) {
+    QueuePod winner = queues.counted(reclaim.pod());
+    Hold hold = winner == null || winner.placed() ? null : queues.planned().newCapacityCheck().hold(winner, reclaim.node());
+    return hold == null ? List.of() : queues.planned().leaving().stream()
+        .filter(pod -> queues.accounting().tree().path(queues.job(pod).membership().queue()).stream()
+            .anyMatch(level -> level.name().equals(hold.queue())))
+        .toList();
   }
 
   /** Gives up the room on nodes that can no longer take their winners. */

@@ -28,8 +28,10 @@ import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -48,6 +50,8 @@ final class SchedulerQueues implements QueueListener {
   private final Set<String> checkedProfiles = new HashSet<>();
   private final Usage<QueuePod> books;
   private final Informer<KaiQueue> queues;
+  /** By the key of a PodGroup, until the group or one of its pods changes. */
+  private final Map<String, Boolean> hasLeader = new HashMap<>();
   private final HeldPods held;
   private final UnqueuedWorkloads unqueued;
   private final QueueMetrics metrics;
@@ -142,6 +146,13 @@ final class SchedulerQueues implements QueueListener {
     QueuePod counted = pod.isSystemCritical() ? null : counted(pod);
     PodJob job = counted == null ? null : accounting.job(counted);
     return job == null ? new VictimRank(pod.priority(), false) : new VictimRank(job.priority(), job.role() == PodJob.Role.LEADER);
+  }
+
+  /** Returns whether the pod is in a PodGroup that has a minimum above 1, or a leader. */
+  boolean mayBeGroup(QueuePod pod, String namespace) {
+    String group = accounting.membership(pod).podGroup();
+    return !group.isEmpty() && (accounting.minMember(pod) > 1 || hasLeader.computeIfAbsent(namespace + "/" + group,
+        key -> accounting.members(pod).stream().anyMatch(member -> accounting.job(member).role() == PodJob.Role.LEADER)));
   }
 
   int priority(PodInfo pod) {
@@ -306,6 +317,7 @@ final class SchedulerQueues implements QueueListener {
 
   @Override
   public void groupChanged(String group) {
+    hasLeader.remove(group);
     groupFindings.changed(group);
   }
 

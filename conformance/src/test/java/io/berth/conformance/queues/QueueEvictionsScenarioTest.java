@@ -29,6 +29,8 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
+import io.berth.simulator.faults.WriteFault;
+import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
@@ -38,6 +40,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +85,34 @@ class QueueEvictionsScenarioTest {
     atLimit(true, 2, 8).with(KaiPodGroup.of("default", "gang", "a").withMinMember(2))
         .running(many("a", 2, pod -> pod.on("n0").annotation(KaiPodGroup.ANNOTATION, "gang")))
         .arrives(in("a", "new", 1).priority(10)).after(SETTLE).then(evicted("a0", "a1")).then(placed("new", 1)).run();
+  }
+
+  @Test
+  void aPodAtTheLimitPreemptsWhenTheMinimumRunTimeIsOver() {
+    atLimit(true, 1, 2).without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory(Map.of("defaultPreemptMinRuntime", "2m")))
+        .arrives(in("a", "a0", 1)).after(SETTLE).arrives(in("a", "new", 1).priority(10)).after(SETTLE).then(evicted())
+        .after(Duration.ofMinutes(2)).then(evicted("a0")).then(placed("new", 1)).run();
+  }
+
+  @Test
+  void aPodAtTheLimitWaitsOnceForASlowPodOnAnotherNode() {
+    List<Reservation> requests = new ArrayList<>();
+    atLimit(true, 2, 1, 2).kubelets(options -> options.withTerminationDelay(Duration.ofMinutes(2)))
+        .running(in("a", "slow", 1).terminationGracePeriodSeconds(300).on("n0"))
+        .when("slow is deleted", stage -> stage.cluster().delete(stage.cluster().pod("slow"))).after(SETTLE)
+        .arrives(in("a", "big", 2).priority(10)).after(SETTLE)
+        .then(stage -> requests.addAll(stage.world().scheduler().room().reservations())).after(Duration.ofMinutes(2))
+        .then(stage -> assertThat(requests).extracting(Reservation::state).containsExactly(Reservation.State.BOUND)).run();
+  }
+
+  @Test
+  void aReclaimStopsWaitingForAnotherReclaimsVictimThatStays() {
+    var failing = new AtomicBoolean(true);
+    cluster(2).with(queue("a", "", 2), queue("b", "", 0)).running(in("b", "large", 2).on("n0"))
+        .when("deletions fail", stage -> stage.faults().arm(WriteFault.failing().when(request -> failing.get()).on(Verb.DELETE)))
+        .arrives(many("a", 2)).after(Duration.ofMinutes(1))
+        .when("deletions work again", stage -> failing.set(false)).after(Duration.ofMinutes(2))
+        .then(evicted("large")).then(placed("a", 2)).run();
   }
 
   private static Scenario borrowed(Map<String, ?> args) {

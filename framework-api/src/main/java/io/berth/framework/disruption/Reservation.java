@@ -39,6 +39,9 @@ public interface Reservation {
   /** Returns when it was opened. */
   Instant since();
 
+  /** Returns whether the service gives the room up if it stays unused, as for a reclaim. */
+  boolean expires();
+
   /** Returns the state now. */
   State state();
 

@@ -11,6 +11,7 @@ public final class RoomRequest {
   private final EvictionCause cause;
   private final List<Placement> placements;
   private final List<Victim> victims;
+  private final List<PodInfo> awaited;
   private final EvictionLimits limits;
   private final boolean respectsBudgets;
 
@@ -40,6 +41,7 @@ public final class RoomRequest {
     cause = builder.cause;
     placements = List.copyOf(builder.placements);
     victims = List.copyOf(builder.victims);
+    awaited = List.copyOf(builder.awaited);
     limits = builder.limits;
     respectsBudgets = builder.respectsBudgets || cause.isPlan();
   }
@@ -69,6 +71,11 @@ public final class RoomRequest {
     return victims;
   }
 
+  /** Returns the other leaving pods that the search has counted on. Those on the winners' nodes need not be listed. */
+  public List<PodInfo> awaited() {
+    return awaited;
+  }
+
   /** Returns the limits that the request must pass. */
   public EvictionLimits limits() {
     return limits;
@@ -93,6 +100,7 @@ public final class RoomRequest {
     private final EvictionCause cause;
     private final List<Placement> placements = new ArrayList<>();
     private final List<Victim> victims = new ArrayList<>();
+    private final List<PodInfo> awaited = new ArrayList<>();
     private EvictionLimits limits = EvictionLimits.NONE;
     private boolean respectsBudgets;
 
@@ -121,6 +129,12 @@ public final class RoomRequest {
     /** Adds a victim with a cause of its own. */
     public Builder evict(PodInfo pod, EvictionCause victimCause, String message) {
       victims.add(new Victim(pod, victimCause, message));
+      return this;
+    }
+
+    /** Adds a pod that {@linkplain RoomService#isLeaving is leaving} anyway, and whose room a winner needs. */
+    public Builder await(PodInfo pod) {
+      awaited.add(pod);
       return this;
     }
 

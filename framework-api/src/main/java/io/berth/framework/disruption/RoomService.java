@@ -91,6 +91,9 @@ public interface RoomService {
   /** Returns whether the pod was chosen as a victim and is expected to leave its node. */
   boolean isVictim(PodInfo pod);
 
+  /** Returns whether a placed pod is a victim or is terminating, and has not overrun its grace period by 30 s. */
+  boolean isLeaving(PodInfo pod);
+
   /** Returns whether the room of a nominated or reserving pod is held against another pod. */
   boolean isHeldAgainst(PodInfo holder, PodInfo other);
 

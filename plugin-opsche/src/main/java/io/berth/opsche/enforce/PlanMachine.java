@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.Hold;
@@ -80,6 +81,17 @@ final class PlanMachine implements Enforcer {
 
   @Override
   public Restriction restrictionOf(PodInfo pod) {
+    Restriction restriction = byPlan(pod);
+    Reservation other = restriction.equals(NONE) ? null : handle.room().reservationOf(pod);
+    if (other == null || !other.expires()) {
+      return restriction;
+    }
+    // The plan has left this pod's room alone, and the room would expire while the pod waits.
+    return other.placements().stream().filter(placement -> placement.pod().uid().equals(pod.uid())).findFirst()
+        .<Restriction>map(placement -> new Restriction.OneNode(placement.node())).orElse(restriction);
+  }
+
+  private Restriction byPlan(PodInfo pod) {
     Slots slots = slots();
     if (slots == null) {
       return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) ? BLOCKED : NONE;

@@ -162,7 +162,7 @@ final class EvictionRun {
     if (request.cause().isPlan() && refused.throttled() && reservation.isOpen()) {
       return true;
     }
-    return entry.attempts < ATTEMPTS && (reservation.hasDeadlines() || entry.completesGroup());
+    return entry.attempts < ATTEMPTS && (reservation.expires() || entry.completesGroup());
   }
 
   private Duration pause(Entry entry) {

@@ -10,7 +10,6 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
-import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -20,10 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.openjdk.jmh.annotations.State;
 
 /** The transitions of one reservation, as {@link RoomService} draws them. Most states are derived from the pods as the watch shows them. */
 final class OpenReservation implements Reservation {
@@ -40,6 +39,7 @@ final class OpenReservation implements Reservation {
   private final Map<String, Slot> slots = new LinkedHashMap<>();
   /** The victims, and other pods that are leaving the winners' nodes, by UID. Spared pods are removed. */
   private final Map<String, PodInfo> leaving = new LinkedHashMap<>();
+  private final Set<String> ownVictims;
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
   final EvictionRun run;
   /** Whether the service keeps the nominations and retries evictions. Otherwise the preemptor's cycles decide, as upstream. */
@@ -91,6 +91,7 @@ final class OpenReservation implements Reservation {
     this.since = handle.timers().now();
     request.placements().forEach(placement -> slots.put(placement.pod().uid(), new Slot(this, placement)));
     request.victims().forEach(victim -> leaving.put(victim.pod().uid(), victim.pod()));
+    ownVictims = Set.copyOf(leaving.keySet());
     List<RoomRequest.Victim> running = request.victims().stream().filter(victim -> !victim.pod().terminating()).toList();
     run = new EvictionRun(this, handle, new Groups(handle.runner().preemptionExtensions()).units(running));
   }
@@ -100,8 +101,9 @@ final class OpenReservation implements Reservation {
     return !request.cause().isPreemption();
   }
 
-  /** Returns whether the service limits the time. A plan has its own limits, and upstream's preemption has none. */
-  boolean hasDeadlines() {
+  /** A plan has its own time limits, and upstream's preemption has none. */
+  @Override
+  public boolean expires() {
     return managed && !request.cause().isPlan();
   }
 
@@ -111,6 +113,17 @@ final class OpenReservation implements Reservation {
 
   Collection<PodInfo> leaving() {
     return leaving.values();
+  }
+
+  boolean evicts(PodInfo pod) {
+    return ownVictims.contains(pod.uid());
+  }
+
+  /** Gives up on the victim of another request, which stays after all. */
+  void stopAwaiting(PodInfo pod) {
+    leaving.remove(pod.uid());
+    slots().stream().filter(slot -> !slot.isResize())
+        .forEach(slot -> handle.runner().runNominationExtensionsVictimsSpared(slot.pod(), slot.placement.node(), List.of(pod)));
   }
 
   void alsoAwait(PodInfo pod) {
@@ -181,11 +194,10 @@ final class OpenReservation implements Reservation {
   private Stream<PodInfo> present() {
     Instant now = handle.timers().now();
     return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
-        .filter(pod -> !pod.nodeName().isEmpty() || room.isVictim(pod))
-        .filter(pod -> request.cause().isPlan() || overdueAt(pod).isAfter(now));
+        .filter(pod -> room.isVictim(pod) && (request.cause().isPlan() || overdueAt(pod).isAfter(now)));
   }
 
-  private static Instant overdueAt(PodInfo pod) {
+  static Instant overdueAt(PodInfo pod) {
     try {
       return pod.terminating() ? Instant.parse(pod.pod().getMetadata().getDeletionTimestamp()).plus(PATIENCE) : Instant.MAX;
     } catch (DateTimeParseException e) {
@@ -292,13 +304,13 @@ final class OpenReservation implements Reservation {
     PodInfo pod = victim.pod();
     room.victims.evicted(pod, this, outcome instanceof Eviction.InMemory);
     Slot own = room.slotOf(pod);
-    if (own != null && own.reservation.hasDeadlines()) {
+    if (own != null && own.reservation.expires()) {
       own.reservation.release(pod, "pod " + pod.key() + " was evicted itself");
     }
     if (!(outcome instanceof Eviction.AlreadyGone)) {
       notify(each -> each.evicted(this, victim));
     }
-    if (hasDeadlines() && !(outcome instanceof Eviction.InMemory)) {
+    if (expires() && !(outcome instanceof Eviction.InMemory)) {
       room.victims.expectTermination(pod, this, () -> {
         handle.runner().runNominationExtensionsVictimsSpared(request.placements().get(0).pod(), pod.nodeName(), List.of(pod));
         spare(Map.of(victim, "its eviction showed no effect"));
@@ -344,7 +356,7 @@ final class OpenReservation implements Reservation {
       }
     }
     endIfEmpty();
-    if (isOpen() && hasDeadlines() && !handle.planning().isClosed()) {
+    if (isOpen() && expires() && !handle.planning().isClosed()) {
       reviewDeadline(handle.timers().now());
     }
   }

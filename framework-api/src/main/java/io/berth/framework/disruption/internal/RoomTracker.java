@@ -159,6 +159,7 @@ public final class RoomTracker implements RoomService {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(pod -> pod.terminating() || isVictim(pod)).forEach(reservation::alsoAwait);
     }
+    request.awaited().forEach(reservation::alsoAwait);
     reservation.slots().forEach(slot -> supersede(slot.pod()));
     reservation.slots().forEach(this::index);
     Status nominated = nominateAll(reservation);
@@ -334,6 +335,11 @@ public final class RoomTracker implements RoomService {
   @Override
   public boolean isVictim(PodInfo pod) {
     return victims.contains(pod);
+  }
+
+  @Override
+  public boolean isLeaving(PodInfo pod) {
+    return (pod.terminating() || isVictim(pod)) && OpenReservation.overdueAt(pod).isAfter(handle().timers().now());
   }
 
   @Override

@@ -5,10 +5,10 @@ import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The pods that are expected to leave their nodes, with the reservations that evict them or wait for them. */
@@ -43,8 +43,12 @@ final class Victims {
 
   void remove(PodInfo pod, OpenReservation reservation) {
     Entry entry = byUid.get(pod.uid());
-    if (entry != null && entry.reservations.remove(reservation) && entry.reservations.isEmpty()) {
+    if (entry == null || !entry.reservations.remove(reservation)) {
+      return;
+    }
+    if (entry.reservations.isEmpty() || (!isGoing(pod) && entry.reservations.stream().noneMatch(other -> other.evicts(pod)))) {
       drop(pod);
+      entry.reservations.forEach(waiter -> waiter.stopAwaiting(pod));
     }
   }
 
@@ -55,7 +59,7 @@ final class Victims {
       drop(pod);
     } else if (entry != null) {
       entry.evicted = true;
-      if (!reservation.isOpen() && !reservation.hasDeadlines()) {
+      if (!reservation.isOpen() && !reservation.expires()) {
         remove(pod, reservation);
       }
     }
@@ -76,9 +80,8 @@ final class Victims {
 
   /** Forgets the pods that an ended reservation only waited for. Its own victims stay until they are gone or spared. */
   void ended(OpenReservation reservation) {
-    Set<String> own = reservation.request().victims().stream().map(victim -> victim.pod().uid()).collect(Collectors.toSet());
-    for (PodInfo pod : reservation.leaving()) {
-      if (!own.contains(pod.uid()) || (!reservation.hasDeadlines() && reservation.run.isOver() && !isGoing(pod))) {
+    for (PodInfo pod : List.copyOf(reservation.leaving())) {
+      if (!reservation.evicts(pod) || (!reservation.expires() && reservation.run.isOver() && !isGoing(pod))) {
         remove(pod, reservation);
       }
     }
