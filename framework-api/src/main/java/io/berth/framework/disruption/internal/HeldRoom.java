@@ -86,11 +86,17 @@ public final class HeldRoom {
     if (pod.isSystemCritical() || slot.isResize() || slot.pod().uid().equals(pod.uid())) {
       return false;
     }
-    if (own != null && own.reservation.equals(slot.reservation)) {
+    if (own != null && (own.reservation.equals(slot.reservation) || (!searching && cameFirst(own, slot)))) {
       return false;
     }
     return slot.reservation.isExclusive() || searching || (own != null && own.reservation.isExclusive())
         || (raised.contains(slot) && pod.priority() <= slot.reservation.heldUpTo);
+  }
+
+  /** A later request has left a preemptor's room alone. If the preemptor waited for that request's victims, it would preempt again. */
+  private static boolean cameFirst(OpenReservation.Slot preemptor, OpenReservation.Slot other) {
+    return !preemptor.reservation.isExclusive() && preemptor.reservation.number < other.reservation.number
+        && preemptor.placement.node().equals(other.placement.node());
   }
 
   /**
