@@ -34,6 +34,11 @@ final class ClusterTotal {
     return total;
   }
 
+  /** Returns whether the node's resources are part of the total. */
+  boolean includes(String node) {
+    return ready.contains(node);
+  }
+
   void nodeChanged(@Nullable Node before, @Nullable Node after) {
     String name = requireNonNull(after == null ? before : after).getMetadata().getName();
     add(name, allocatable(after).minus(allocatable(before)));

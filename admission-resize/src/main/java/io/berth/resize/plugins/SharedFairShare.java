@@ -1,6 +1,7 @@
 package io.berth.resize.plugins;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceEventHandler;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +52,8 @@ final class SharedFairShare implements QueueListener {
   private final FairShareMetrics metrics;
   private final ClusterTotal total = new ClusterTotal();
   private final Usage<PodState> states;
+  /** The placed pods that have claims but no queue, by UID. The usage books do not count their devices. */
+  private final Map<String, QueuePod> unqueuedClaimants = new HashMap<>();
   private boolean divided;
   private boolean pathsChanged;
 
@@ -77,6 +81,7 @@ final class SharedFairShare implements QueueListener {
     queues.planned().onChange(this::rankAgain);
     follow(ResourceKind.NODES, NodeUpdates::affectsScheduling, total::nodeChanged);
     follow(ResourceKind.RESOURCE_SLICES, total::sliceChanged);
+    follow(ResourceKind.RESOURCE_CLAIMS, (before, after) -> !unqueuedClaimants.isEmpty(), (before, after) -> {});
     follow(KaiPodGroup.KIND, this::podGroupChanged);
     follow(KaiQueue.KIND, (before, after) ->
         pathsChanged |= before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue()));
@@ -140,6 +145,11 @@ final class SharedFairShare implements QueueListener {
       total.add(after.key().unqueuedOn, QueueAmounts.ZERO.minus(QueueAmounts.of(after.amount())));
     }
     PodInfo pod = requireNonNull(after == null ? before : after).pod();
+    if (after == null || after.key().unqueuedOn.isEmpty()) {
+      unqueuedClaimants.remove(pod.uid());
+    } else if (!requireNonNullElse(pod.pod().getSpec().getResourceClaims(), List.of()).isEmpty()) {
+      unqueuedClaimants.put(pod.uid(), QueuePod.of(pod));
+    }
     if (before == null) {
       replaced.created(pod);
     } else if (after == null || after.key().terminating) {
@@ -265,7 +275,8 @@ final class SharedFairShare implements QueueListener {
   private void divide(Instant now) {
     divided = true;
     Map<String, ShareAmounts> pastUsage = shares.pastUsage();
-    if (shares.update(total.get(), now)) {
+    List<QueuePod> claimants = unqueuedClaimants.values().stream().filter(pod -> total.includes(pod.node())).toList();
+    if (shares.update(total.get().plusGpus(queues.accounting().claimedGpus(claimants).negate()), now)) {
       if (!pastUsage.equals(shares.pastUsage())) {
         replaced.demandChanged(); // time-based weights are meant to make queues take turns
       }

@@ -157,6 +157,13 @@ public final class QueueAccounting {
     return gpus.dependsOnNode(pod.gpus());
   }
 
+  /** Returns the GPUs of the claims of these pods, which need not be counted here. A shared claim counts once. */
+  public BigDecimal claimedGpus(List<QueuePod> pods) {
+    Map<String, BigDecimal> counts = new LinkedHashMap<>();
+    pods.forEach(pod -> pod.gpus().claims().forEach(claim -> counts.put(claim, gpus.claimed(claim, pod.node()))));
+    return counts.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
   GpuCatalog gpus() {
     return gpus;
   }

@@ -3,6 +3,7 @@ package io.berth.conformance.queues;
 import static io.berth.conformance.queues.SharedCluster.in;
 import static io.berth.conformance.queues.SharedCluster.queue;
 import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Profile;
@@ -17,7 +18,11 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.RecordingMetrics;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.time.Duration;
@@ -75,6 +80,22 @@ final class FairShareMetricsTest {
       cluster.remove(newer);
       time.advance(SharedCluster.SETTLE);
       assertThat(metrics.value("queue_fair_share_gpu", "a")).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void devicesOfPodsWithoutAQueueAreNotDivided() {
+    ResourceClaim claim = new ResourceClaimBuilder().withNewMetadata().withNamespace("default").withName("c").endMetadata()
+        .withNewSpec().withNewDevices().addNewRequest().withName("r").withNewExactly().withDeviceClassName("gpu").withCount(2L)
+        .endExactly().endRequest().endDevices().endSpec().build();
+    List<Pod> users = Stream.of("u0", "u1").map(name -> new PodBuilder(pod(name).obj()).editSpec().withNodeName("n")
+        .addNewResourceClaim().withName("c").withResourceClaimName("c").endResourceClaim().endSpec().build()).toList();
+    try (Scheduler ignored = start(node("n").obj(), slice("s", 1, "d0", "d1", "d2"), claim, users.get(0), users.get(1), queue("a", "", 0),
+        in("a", "a0", 5).obj())) {
+      assertThat(metrics.value("queue_fair_share_gpu", "a")).isOne();
+      cluster.remove(claim);
+      time.advance(SharedCluster.SETTLE);
+      assertThat(metrics.value("queue_fair_share_gpu", "a")).isEqualTo(3);
     }
   }
 
