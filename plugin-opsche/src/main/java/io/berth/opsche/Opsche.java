@@ -164,7 +164,7 @@ public final class Opsche
   /** A plan that a restart interrupted leaves nominations in pods' statuses. Without DefaultPreemption nothing else would clear them. */
   private void withdrawStaleNomination(PodInfo pod) {
     String name = handle.nominator().nominatedNode(pod.uid());
-    if (name == null) {
+    if (name == null || handle.room().reservationOf(pod) != null) {
       return;
     }
     NodeInfo node = handle.snapshot().node(name);

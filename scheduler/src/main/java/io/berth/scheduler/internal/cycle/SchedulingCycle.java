@@ -82,7 +82,8 @@ public final class SchedulingCycle {
     PodInfo latest = context.pods().get(pod.key());
     if (latest != null && latest.uid().equals(pod.uid()) && latest.nodeName().isEmpty() && !bindings.isClosed()) {
       context.queue().nominator().addNominatedPod(latest, NominatingInfo.override(nodeName));
-      statuses.nominated(latest, nodeName);
+      String pinned = context.room().pinnedNode(pod.uid());
+      statuses.nominated(latest, pinned == null ? nodeName : pinned);
     }
   }
 
