@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Hands reclaims to the room service, and reports their progress to observers and metrics. */
@@ -97,7 +98,7 @@ final class Reclaims {
       String node = progress.reclaim.node();
       if (counted != null && !counted.placed()) {
         Status status = queues.nodeTrial(trial -> trial.fits(queues.info(counted), node));
-        if (status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !FairShare.NAME.equals(status.plugin())) {
+        if (status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !isPassing(status, progress.reclaim.pod())) {
           progress.reservation.release(progress.reclaim.pod(), "node " + node + " cannot take the pod any more: " + status.message());
         }
       }
@@ -116,6 +117,12 @@ final class Reclaims {
         progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");
       }
     }
+  }
+
+  /** A plugin that takes part in evictions, such as one that computes a plan, keeps pods from nodes only for a while. */
+  private boolean isPassing(Status rejection, PodInfo pod) {
+    return Stream.ofNullable(shared.profiles.get(pod.schedulerName())).flatMap(profile -> profile.runner().preemptionExtensions().stream())
+        .anyMatch(plugin -> plugin.name().equals(rejection.plugin()));
   }
 
   private final class Reporter implements RoomListener {
