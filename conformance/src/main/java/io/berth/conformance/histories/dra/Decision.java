@@ -22,6 +22,8 @@ final class Decision {
     CLASS,
     /** The preemptor, or one of its claims, has changed. */
     OWN,
+    /** The settings of a queue or a PodGroup have changed. */
+    QUEUE,
     /** A request went wrong. */
     FAULT,
     /** A pod of higher priority has been placed on the node, or one with rules about others. */
@@ -39,7 +41,7 @@ final class Decision {
   }
 
   /** After these the node may be one that cannot take the pod in any case. */
-  private static final Set<Cause> HOPELESS = EnumSet.of(Cause.NODE, Cause.CLASS, Cause.OWN, Cause.FAULT);
+  private static final Set<Cause> HOPELESS = EnumSet.of(Cause.NODE, Cause.CLASS, Cause.OWN, Cause.QUEUE, Cause.FAULT);
 
   final KnownCluster known;
   final PodInfo preemptor;

@@ -6,6 +6,8 @@ import io.berth.conformance.histories.Seen;
 import io.berth.conformance.histories.dra.Decision.Cause;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -99,6 +101,10 @@ final class Spoilers {
       decision.because(Cause.DEVICES);
     } else if (object instanceof DeviceClass) {
       decision.because(Cause.CLASS);
+    } else if (object instanceof KaiQueue || object instanceof KaiPodGroup) {
+      if (!Objects.equals(settings(change.before()), settings(change.after()))) {
+        decision.because(Cause.QUEUE);
+      }
     } else if (object instanceof ResourceClaim) {
       look((ResourceClaim) change.before(), (ResourceClaim) change.after(), decision);
     } else if (object instanceof Pod) {
@@ -129,6 +135,13 @@ final class Spoilers {
     if (isTakenTo) {
       decision.because(Cause.TAKEN_TO);
     }
+  }
+
+  private static @Nullable Object settings(@Nullable HasMetadata object) {
+    if (object instanceof KaiQueue queue) {
+      return queue.getSpec();
+    }
+    return object instanceof KaiPodGroup group ? group.getSpec() : null;
   }
 
   /** These devices are in flight for a pod that has been placed. */
