@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A few histories with every theme; {@code conformance/histories --with all} runs any number. */
 final class AllThemesPropertyTest {
@@ -12,10 +14,25 @@ final class AllThemesPropertyTest {
   void everyRuleHoldsWhileTheMechanismsEvictTogether() {
     Set<String> cases = new TreeSet<>();
     for (long seed = 1; seed <= 10; seed++) {
-      HistoryRun.Result result = HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named("all"))));
+      HistoryRun.Result result = run(seed);
       assertThat(result.message()).as("conformance/histories --with all --count 1 --seed %d", seed).isEmpty();
       cases.addAll(result.counts().keySet());
     }
     assertThat(cases).contains("victims: preemption", "victims: reclaim", "requests whose winners ran");
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "36, a later plan makes no preemptor preempt again",
+    "86, an idle planner leaves a preemptor its nomination and devices",
+    "107, a reclaim outlasts a blocking solver run",
+    "138, an idle planner and a reclaim do not rewrite a nomination for ever"
+  })
+  void mechanismsLeaveEachOthersRoomAlone(long seed, String rule) {
+    assertThat(run(seed).message()).as(rule).isEmpty();
+  }
+
+  private static HistoryRun.Result run(long seed) {
+    return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named("all"))));
   }
 }
