@@ -124,8 +124,7 @@ final class NaivePlan {
   }
 
   /** Checks, at the end of realisation, that no planned pod sleeps although it fits wherever the plan may want it. */
-  void checkNoPodSleeps(List<PendingPod> queue) {
-    var fit = new NaiveFit(List.of());
+  void checkNoPodSleeps(List<PendingPod> queue, NaiveFit fit) {
     for (PendingPod waiting : queue) {
       Pod pod = waiting.pod().pod();
       List<String> nodes = destination(pod).map(List::of).orElseGet(() -> replacementNodes(pod));

@@ -14,6 +14,7 @@ import io.berth.preemption.DefaultPreemption;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -87,7 +88,9 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   public void enable(Profile.Builder profile) {
     profile.enable(Opsche.NAME, handle -> {
       PlanChecks own = handle.shared(PlanChecks.class, () -> {
-        checks = new PlanChecks(requireNonNull(world), args, this::count);
+        // EvictionChecks is left out: it would object to every node while the plan holds room.
+        var fit = new NaiveFit(others.stream().filter(theme -> !(theme instanceof EvictionChecks)).toList());
+        checks = new PlanChecks(requireNonNull(world), args, fit, this::count);
         world.observe(checks);
         return checks;
       });
@@ -146,9 +149,14 @@ final class OpscheRun implements ThemeRun, WorldObserver {
     if (question.surely() && preemption == Preemption.LAST && !question.gone().isEmpty()) {
       return "preemption works on the cycle's state, which aged while the solver ran";
     }
-    return question.surely() && checks != null && checks.mayRestrict(question.pod(), question.node().getMetadata().getName())
+    return question.surely() && mayHoldBack(question.pod(), question.node().getMetadata().getName())
         ? "a plan may keep the pod off the node"
         : null;
+  }
+
+  @Override
+  public boolean mayHoldBack(Pod pod, String node) {
+    return checks != null && checks.mayRestrict(pod, node);
   }
 
   /** The plugin activates pods in tasks of its own, whichever plugin rejected them. */

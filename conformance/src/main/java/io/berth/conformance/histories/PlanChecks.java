@@ -32,6 +32,7 @@ final class PlanChecks implements WorldObserver {
 
   private final World world;
   private final OpscheArgs args;
+  private final NaiveFit fit;
   private final Consumer<String> count;
   private @Nullable KnownCluster own;
   private @Nullable NaivePlan plan;
@@ -42,9 +43,10 @@ final class PlanChecks implements WorldObserver {
   private boolean refused;
   private List<Step> justReleased = List.of();
 
-  PlanChecks(World world, OpscheArgs args, Consumer<String> count) {
+  PlanChecks(World world, OpscheArgs args, NaiveFit fit, Consumer<String> count) {
     this.world = world;
     this.args = args;
+    this.fit = fit;
     this.count = count;
     this.since = world.time().now();
   }
@@ -106,7 +108,7 @@ final class PlanChecks implements WorldObserver {
     check(!event.reason().contains("Exception") || event.reason().startsWith("the solver failed"), "exception", event.reason());
     check(event.state() != PlanState.DONE || (plan != null && plan.placementsAreSettled()), "done", "a planned pod is left pending");
     if (plan != null && state == PlanState.REALISING) {
-      plan.checkNoPodSleeps(Objects.requireNonNull(world.scheduler()).queue().pods());
+      plan.checkNoPodSleeps(Objects.requireNonNull(world.scheduler()).queue().pods(), fit);
     }
     justReleased = event.plan().placements();
     plan = null;

@@ -189,9 +189,17 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     KnownCluster known = world == null ? null : world.known();
     if (known != null && question.surely()) {
       reserved.addAll(requireNonNull(world).nominations()); // their room in the queue may be held
+      reserved.addAll(plannedBeside(question.pod()));
       reserved.addAll(question.seen().isSchedulers() ? known.leaving() : List.of()); // the scheduler may still count them
     }
     return new NaiveQueues(question.seen(), reserved, requireNonNull(reader));
+  }
+
+  /** A plan holds room in the queues for its other pods even while they have no nomination. */
+  private List<PodInfo> plannedBeside(Pod pod) {
+    return EvictionChecks.among(others).held().stream().filter(promise -> promise.room.cause().isPlan())
+        .flatMap(promise -> promise.waiting().stream())
+        .filter(winner -> !Workloads.identity(winner.pod()).equals(Workloads.identity(pod))).toList();
   }
 
   private boolean isRoomHeld(Pod pod) {

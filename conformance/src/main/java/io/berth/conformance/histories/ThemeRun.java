@@ -129,6 +129,11 @@ public interface ThemeRun {
     return false;
   }
 
+  /** Returns whether the theme's plugins may keep the pod off the node for now, even if it fits. */
+  default boolean mayHoldBack(Pod pod, String node) {
+    return false;
+  }
+
   /** Returns whether the winner needs something of the theme's that the scheduler is documented not to hold. */
   default boolean mayLoseHold(World world, PodInfo winner) {
     return false;

@@ -49,6 +49,7 @@ final class DraRun implements ThemeRun {
   private final LostSlices lost = new LostSlices();
   private final NominationChecks nominations = new NominationChecks(this);
   private final HeldChecks held = new HeldChecks(this);
+  private List<ThemeRun> others = List.of();
   private @Nullable Handle handle;
   private @Nullable Controllers controllers;
   private @Nullable World world;
@@ -114,7 +115,12 @@ final class DraRun implements ThemeRun {
 
   @Override
   public void unfit(World here, PodInfo pod) {
-    nominations.unfit(here, pod);
+    nominations.unfit(here, pod, node -> others.stream().anyMatch(theme -> theme.mayHoldBack(pod.pod(), node)));
+  }
+
+  @Override
+  public void meet(List<ThemeRun> themes) {
+    others = themes;
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -164,12 +165,12 @@ final class NominationChecks implements WorldObserver {
     return open;
   }
 
-  /** No node was found for the pod. */
-  void unfit(World world, PodInfo pod) {
+  /** No node was found for the pod. That says nothing of its room on a node from which it is held back. */
+  void unfit(World world, PodInfo pod, Predicate<String> heldBack) {
     Decision decision = decisions.get(pod.uid());
     Handle handle = run.handle();
     KnownCluster known = world.known();
-    if (decision == null || handle == null || known == null || decision.known != known) {
+    if (decision == null || handle == null || known == null || decision.known != known || heldBack.test(decision.node)) {
       return;
     }
     if (!decision.isWithoutHold() && !decision.isSpoilt() && !decision.dependsOnOthers() && isNominated(world, decision)
