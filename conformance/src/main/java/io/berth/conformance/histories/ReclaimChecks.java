@@ -160,6 +160,9 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
 
   @Override
   public void placed(World here, PodInfo pod, String node, KnownCluster known) {
+    if (PodStates.isSystemCritical(pod.pod())) {
+      return; // no hold excludes it
+    }
     for (Reclaim reclaim : open.values()) {
       Pod asker = known.pod(reclaim.pod().key());
       String uid = reclaim.pod().uid();
