@@ -139,7 +139,8 @@ class LoopsScenarioTest {
 
     assertThat(simulate(ANTI_AFFINITY + api, "--timeline", "--apply", file("change.yaml", api.replace("app:1", "app:2"))))
         .contains(WEB_LOOP)
-        .containsSubsequence("apply", "default/api-2 is gone", "default/api-1 is gone", "default/api-0 is gone", "default/api-0 arrives");
+        // containsSubsequence takes quadratic time, and this timeline is long.
+        .containsPattern("(?s)apply.*default/api-2 is gone.*default/api-1 is gone.*default/api-0 is gone.*default/api-0 arrives");
   }
 
   @ParameterizedTest
