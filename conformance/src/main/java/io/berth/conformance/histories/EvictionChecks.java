@@ -112,6 +112,13 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     return promises.stream().filter(Promise::isHeld).toList();
   }
 
+  /** Returns whether a reclaim holds room for the pod on the node. */
+  boolean isReclaimedFor(PodInfo pod, String node) {
+    return held().stream().filter(promise -> promise.room.cause() == EvictionCause.RECLAIM)
+        .flatMap(promise -> promise.room.winners().stream())
+        .anyMatch(winner -> winner.uid().equals(pod.uid()) && winner.nodeName().equals(node));
+  }
+
   /** Returns whether a request of this scheduler has named the pod as a victim. */
   boolean wasVictim(Pod pod) {
     return victims.contains(pod.getMetadata().getUid());

@@ -33,6 +33,7 @@ final class PlanChecks implements WorldObserver {
   private final World world;
   private final OpscheArgs args;
   private final NaiveFit fit;
+  private final EvictionChecks evictions;
   private final Consumer<String> count;
   private @Nullable KnownCluster own;
   private @Nullable NaivePlan plan;
@@ -43,10 +44,11 @@ final class PlanChecks implements WorldObserver {
   private boolean refused;
   private List<Step> justReleased = List.of();
 
-  PlanChecks(World world, OpscheArgs args, NaiveFit fit, Consumer<String> count) {
+  PlanChecks(World world, OpscheArgs args, NaiveFit fit, EvictionChecks evictions, Consumer<String> count) {
     this.world = world;
     this.args = args;
     this.fit = fit;
+    this.evictions = evictions;
     this.count = count;
     this.since = world.time().now();
   }
@@ -135,7 +137,7 @@ final class PlanChecks implements WorldObserver {
 
   @Override
   public void placed(World here, PodInfo pod, String node, KnownCluster known) {
-    if (known.equals(own) && isRestricted(pod.pod())) {
+    if (known.equals(own) && isRestricted(pod.pod()) && !evictions.isReclaimedFor(pod, node)) {
       check(!isBlocked(), "I2", "pod " + pod.key() + " is placed in blocking mode");
       if (plan != null) {
         count.accept(plan.touches(node) ? "pods placed by a plan" : "pods placed beside a plan");
