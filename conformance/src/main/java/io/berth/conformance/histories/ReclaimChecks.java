@@ -160,8 +160,9 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
 
   @Override
   public void placed(World here, PodInfo pod, String node, KnownCluster known) {
-    if (PodStates.isSystemCritical(pod.pod())) {
-      return; // no hold excludes it
+    // No hold excludes a system-critical pod. HoldChecks judges a winner in its own room, where a change may have left room for one only.
+    if (PodStates.isSystemCritical(pod.pod()) || evictions.isReclaimedFor(pod, node)) {
+      return;
     }
     for (Reclaim reclaim : open.values()) {
       Pod asker = known.pod(reclaim.pod().key());
