@@ -66,6 +66,8 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   private static final PreemptionEligibility OTHER_QUEUE = new PreemptionEligibility.NotEligible("pods belong to another queue", NAME);
   private static final PreemptionEligibility PROTECTED = new PreemptionEligibility.NotEligible(VictimRules.NON_PREEMPTIBLE, NAME);
   private static final PreemptionEligibility NOT_SAFE = new PreemptionEligibility.NotEligible(VictimRules.NOT_SAFE_TO_DISRUPT, NAME);
+  /** The replacement of such a victim would preempt the reclaim's winner, again and again. */
+  private static final PreemptionEligibility CRITICAL = new PreemptionEligibility.NotEligible("pods are system-critical", NAME);
   private static final PreemptionEligibility NOT_LOWER = new PreemptionEligibility.NotEligible("pods have no lower priority", NAME);
 
   private final Handle handle;
@@ -251,7 +253,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   public VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
     return switch (cause) {
       case PREEMPTION, RESIZE -> victimsOf(preemptor);
-      case RECLAIM -> (unused, victim, node) -> preemptibility(victim);
+      case RECLAIM -> (unused, victim, node) -> victim.isSystemCritical() ? CRITICAL : preemptibility(victim);
       case PLAN_MOVE -> VictimEligibility.ALL;
       case PLAN_EVICTION -> victimsOf(preemptor).and((unused, victim, node) ->
           queues.counted(victim) == null || queues.priority(victim) < queues.priority(preemptor)

@@ -123,7 +123,7 @@ final class NaiveShares {
   boolean mayTake(Pod asker, Pod victim, List<Pod> taken) {
     String giver = branch(victim, asker);
     String taker = branch(asker, victim);
-    if (giver.isEmpty() || tree.isProtected(victim)) {
+    if (giver.isEmpty() || tree.isProtected(victim) || PodStates.isSystemCritical(victim)) {
       return false;
     }
     boolean withinShare = all(r -> used(giver, r, taken) <= Math.min(limit(giver, r), Math.max(quota(giver, r), share(giver, r))));

@@ -31,6 +31,8 @@ record NaiveVictims(NaiveQueues queues, Room room, boolean minRuntimes, Instant 
       return "its priority is not lower";
     } else if (cause == EvictionCause.RECLAIM && queues.queueOf(pod).equals(queues.queueOf(winner))) {
       return "it belongs to the winner's queue";
+    } else if (cause == EvictionCause.RECLAIM && PodStates.isSystemCritical(pod)) {
+      return "it is system-critical";
     } else if (queues.group(pod) == null) {
       return null;
     }

@@ -74,6 +74,13 @@ final class ReclaimScenarioTest {
   }
 
   @Test
+  void systemCriticalPodsAreNeverVictims() {
+    cluster(4).with(A, B)
+        .running(many("b", 4, pod -> pod.on("n0").priority(2_000_000_000).label("kai.scheduler/preemptibility", "preemptible")))
+        .arrives(many("a", 1)).after(SETTLE).then(evicted()).run();
+  }
+
+  @Test
   void reclaimComesBeforePreemptionWithinTheQueue() {
     cluster(4).with(A, B).running(many("b", 3, "n0")).running(many("a", 1, "n0"))
         .arrives(in("a", "high", 1).priority(9)).after(SETTLE).then(evicted("b2")).run();
