@@ -100,6 +100,9 @@ final class VictimCheck {
     if (cause == EvictionCause.PLAN_EVICTION && victim.isNonPreemptible()) {
       return VictimRules.NON_PREEMPTIBLE;
     }
+    if (cause == EvictionCause.PLAN_EVICTION && winner.info().neverPreempts()) {
+      return "its preemptionPolicy is Never";
+    }
     VictimRules own = rules.computeIfAbsent(List.of(winner, cause), key -> room.victimRules(cause, winner.info()));
     if (own.mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
       return not.reason();
