@@ -89,7 +89,8 @@ public final class HeldRoom {
     if (own != null && (own.reservation.equals(slot.reservation) || (!searching && cameFirst(own, slot)))) {
       return false;
     }
-    return slot.reservation.isExclusive() || searching || (own != null && own.reservation.isExclusive())
+    return slot.reservation.isExclusive() || searching
+        || (own != null && own.reservation.isExclusive() && slot.reservation.number < own.reservation.number)
         || (raised.contains(slot) && pod.priority() <= slot.reservation.heldUpTo);
   }
 
