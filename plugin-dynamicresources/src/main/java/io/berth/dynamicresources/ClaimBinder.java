@@ -11,6 +11,7 @@ import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,16 @@ final class ClaimBinder {
    */
   CompletionStage<Attempt> bind(
       ResourceClaim claim, @Nullable ClaimAllocation allocation, PodInfo pod, Cancellation cancellation) {
-    return writes.retryOnConflict(claim, current -> attempt(current, allocation, pod, cancellation));
+    return writes.retryOnConflict(claim, current -> hasMoved(claim, current)
+        ? failed("claim " + ClaimWrites.key(claim) + " got allocated elsewhere in the meantime")
+        : attempt(current, allocation, pod, cancellation));
+  }
+
+  /** A shared claim may be released and allocated on another node between two attempts. Upstream would reserve it all the same. */
+  private static boolean hasMoved(ResourceClaim seen, ResourceClaim current) {
+    AllocationResult before = ClaimCopies.allocation(seen);
+    AllocationResult now = ClaimCopies.allocation(current);
+    return before != null && now != null && !Objects.equals(before.getNodeSelector(), now.getNodeSelector());
   }
 
   private CompletionStage<Attempt> attempt(

@@ -26,7 +26,10 @@ final class AllThemesPropertyTest {
     "36, a later plan makes no preemptor preempt again",
     "86, an idle planner leaves a preemptor its nomination and devices",
     "107, a reclaim outlasts a blocking solver run",
-    "138, an idle planner and a reclaim do not rewrite a nomination for ever"
+    "138, an idle planner and a reclaim do not rewrite a nomination for ever",
+    "339, a plan evicts nobody for a pod that never preempts",
+    "382, no pod is bound while its shared claim moves to another node",
+    "388, a later preemptor does not keep a reclaim's winner waiting"
   })
   void mechanismsLeaveEachOthersRoomAlone(long seed, String rule) {
     assertThat(run(seed).message()).as(rule).isEmpty();
