@@ -238,7 +238,9 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   public VictimEligibility victimsOf(PodInfo preemptor) {
     String queue = queues.job(preemptor).membership().queue();
     return (unused, victim, node) -> {
-      QueuePod counted = accounting.pod(victim.key());
+      QueuePod known = accounting.pod(victim.key());
+      // After a slow PostFilter plugin the cycle's snapshot may show a pod that has left the accounting.
+      QueuePod counted = known == null && handle.pod(victim.key()) == null ? pending(victim) : known;
       Membership member = counted == null ? null : accounting.membership(counted);
       boolean sameQueue = member == null ? queue.isEmpty() : !queue.isEmpty() && member.queue().equals(queue);
       if (!sameQueue && !preemptor.isSystemCritical()) {
