@@ -42,7 +42,7 @@ public final class DefaultPlugins {
 
   static {
     plain(SchedulingGates.NAME, 1, handle -> new SchedulingGates());
-    plain(PrioritySort.NAME, 1, handle -> new PrioritySort());
+    plain(PrioritySort.NAME, 1, PrioritySort::new);
     plain(NodeName.NAME, 1, handle -> new NodeName());
     plain(NodeUnschedulable.NAME, 1, NodeUnschedulable::new);
     plain(TaintToleration.NAME, 3, TaintToleration::new);

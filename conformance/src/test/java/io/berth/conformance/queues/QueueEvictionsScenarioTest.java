@@ -35,6 +35,7 @@ import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -113,6 +114,15 @@ class QueueEvictionsScenarioTest {
         .arrives(many("a", 2)).after(Duration.ofMinutes(1))
         .when("deletions work again", stage -> failing.set(false)).after(Duration.ofMinutes(2))
         .then(evicted("large")).then(placed("a", 2)).run();
+  }
+
+  @Test
+  void theJobOfHigherPriorityGoesFirstWithoutFairShareToo() {
+    atLimit(false, 8).without(DefaultPreemption.NAME)
+        .with(new PriorityClassBuilder().withNewMetadata().withName("urgent").endMetadata().withValue(75).build())
+        .arrives(in("a", "early", 1).priority(10), in("a", "late", 1).label("priorityClassName", "urgent")).after(SETTLE)
+        .when("a node joins", stage -> stage.cluster().create(node("n").cpu("8").resource(SharedCluster.GPU, "1").obj())).after(SETTLE)
+        .then(placed("late", 1)).then(placed("early", 0)).run();
   }
 
   private static Scenario borrowed(Map<String, ?> args) {
