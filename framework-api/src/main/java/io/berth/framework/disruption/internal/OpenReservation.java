@@ -42,7 +42,7 @@ final class OpenReservation implements Reservation {
   private final Set<String> ownVictims;
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
   final EvictionRun run;
-  /** Whether the service keeps the nominations and retries evictions. Otherwise the preemptor's cycles decide, as upstream. */
+  /** True if the service keeps the nominations and retries evictions. Otherwise the preemptor's cycles decide, as upstream. */
   final boolean managed;
   /** The highest priority against which a preemptor's room is held. */
   final int heldUpTo;
@@ -59,11 +59,11 @@ final class OpenReservation implements Reservation {
   static final class Slot {
     final OpenReservation reservation;
     final RoomRequest.Placement placement;
-    /** Whether the nomination is kept whatever the pod's cycles or its status say. */
+    /** True if the nomination is kept whatever the pod's cycles or its status say. */
     boolean pinned;
-    /** Whether the winner was assumed since its nomination, which ended the hold on its devices. */
+    /** True if the winner was assumed since its nomination, which ended the hold on its devices. */
     boolean wasAssumed;
-    /** Whether a cycle of the winner has ended since the request was opened. */
+    /** True if a cycle of the winner has ended since the request was opened. */
     boolean attempted;
 
     Slot(OpenReservation reservation, RoomRequest.Placement placement) {
