@@ -25,10 +25,14 @@
     <module>plugin-dynamicresources</module>
     <module>plugin-opsche</module>
     <module>solver-cpsat</module>
+    <module>plugin-queues</module>
     <module>admission-resize</module>
     <module>plugin-defaultpreemption</module>
     <module>default-profile</module>
     <module>simulator</module>
+    <module>manifests</module>
+    <module>config</module>
+    <module>whatif</module>
     <module>testkit-scenario</module>
     <module>cluster-fabric8</module>
     <module>admission-webhook</module>

@@ -8,71 +8,15 @@
   </parent>
   <artifactId>berth-admission-resize</artifactId>
   <name>Berth admission-resize</name>
-  <description>KAI-Scheduler's queues: accounting, capacity checks and the admission of in-place resizes.</description>
+  <description>The former name of berth-plugin-queues, which it brings.</description>
   <properties>
-    <berth.module.name>io.berth.resize</berth.module.name>
+    <berth.module.name>io.berth.admission.resize</berth.module.name>
+    <mdep.analyze.skip>true</mdep.analyze.skip>
   </properties>
   <dependencies>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-framework-api</artifactId>
-    </dependency>
-    <!-- For the annotations of the KAI types; fabric8's model depends on it already. -->
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
-      <artifactId>berth-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
+      <artifactId>berth-plugin-queues</artifactId>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>house</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <searchTransitive>false</searchTransitive>
-                  <message>A module has the dependencies that its row in the architecture allows, and no others.</message>
-                  <excludes>
-                    <exclude>*</exclude>
-                  </excludes>
-                  <includes>
-                    <include>io.berth:berth-framework-api</include>
-                    <include>io.fabric8:kubernetes-model-*</include>
-                    <include>tools.jackson.core:jackson-databind</include>
-                    <include>org.jspecify:jspecify</include>
-                    <include>org.slf4j:slf4j-api</include>
-                    <include>org.junit.jupiter:*:*:*:test</include>
-                    <include>org.assertj:*:*:*:test</include>
-                    <include>io.berth:berth-testkit:*:*:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

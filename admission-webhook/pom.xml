@@ -19,7 +19,7 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-admission-resize</artifactId>
+      <artifactId>berth-plugin-queues</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -83,7 +83,7 @@
                   <includes>
                     <include>io.berth:berth-framework-api</include>
                     <include>io.fabric8:kubernetes-model-*</include>
-                    <include>io.berth:berth-admission-resize</include>
+                    <include>io.berth:berth-plugin-queues</include>
                     <include>io.vertx:vertx-core</include>
                     <include>tools.jackson.core:*</include>
                     <include>org.jspecify:jspecify</include>

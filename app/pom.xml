@@ -19,7 +19,19 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-admission-resize</artifactId>
+      <artifactId>berth-plugin-queues</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-manifests</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-whatif</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>

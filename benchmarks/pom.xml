@@ -21,7 +21,7 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-admission-resize</artifactId>
+      <artifactId>berth-plugin-queues</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>

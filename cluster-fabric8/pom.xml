@@ -22,6 +22,18 @@
       <artifactId>kubernetes-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-vertx-5</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -82,7 +94,9 @@
                     <include>io.berth:berth-framework-api</include>
                     <include>io.fabric8:kubernetes-model-*</include>
                     <include>io.fabric8:kubernetes-client*</include>
-                    <include>tools.jackson.core:jackson-databind</include>
+                    <include>io.fabric8:kubernetes-httpclient-vertx-5</include>
+                    <include>io.vertx:vertx-core</include>
+                    <include>tools.jackson.core:*</include>
                     <include>com.google.protobuf:protobuf-java</include>
                     <include>org.jspecify:jspecify</include>
                     <include>org.slf4j:slf4j-api</include>

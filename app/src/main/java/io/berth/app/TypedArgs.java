@@ -1,6 +1,6 @@
 package io.berth.app;
 
-import io.berth.app.internal.TreeBinder;
+import io.berth.app.manifest.internal.TreeBinder;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.GoDurations;
 import io.berth.framework.config.InvalidArgsException;

@@ -1,8 +1,8 @@
 package io.berth.app.run;
 
 import io.berth.app.config.ProcessSettings;
-import io.berth.app.internal.access.AccessException;
-import io.berth.app.internal.access.Connector;
+import io.berth.cluster.internal.access.AccessException;
+import io.berth.cluster.internal.access.Connector;
 import io.berth.app.manifest.Printable;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Files;

@@ -25,7 +25,8 @@ final class ModuleBoundariesTest {
       "io.berth.dynamicresources", Set.of("io.berth.framework"),
       "io.berth.opsche", Set.of("io.berth.framework"),
       "io.berth.simulator", Set.of("io.berth.framework"),
-      "io.berth.app", Set.of("io.berth.framework"));
+      "io.berth.cluster", Set.of("io.berth.framework"),
+      "io.berth.app", Set.of("io.berth.framework", "io.berth.cluster"));
 
   @ArchTest
   static final ArchRule pluginsDoNotSeeTheEngine =

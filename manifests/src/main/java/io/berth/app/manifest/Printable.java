@@ -1,0 +1,19 @@
+package io.berth.app.manifest;
+
+import io.berth.framework.internal.ControlCharacters;
+
+/** Text of the input made fit for a terminal: a control character is shown by its code, so that it moves no cursor and hides nothing. */
+public final class Printable {
+
+  private Printable() {}
+
+  /** Text of one line. */
+  public static String line(String text) {
+    return ControlCharacters.escapeLine(text);
+  }
+
+  /** Text whose line feeds are meant. */
+  public static String lines(String text) {
+    return ControlCharacters.escapeLines(text);
+  }
+}
