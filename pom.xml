@@ -216,6 +216,8 @@
               <option>-J-XX:TieredStopAtLevel=1</option>
               <option>-J-XX:+UseSerialGC</option>
             </additionalJOptions>
+            <!-- What remains, without the types tagged @hidden, is the list in api.txt. -->
+            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <failOnWarnings>false</failOnWarnings>

@@ -22,7 +22,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A builder of the YAML that installs the webhook: CRDs, RBAC, Service, Deployment and ValidatingWebhookConfiguration. */
+/**
+ * A builder of the YAML that installs the webhook: CRDs, RBAC, Service, Deployment and ValidatingWebhookConfiguration.
+ *
+ * @hidden not API
+ */
 public final class WebhookManifests {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(\\w+)}");
 

@@ -6,7 +6,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Options of which some values, or some company, are refused. */
+/**
+ * Options of which some values, or some company, are refused.
+ *
+ * @hidden not API
+ */
 public final class OptionChecks {
 
   private OptionChecks() {}

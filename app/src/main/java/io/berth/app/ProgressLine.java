@@ -5,6 +5,8 @@ import java.time.Duration;
 /**
  * One line on standard error that says how far a long run has come; it is written over itself and wiped in the end. Silent when nobody
  * watches, and for runs that are over before anybody wonders. Not thread-safe.
+ *
+ * @hidden not API
  */
 public final class ProgressLine {
 

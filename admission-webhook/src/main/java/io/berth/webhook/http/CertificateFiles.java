@@ -9,6 +9,8 @@ import java.nio.file.Path;
 /**
  * A certificate and key in two PEM files that may be replaced. Changes are detected by content, because the kubelet updates a mounted
  * Secret by swapping a symbolic link. One thread reloads; any thread may read.
+ *
+ * @hidden not API
  */
 public final class CertificateFiles {
   private final Path certificateFile;

@@ -6,7 +6,11 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** The path and query of a GET request, both percent-decoded. */
+/**
+ * The path and query of a GET request, both percent-decoded.
+ *
+ * @hidden not API
+ */
 public final class Request {
   private final String path;
   private final MultiMap parameters;

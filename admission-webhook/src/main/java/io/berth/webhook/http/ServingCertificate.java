@@ -17,7 +17,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509KeyManager;
 
-/** A TLS certificate chain and the private key that matches it. Immutable. */
+/**
+ * A TLS certificate chain and the private key that matches it. Immutable.
+ *
+ * @hidden not API
+ */
 public final class ServingCertificate {
   private final String certificatePem;
   private final String keyPem;

@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An HTTP/1.1 server on Vert.x. No thread waits for a client, so a slow client delays no other. Thread-safe. */
+/**
+ * An HTTP/1.1 server on Vert.x. No thread waits for a client, so a slow client delays no other. Thread-safe.
+ *
+ * @hidden not API
+ */
 public final class WebServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
 

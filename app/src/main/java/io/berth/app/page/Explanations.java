@@ -19,6 +19,8 @@ import java.util.function.IntFunction;
  * so there is a limit: once so many nodes have been asked about, of the cycles that found a node only every so many-th is explained, and
  * likewise of those that found none, of which there may be more; a pod that still waits at the end is explained in any case, while they
  * are not too many. Not thread-safe.
+ *
+ * @hidden not API
  */
 public final class Explanations {
 

@@ -10,7 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Puts a history into a page: markup, style, program and data in one file. */
+/**
+ * Puts a history into a page: markup, style, program and data in one file.
+ *
+ * @hidden not API
+ */
 public final class HtmlPage {
 
   private static final List<String> SCRIPTS =

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
  * {@code berth record} as a subclass of {@link SimulateCommand}.
  *
  * @deprecated use {@link RecordingCommand}, to which this class delegates its options and its work
+ * @hidden not API
  */
 @Deprecated
 @Command(name = "record", header = RecordingCommand.HEADER, preprocessor = RecordCommand.Delegation.class)

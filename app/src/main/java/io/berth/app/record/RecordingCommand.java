@@ -34,7 +34,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code berth record}: writes the events of a simulated or real cluster to a file. */
+/**
+ * {@code berth record}: writes the events of a simulated or real cluster to a file.
+ *
+ * @hidden not API
+ */
 @Command(
     name = "record",
     header = RecordingCommand.HEADER,

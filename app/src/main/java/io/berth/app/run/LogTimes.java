@@ -1,6 +1,10 @@
 package io.berth.app.run;
 
-/** Lets log lines begin with the time of day, for commands that follow a real cluster. */
+/**
+ * Lets log lines begin with the time of day, for commands that follow a real cluster.
+ *
+ * @hidden not API
+ */
 public final class LogTimes {
   private static final String FORMAT = "org.slf4j.simpleLogger.dateTimeFormat";
 

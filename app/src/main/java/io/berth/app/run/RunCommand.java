@@ -26,7 +26,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code berth run}. */
+/**
+ * {@code berth run}.
+ *
+ * @hidden not API
+ */
 @Command(
     name = "run",
     header = "Schedules the pods of a real cluster that ask for this scheduler.",

@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Ends the process in order when it is told to: SIGTERM and SIGINT let {@link #awaitRequest} return, and once the command is done the
  * process ends with its exit status instead of the signal's.
+ *
+ * @hidden not API
  */
 public final class Termination implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(10);

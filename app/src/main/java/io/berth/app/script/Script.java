@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * Timed changes, in time order; those of one moment in the order of the file.
+ *
+ * @hidden not API
  */
 public record Script(List<Step> steps) {
 

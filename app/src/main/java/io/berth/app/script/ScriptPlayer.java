@@ -26,7 +26,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plays the steps of a script. What a step cannot do becomes an error with its position. */
+/**
+ * Plays the steps of a script. What a step cannot do becomes an error with its position.
+ *
+ * @hidden not API
+ */
 public final class ScriptPlayer {
 
   private final ControlPlane plane;

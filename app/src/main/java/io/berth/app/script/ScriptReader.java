@@ -36,7 +36,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a script, and tells everything that is wrong with it. */
+/**
+ * Reads a script, and tells everything that is wrong with it.
+ *
+ * @hidden not API
+ */
 public final class ScriptReader {
 
   /** Each verb, and the further fields that it takes. */

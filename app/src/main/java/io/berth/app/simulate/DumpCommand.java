@@ -35,7 +35,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code berth dump}. */
+/**
+ * {@code berth dump}.
+ *
+ * @hidden not API
+ */
 @Command(
     name = "dump",
     header = "Writes everything that Berth reads of a cluster to one file.",

@@ -22,7 +22,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The input of a command as a cluster whose scheduler knows everything and places nothing. For Berth's own commands. */
+/**
+ * The input of a command as a cluster whose scheduler knows everything and places nothing. For Berth's own commands.
+ *
+ * @hidden not API
+ */
 public final class FrozenCluster {
   private final SimulationInput input;
   private final World world;

@@ -8,6 +8,8 @@ import java.util.Map;
 /**
  * Writes a tree of maps, lists, text, numbers and truth values as JSON or as YAML. Text that YAML could take for something else is put into
  * the quotes of JSON, which YAML reads alike.
+ *
+ * @hidden not API
  */
 public final class OutputWriter {
 

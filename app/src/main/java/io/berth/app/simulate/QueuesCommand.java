@@ -36,7 +36,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code berth queues}. For Berth's own command line. */
+/**
+ * {@code berth queues}. For Berth's own command line.
+ *
+ * @hidden not API
+ */
 @Command(
     name = "queues",
     header = "Shows each queue's quota, fair share and use, and who would give to whom. Changes nothing.",

@@ -12,7 +12,11 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code berth simulate}. */
+/**
+ * {@code berth simulate}.
+ *
+ * @hidden not API
+ */
 @Command(
     name = "simulate",
     header = "Schedules what is pending in manifests around what is running, without a cluster.",

@@ -21,7 +21,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The options that {@code berth simulate} and {@code berth record} share, as a picocli mixin. For Berth's own commands. */
+/**
+ * The options that {@code berth simulate} and {@code berth record} share, as a picocli mixin. For Berth's own commands.
+ *
+ * @hidden not API
+ */
 public final class SimulationOptions {
 
   /** How the result is written. */

@@ -22,7 +22,11 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the simulation, trace or replay that the options ask for, and prints the result. For Berth's own commands. */
+/**
+ * Runs the simulation, trace or replay that the options ask for, and prints the result. For Berth's own commands.
+ *
+ * @hidden not API
+ */
 public final class SimulationRun {
 
   private final SimulationOptions options;

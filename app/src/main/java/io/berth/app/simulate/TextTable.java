@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Columns of text, each as wide as it needs to be, two blanks apart. For Berth's own commands. */
+/**
+ * Columns of text, each as wide as it needs to be, two blanks apart. For Berth's own commands.
+ *
+ * @hidden not API
+ */
 public final class TextTable {
 
   private final List<String[]> rows = new ArrayList<>();

@@ -4,7 +4,11 @@ import io.berth.framework.resource.ResourceName;
 import java.math.BigInteger;
 import java.util.Locale;
 
-/** Amounts of resources, for people and for programs. */
+/**
+ * Amounts of resources, for people and for programs.
+ *
+ * @hidden not API
+ */
 public final class AmountText {
 
   private static final BigInteger THOUSAND = BigInteger.valueOf(1000);

@@ -11,6 +11,7 @@ import java.util.List;
  * @param claims in the order in which they came; one that was deleted and created again is there twice
  * @param allocations the devices of a claim, or those that are held for a pod, each as its index and the share of it in thousandths: what
  *     {@link Moment#number} of an allocation or a hold points to
+ * @hidden not API
  */
 public record DeviceFacts(
     List<Device> devices, List<Pool> pools, List<List<Integer>> poolStates, List<Claim> claims, List<List<Integer>> allocations) {

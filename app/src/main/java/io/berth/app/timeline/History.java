@@ -14,6 +14,7 @@ import java.util.List;
  * @param pods in the order in which they came; one that was deleted and created again is there twice
  * @param devices what moments about devices point to
  * @param moments in their order
+ * @hidden not API
  */
 public record History(
     Instant start,

@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param number the number of a cycle; of a node that joins or changes, and of a pool, the index of its state; of an allocation and of
  *     devices that are held its index; of a pod that is preempted the other pod's index, or -1; of a claim that is reserved or released the pod's index; 0 otherwise
  * @param text why, or what exactly; empty when there is nothing to add
+ * @hidden not API
  */
 public record Moment(Duration at, What what, int subject, int node, int number, String text) {
 

@@ -13,6 +13,7 @@ import java.util.TreeMap;
  * @param cordoned whether it takes no more
  * @param taints as {@code key=value:effect}
  * @param labels by name
+ * @hidden not API
  */
 public record NodeState(Resources allocatable, long allowedPods, boolean cordoned, List<String> taints, Map<String, String> labels) {
 

@@ -6,6 +6,7 @@ import io.berth.framework.resource.Resources;
  * What does not change of a pod while it is there.
  *
  * @param owner its controller as {@code Kind/name}; empty when it has none
+ * @hidden not API
  */
 public record PodFacts(String namespace, String name, String owner, int priority, Resources requests) {
 

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes down what happens. It hears the scheduler as its observer, and the cluster through watches of its own, opened before the
  * scheduler's: so a change is written before what follows from it. Not thread-safe: everything happens on one thread.
+ *
+ * @hidden not API
  */
 public final class Recorder implements SchedulingObserver, DeviceHolds.Listener {
 

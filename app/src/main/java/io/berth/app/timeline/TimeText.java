@@ -7,7 +7,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Points in a run, as people write them. */
+/**
+ * Points in a run, as people write them.
+ *
+ * @hidden not API
+ */
 public final class TimeText {
 
   /** How to write one, for messages. */

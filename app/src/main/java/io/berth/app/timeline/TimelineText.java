@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/** A history for people, line by line, and for programs. */
+/**
+ * A history for people, line by line, and for programs.
+ *
+ * @hidden not API
+ */
 public final class TimelineText {
 
   private static final int TIME_WIDTH = 10;

@@ -12,7 +12,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that set a {@link ResizePolicy}. */
+/**
+ * The options that set a {@link ResizePolicy}.
+ *
+ * @hidden not API
+ */
 public final class ResizePolicyOptions {
   private static final String SECTION = "spec.admission.inPlacePodResize";
   private static final String VALIDATE = "validateQuota";

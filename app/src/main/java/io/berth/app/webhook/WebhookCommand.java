@@ -24,7 +24,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code berth webhook}. */
+/**
+ * {@code berth webhook}.
+ *
+ * @hidden not API
+ */
 @Command(
     name = "webhook",
     header = "Refuses in-place pod resizes that would exceed a queue's limit or quota.",

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * Adds the pods that an input's workloads lack, by running their controllers on a scratch cluster. StatefulSets get all their pods at once.
  *
  * @deprecated run the controllers of {@code io.berth.simulator.controllers}, which also replace pods and roll out changes
+ * @hidden not API
  */
 @Deprecated
 public final class WorkloadExpansion {

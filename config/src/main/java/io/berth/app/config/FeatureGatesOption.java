@@ -9,7 +9,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
 
-/** The option that switches features on and off, as kube-scheduler has it. */
+/**
+ * The option that switches features on and off, as kube-scheduler has it.
+ *
+ * @hidden not API
+ */
 public final class FeatureGatesOption {
   @Spec(Target.MIXEE)
   private CommandSpec spec;

@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
  * would fail later with a missing class or method. Berth runs the check when it is first used.
  *
  * <p>A library passes if it is absent or its jar does not state a version. {@code -Dberth.skipLibraryCheck=true} turns the check off.
+ *
+ * @hidden not API
  */
 public final class LibraryVersions {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");

@@ -9,7 +9,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Detects a caller's misuse of a handle, and says what is wrong, where, and what to do. Thread-safe. */
+/**
+ * Detects a caller's misuse of a handle, and says what is wrong, where, and what to do. Thread-safe.
+ *
+ * @hidden not API
+ */
 public final class HandleGuard {
   private static final Pattern FORWARDERS =
       Pattern.compile(

@@ -9,7 +9,11 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a small file with one YAML or JSON document as maps, lists, text, whole numbers, numbers and truth values. */
+/**
+ * Reads a small file with one YAML or JSON document as maps, lists, text, whole numbers, numbers and truth values.
+ *
+ * @hidden not API
+ */
 public final class DocumentTree {
 
   private final Tokens tokens;

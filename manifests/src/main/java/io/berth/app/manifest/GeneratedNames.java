@@ -11,6 +11,8 @@ import java.util.function.Predicate;
  * Names where the API server would make some up: the same input gives the same names. Not thread-safe.
  *
  * <p>Source: apimachinery/pkg/util/rand/rand.go (the alphabet, which spells no words), v0.38.0-rc.0.
+ *
+ * @hidden not API
  */
 public final class GeneratedNames {
 

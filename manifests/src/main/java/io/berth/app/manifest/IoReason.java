@@ -12,7 +12,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Says why a file could not be read or written, in the words of the user rather than of the Java library. */
+/**
+ * Says why a file could not be read or written, in the words of the user rather than of the Java library.
+ *
+ * @hidden not API
+ */
 public final class IoReason {
 
   private IoReason() {}

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A JSON merge patch as it stands in a file, with its lines: fields that are given take the place of the object's, empty ones remove them,
  * lists are replaced.
+ *
+ * @hidden not API
  */
 public final class MergePatch {
 

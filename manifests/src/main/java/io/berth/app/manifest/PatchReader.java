@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what patches make of objects. Not thread-safe. */
+/**
+ * Reads what patches make of objects. Not thread-safe.
+ *
+ * @hidden not API
+ */
 public final class PatchReader {
 
   private final Problems problems;

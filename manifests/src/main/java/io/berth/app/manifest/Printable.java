@@ -2,7 +2,11 @@ package io.berth.app.manifest;
 
 import io.berth.framework.internal.ControlCharacters;
 
-/** Text of the input made fit for a terminal: a control character is shown by its code, so that it moves no cursor and hides nothing. */
+/**
+ * Text of the input made fit for a terminal: a control character is shown by its code, so that it moves no cursor and hides nothing.
+ *
+ * @hidden not API
+ */
 public final class Printable {
 
   private Printable() {}

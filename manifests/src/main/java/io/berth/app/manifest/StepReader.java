@@ -10,7 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a YAML or JSON file that is a list of steps: objects whose fields hold text, trees or whole manifests. */
+/**
+ * Reads a YAML or JSON file that is a list of steps: objects whose fields hold text, trees or whole manifests.
+ *
+ * @hidden not API
+ */
 public final class StepReader {
 
   /**

@@ -11,7 +11,11 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a claim has been given, read once. Immutable and thread-safe; the result is borrowed. */
+/**
+ * What a claim has been given, read once. Immutable and thread-safe; the result is borrowed.
+ *
+ * @hidden not API
+ */
 public final class ClaimAllocation {
   private final AllocationResult result;
   private final List<DeviceRequestAllocationResult> devices;

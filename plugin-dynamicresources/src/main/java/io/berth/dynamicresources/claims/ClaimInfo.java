@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One version of a claim, read once. Immutable and thread-safe; compared by identity. The Kubernetes object is borrowed and never
  * changed.
+ *
+ * @hidden not API
  */
 public final class ClaimInfo {
   private final ResourceClaim claim;

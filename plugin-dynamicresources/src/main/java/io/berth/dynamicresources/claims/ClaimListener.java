@@ -2,7 +2,11 @@ package io.berth.dynamicresources.claims;
 
 import org.jspecify.annotations.Nullable;
 
-/** Hears of each change of a claim as the tracker knows it, from events and from the scheduler's own writes. */
+/**
+ * Hears of each change of a claim as the tracker knows it, from events and from the scheduler's own writes.
+ *
+ * @hidden not API
+ */
 @FunctionalInterface
 public interface ClaimListener {
   /**

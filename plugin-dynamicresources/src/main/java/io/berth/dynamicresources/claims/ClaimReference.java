@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the claim's name; {@code null} if the pod needs none, or there is a problem
  * @param generated whether the claim was made for the pod from a template, and so must be its own
  * @param problem why no claim can be named, in upstream's words; {@code null} if one can
+ * @hidden not API
  */
 public record ClaimReference(String entry, @Nullable String name, boolean generated, @Nullable String problem) {
 

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/framework/plugins/dynamicresources/dra_manager.go (claimTracker) and
  * pkg/scheduler/util/assumecache/assume_cache.go, v1.38.0-rc.0.
+ *
+ * @hidden not API
  */
 public final class ClaimTracker implements ResourceEventHandler<ResourceClaim> {
   private final DeviceBooks books;

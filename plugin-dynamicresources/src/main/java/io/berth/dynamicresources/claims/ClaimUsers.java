@@ -12,6 +12,8 @@ import java.util.Set;
  * Which pods name which claims. Owned by the scheduler's own thread.
  *
  * <p>Source: pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go (podResourceClaimIndexFunc), v1.38.0-rc.0.
+ *
+ * @hidden not API
  */
 public final class ClaimUsers implements ResourceEventHandler<Pod> {
   private final Map<String, Set<String>> podsByClaim = new HashMap<>();

@@ -1,6 +1,10 @@
 package io.berth.dynamicresources.claims;
 
-/** Where the tracker books devices: each allocation that is booked is released exactly once. */
+/**
+ * Where the tracker books devices: each allocation that is booked is released exactly once.
+ *
+ * @hidden not API
+ */
 public interface DeviceBooks {
   /** The devices, shares and capacities of the allocation are in use. */
   void book(ClaimAllocation allocation);

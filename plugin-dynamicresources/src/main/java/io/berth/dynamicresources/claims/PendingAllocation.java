@@ -10,6 +10,7 @@ import java.util.Set;
  * @param claim the claim as it was when the choice was made
  * @param allocation what was chosen
  * @param podUids the pods that count on it, in the order in which they came
+ * @hidden not API
  */
 public record PendingAllocation(ClaimInfo claim, ClaimAllocation allocation, Set<String> podUids) {
   /** Copies the set. */

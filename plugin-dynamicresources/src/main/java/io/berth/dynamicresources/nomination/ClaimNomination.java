@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the node
  * @param claims its claims that have no allocation
  * @param allocated the devices for them, as the simulation chose them; {@code null} if there are none to be held
+ * @hidden not API
  */
 public record ClaimNomination(PodInfo pod, String node, List<ClaimInfo> claims, @Nullable Allocated allocated) {
   /** Copies the list. */

@@ -8,7 +8,11 @@ import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
 
-/** Assembles claim nomination for the plugin. Embedders read holds with {@link io.berth.dynamicresources.DeviceHolds}. */
+/**
+ * Assembles claim nomination for the plugin. Embedders read holds with {@link io.berth.dynamicresources.DeviceHolds}.
+ *
+ * @hidden not API
+ */
 public final class NominationFeature {
 
   private NominationFeature() {}

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A stand-alone record of holds and victims' claims. Not thread-safe.
  *
  * @deprecated the plugin does not use this class. Read a scheduler's holds with {@link io.berth.dynamicresources.DeviceHolds}.
+ * @hidden not API
  */
 @Deprecated
 public final class Nominations implements ClaimListener {

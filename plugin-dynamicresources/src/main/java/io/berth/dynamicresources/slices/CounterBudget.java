@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: structured/internal/experimental/allocator_experimental.go checkAvailableCounters,
  * checkAndConsumeCompatibilityGroups, v1.38.0-rc.0.
+ *
+ * @hidden not API
  */
 public final class CounterBudget {
 

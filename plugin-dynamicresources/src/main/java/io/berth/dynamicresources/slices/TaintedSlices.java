@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the same objects. Taints of rules follow the device's own ones, in the order of the rules' names. Not thread-safe.
  *
  * <p>Source: staging/src/k8s.io/dynamic-resource-allocation/resourceslice/tracker/tracker.go, v1.38.0-rc.0.
+ *
+ * @hidden not API
  */
 public final class TaintedSlices {
 

@@ -10,7 +10,11 @@ import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.solver.Planner;
 
-/** The state machine that takes one run at a time from a snapshot to its end. For the plugin and its triggers; not for embedders. */
+/**
+ * The state machine that takes one run at a time from a snapshot to its end. For the plugin and its triggers; not for embedders.
+ *
+ * @hidden not API
+ */
 public interface Enforcer {
   /** The event that is published when a run has lifted its restrictions. */
   ClusterEvent<PlanEvent> RELEASED = ClusterEvent.of(EventResource.published("OPSchePlan", PlanEvent.class), ActionType.DELETE);

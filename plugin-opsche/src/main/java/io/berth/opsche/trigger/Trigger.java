@@ -10,7 +10,11 @@ import io.berth.opsche.snapshot.SnapshotReader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Decides when a run starts. Owned by the scheduler's thread. */
+/**
+ * Decides when a run starts. Owned by the scheduler's thread.
+ *
+ * @hidden not API
+ */
 public interface Trigger {
   /** Creates the trigger of the configured mode. */
   static Trigger create(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The conditions for one job to reclaim from other queues. A reclaim is allowed if there is no {@link #entryRefusal}, each victim
  * {@linkplain #mayTakeFrom may be taken} when its turn comes, and the result {@link #isBalanced}. Immutable; usage is read on demand.
+ *
+ * @hidden not API
  */
 public final class ReclaimCheck {
   private final Job job;

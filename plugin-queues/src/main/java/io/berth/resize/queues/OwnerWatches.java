@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * have no labels, until the watch succeeds.
  *
  * <p>Not thread-safe: the sinks must be called on the accounting's thread, or under its lock.
+ *
+ * @hidden not API
  */
 public final class OwnerWatches {
   private static final int MAX_LOOK_UPS = 8;

@@ -1,0 +1,96 @@
+package io.berth.conformance.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code api.txt} names exactly the public types of the libraries, and agrees with their Javadoc on which are hidden. */
+class ApiListTest {
+  private static final Set<String> NO_LIBRARIES = Set.of("benchmarks", "conformance", "examples");
+  private static final Pattern PUBLIC_TYPE = Pattern.compile("^(?![\\s/*]).*\\bpublic\\b", Pattern.MULTILINE);
+  private static final Pattern HIDDEN_TYPE = Pattern.compile("^ \\* @hidden\\b", Pattern.MULTILINE);
+  private static final String HIDDEN = " hidden";
+
+  @Test
+  void everyPublicTypeIsListed() throws IOException {
+    List<String> differences = differences(Path.of(".."));
+
+    assertThat(differences).withFailMessage(() -> String.join("\n", differences)).isEmpty();
+  }
+
+  @Test
+  void eachKindOfDifferenceIsReportedWithItsRemedy(@TempDir Path root) throws IOException {
+    Files.writeString(root.resolve("api.txt"), "# A comment\na.Gone\na.Listed\na.Shown hidden\n");
+    write(root, "a/Listed", "public class Listed {}");
+    write(root, "a/Shown", "public class Shown {}");
+    write(root, "a/Added", "@Deprecated public record Added() {}");
+    write(root, "a/Local", "/** Not public. */\nclass Local {\n  public class Nested {}\n}");
+    write(root, "a/internal/Part", "public class Part {}");
+
+    assertThat(differences(root)).satisfiesExactly(
+        line -> assertThat(line).startsWith("a.Added is public but not in api.txt.").contains("internal", "add the line \"a.Added\""),
+        line -> assertThat(line).startsWith("a.Shown: api.txt and the Javadoc tag @hidden disagree."),
+        line -> assertThat(line).startsWith("a.Gone is in api.txt, but there is no such public type."));
+  }
+
+  private static void write(Path root, String type, String source) throws IOException {
+    Path file = root.resolve("module/src/main/java/" + type + ".java");
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, source);
+  }
+
+  private static List<String> differences(Path root) throws IOException {
+    Set<String> listed = new TreeSet<>(Files.readAllLines(root.resolve("api.txt")));
+    listed.removeIf(line -> line.isBlank() || line.startsWith("#"));
+    List<String> differences = new ArrayList<>();
+    for (String line : expectedLines(root)) {
+      if (listed.remove(line)) {
+        continue;
+      }
+      String type = line.replace(HIDDEN, "");
+      differences.add(listed.remove(type) || listed.remove(type + HIDDEN)
+          ? type + ": api.txt and the Javadoc tag @hidden disagree. Mark the type as hidden in both or in neither."
+          : type + " is public but not in api.txt. Make it package-private, or move it to a package named internal (ModuleBoundariesTest"
+              + " lists the modules that may use it there). If users need it, add the line \"" + line + "\"; it can then never be removed.");
+    }
+    for (String line : listed) {
+      differences.add(line + " is in api.txt, but there is no such public type. Restore it if it was released; otherwise delete the line.");
+    }
+    return differences;
+  }
+
+  private static Set<String> expectedLines(Path root) throws IOException {
+    Set<String> lines = new TreeSet<>();
+    try (Stream<Path> modules = Files.list(root)) {
+      for (Path module : modules.filter(folder -> !NO_LIBRARIES.contains(folder.getFileName().toString())).toList()) {
+        Path sources = module.resolve("src/main/java");
+        if (Files.isDirectory(sources)) {
+          addTypes(sources, lines);
+        }
+      }
+    }
+    return lines;
+  }
+
+  private static void addTypes(Path sources, Set<String> lines) throws IOException {
+    try (Stream<Path> files = Files.walk(sources)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
+        String type = sources.relativize(file).toString().replaceAll("\\.java$", "").replaceAll("[/\\\\]", ".");
+        String source = Files.readString(file);
+        if (!type.contains(".internal.") && PUBLIC_TYPE.matcher(source).find()) {
+          lines.add(HIDDEN_TYPE.matcher(source).find() ? type + HIDDEN : type);
+        }
+      }
+    }
+  }
+}
