@@ -39,10 +39,6 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-default-profile</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
       <artifactId>berth-plugin-defaultpreemption</artifactId>
     </dependency>
     <dependency>
@@ -56,10 +52,6 @@
     <dependency>
       <groupId>io.berth</groupId>
       <artifactId>berth-plugin-queues</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -111,12 +103,10 @@
                     <include>io.berth:berth-scheduler</include>
                     <include>io.berth:berth-simulator</include>
                     <include>io.berth:berth-plugins-default</include>
-                    <include>io.berth:berth-default-profile</include>
                     <include>io.berth:berth-plugin-defaultpreemption</include>
                     <include>io.berth:berth-plugin-dynamicresources</include>
                     <include>io.berth:berth-plugin-opsche</include>
                     <include>io.berth:berth-plugin-queues</include>
-                    <include>tools.jackson.core:jackson-core</include>
                     <include>tools.jackson.core:jackson-databind</include>
                     <include>dev.cel:cel</include>
                     <include>*:*:*:*:test</include>

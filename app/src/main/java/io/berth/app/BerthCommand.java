@@ -1,10 +1,10 @@
 package io.berth.app;
 
 import io.berth.app.config.PluginRegistry;
+import io.berth.app.internal.resize.ResizeCommand;
 import io.berth.app.manifest.Printable;
 import io.berth.app.plan.internal.PlanCommand;
 import io.berth.app.record.RecordingCommand;
-import io.berth.app.resize.internal.ResizeCommand;
 import io.berth.app.run.RunCommand;
 import io.berth.app.simulate.DumpCommand;
 import io.berth.app.simulate.QueuesCommand;

@@ -1,11 +1,11 @@
 package io.berth.app.run;
 
-import io.berth.app.internal.RoomTrees;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
+import io.berth.whatif.internal.report.RoomTrees;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;

@@ -1,5 +1,10 @@
 package io.berth.app.simulate;
 
+import io.berth.whatif.internal.questions.CapacityQuestion;
+import io.berth.whatif.internal.questions.DrainQuestion;
+import io.berth.whatif.internal.questions.HeadroomQuestion;
+import io.berth.whatif.internal.questions.NodesNeededQuestion;
+import io.berth.whatif.internal.questions.ZoneLossQuestion;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;

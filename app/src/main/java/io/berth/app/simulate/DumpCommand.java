@@ -6,7 +6,6 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.dump.ClusterDump;
-import io.berth.app.internal.rules.WorkloadRules;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
@@ -16,6 +15,11 @@ import io.berth.framework.cluster.WatchScope;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.whatif.internal.engine.PageOutput;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.report.TreeWriter;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.rules.WorkloadRules;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -155,9 +159,9 @@ public final class DumpCommand implements Callable<Integer> {
   private void print(ClusterDump dump, PrintWriter writer) {
     Map<String, Object> list = ReportTree.map("apiVersion", "v1", "kind", "List", "items", dump.items());
     if (format == null ? String.valueOf(out).toLowerCase(Locale.ROOT).endsWith(".json") : format == Format.JSON) {
-      OutputWriter.json(list, writer);
+      TreeWriter.json(list, writer);
     } else {
-      OutputWriter.yaml(list, writer);
+      TreeWriter.yaml(list, writer);
     }
   }
 }

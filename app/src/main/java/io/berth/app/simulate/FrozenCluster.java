@@ -2,40 +2,29 @@ package io.berth.app.simulate;
 
 import io.berth.app.Console;
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.app.internal.dump.InputGaps;
-import io.berth.app.manifest.Manifest;
-import io.berth.app.manifest.Problem;
+import io.berth.app.internal.TerminalProgress;
+import io.berth.app.internal.dump.ClusterDump;
 import io.berth.app.manifest.Problems;
-import io.berth.app.workload.internal.Applier;
-import io.berth.app.workload.internal.ControlPlane;
-import io.berth.app.workload.internal.Workloads;
-import io.berth.framework.cluster.ResourceKind;
-import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.input.InputReader;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of a command as a cluster whose scheduler knows everything and places nothing. For Berth's own commands.
+ * The input of a command as a cluster whose scheduler knows everything and places nothing.
  *
  * @hidden not API
+ * @deprecated use {@code io.berth.whatif.WhatIf}
  */
+@Deprecated
 public final class FrozenCluster {
-  private final SimulationInput input;
-  private final World world;
-  private final Console console;
+  private final io.berth.whatif.internal.plan.FrozenCluster cluster;
 
-  private FrozenCluster(SimulationInput input, World world, Console console) {
-    this.input = input;
-    this.world = world;
-    this.console = console;
+  private FrozenCluster(io.berth.whatif.internal.plan.FrozenCluster cluster) {
+    this.cluster = cluster;
   }
 
   /**
@@ -51,62 +40,23 @@ public final class FrozenCluster {
   /** Does the same as {@link #load} with the cluster of the kubeconfig, if there is one, the files, and files of workload rules. */
   public static @Nullable FrozenCluster read(@Nullable Path kubeconfig, List<String> files, List<Path> ruleFiles,
       SchedulerConfiguration configuration, Console console, Problems problems) {
-    World world;
-    try {
-      world = World.watching(configuration);
-    } catch (IllegalArgumentException e) {
-      problems.error(Problem.ofFile("the scheduler configuration", String.valueOf(e.getMessage()), ""));
-      return null;
-    }
-    var request = new InputReader.Request(kubeconfig, files, ruleFiles);
-    SimulationInput input = InputReader.read(request, List.of(), world, console, problems);
-    if (input == null) {
-      return null;
-    }
-    var frozen = new FrozenCluster(input, world, console);
-    input = input.unordered(); // no pod becomes ready here
-    ControlPlane plane = world.load(input, problems);
-    plane.apply(input.changes(), Applier.Mode.APPLY);
-    if (problems.hasErrors()) {
-      return null;
-    }
-    InMemoryCluster cluster = world.cluster();
-    Devices devices = Devices.of(cluster.list(ResourceKind.RESOURCE_SLICES), cluster.list(ResourceKind.RESOURCE_CLAIMS), List.of());
-    Caveats.tellAbsentConsumers(devices, input.podKeys(), problems);
-    world.runDevices();
-    world.start();
-    world.time().advance(Duration.ofSeconds(1));
-    world.check();
-    frozen.restoreOrder();
-    plane.warnOfRefusals();
-    Caveats.tellIgnoredDevices(cluster.events(), problems);
-    return frozen;
-  }
-
-  /** Gives the StatefulSets their own policy back once their pods exist, because a plan depends on it. */
-  private void restoreOrder() {
-    for (Manifest manifest : Stream.concat(input.others().stream(), input.changes().stream()).toList()) {
-      if (manifest.object() instanceof StatefulSet given && world.cluster().get(given) != null) {
-        String policy = Objects.requireNonNullElse(given.getSpec().getPodManagementPolicy(), "OrderedReady");
-        world.cluster().update(Workloads.withPolicy(Objects.requireNonNull(world.cluster().get(given)), policy));
-      }
-    }
+    var request = new InputReader.Request(ClusterDump.of(kubeconfig), files, ruleFiles, console.in());
+    var cluster = io.berth.whatif.internal.plan.FrozenCluster.read(request, configuration, new TerminalProgress(console), problems);
+    return cluster == null ? null : new FrozenCluster(cluster);
   }
 
   /** Returns the clock that runs the scheduler's tasks. */
   public VirtualTime time() {
-    return world.time();
+    return cluster.time();
   }
 
   /** Warns of what the input lacks for a plan that evicts pods and seeks nodes for these. */
   public void warnOfGaps(List<Pod> pods, Problems problems) {
-    InputGaps.warn(input.manifests(), pods, true, world.pluginInputs().kinds(), problems);
+    cluster.warnOfGaps(pods, problems);
   }
 
   /** Returns what {@code berth simulate --drain} answers for the same input, as its JSON tree; empty if there is no answer. */
   public Map<String, Object> drain(List<String> nodes, SchedulerConfiguration configuration) {
-    var problems = new Problems();
-    var inquiry = new Inquiry(input, configuration, console, problems);
-    return inquiry.ask(new DrainQuestion(nodes)).map(answer -> answer.tree(problems)).orElse(Map.of());
+    return cluster.drain(nodes, configuration);
   }
 }

@@ -6,6 +6,7 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.internal.TerminalProgress;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
@@ -19,6 +20,16 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.JobRules;
+import io.berth.whatif.internal.engine.Plan;
+import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.input.StartTime;
+import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.internal.report.TreeWriter;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -89,8 +100,9 @@ public final class QueuesCommand implements Callable<Integer> {
     OptionChecks.refuseEmpty(spec);
     var problems = new Problems();
     World world = world(problems);
-    var request = new InputReader.Request(null, inputs, profiles.ruleFiles());
-    SimulationInput input = world == null ? null : InputReader.read(request, List.of(), world, console, problems);
+    var request = new InputReader.Request(null, inputs, profiles.ruleFiles(), console.in());
+    var progress = new TerminalProgress(console);
+    SimulationInput input = world == null ? null : InputReader.read(request, List.of(), world.watches(), progress, problems);
     if (world != null && input != null && profiles.file() == null) {
       world = besideKubeScheduler(world, input);
     }
@@ -112,8 +124,8 @@ public final class QueuesCommand implements Callable<Integer> {
     tree.put("pending", ReportTree.pending(others));
     switch (format) {
       case TABLE -> console.out().print((report.text() + "\n" + TableReport.pending(others)).stripTrailing() + "\n");
-      case JSON -> OutputWriter.json(tree, console.out());
-      case YAML -> OutputWriter.yaml(tree, console.out());
+      case JSON -> TreeWriter.json(tree, console.out());
+      case YAML -> TreeWriter.yaml(tree, console.out());
     }
   }
 
@@ -174,6 +186,7 @@ public final class QueuesCommand implements Callable<Integer> {
     }
     // Minimum run times are measured against the time of the dump.
     world.goTo(StartTime.of(input.manifests()));
-    return Simulation.run(input, world, new Simulation.Wishes(List.of(), false, Plan.simple(), false), console, problems);
+    var wishes = new Simulation.Wishes(List.of(), false, Plan.simple(), false);
+    return Simulation.run(input, world, wishes, new TerminalProgress(console), problems);
   }
 }

@@ -9,6 +9,9 @@ import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimelineText;
 import io.berth.app.timeline.internal.Timeline;
+import io.berth.whatif.internal.engine.PageOutput;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.report.TreeWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,9 +94,9 @@ final class ReportOutput {
       all.put("timeline", TimelineText.entries(history));
     }
     if (options.format == Format.JSON) {
-      OutputWriter.json(all, console.out());
+      TreeWriter.json(all, console.out());
     } else {
-      OutputWriter.yaml(all, console.out());
+      TreeWriter.yaml(all, console.out());
     }
   }
 

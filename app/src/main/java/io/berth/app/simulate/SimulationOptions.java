@@ -5,6 +5,7 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.internal.ProfileOptions;
 import io.berth.app.timeline.TimeText;
 import io.berth.simulator.record.RecordingPlayer;
+import io.berth.whatif.internal.engine.Pace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

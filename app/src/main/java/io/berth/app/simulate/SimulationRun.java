@@ -4,6 +4,8 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.TerminalProgress;
+import io.berth.app.internal.dump.ClusterDump;
 import io.berth.app.internal.dump.ClusterOption;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
@@ -14,6 +16,24 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.RecordingPlayer;
+import io.berth.whatif.internal.engine.ClusterReasons;
+import io.berth.whatif.internal.engine.PageOutput;
+import io.berth.whatif.internal.engine.Plan;
+import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.input.StartTime;
+import io.berth.whatif.internal.questions.CapacityQuestion;
+import io.berth.whatif.internal.questions.Inquiry;
+import io.berth.whatif.internal.replay.RecordingReplay;
+import io.berth.whatif.internal.replay.ReplayReport;
+import io.berth.whatif.internal.replay.TraceReport;
+import io.berth.whatif.internal.report.Loop;
+import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +53,7 @@ public final class SimulationRun {
   private final ClusterOption cluster;
   private final CapacityOptions capacity;
   private final Console console;
+  private final Progress progress;
   private final PluginRegistry plugins;
   private @Nullable PluginInputs pluginInputs;
 
@@ -46,6 +67,7 @@ public final class SimulationRun {
     this.cluster = cluster;
     this.capacity = capacity;
     this.console = console;
+    progress = new TerminalProgress(console);
     this.plugins = plugins;
   }
 
@@ -98,9 +120,9 @@ public final class SimulationRun {
   private boolean simulate(World empty, BiConsumer<InMemoryCluster, VirtualTime> beforeStart, Problems problems) {
     Script script = options.script == null ? Script.EMPTY : ScriptReader.read(options.script, StartTime.EARLIEST, empty.kinds(), problems);
     Duration until = options.until(StartTime.EARLIEST);
-    var request =
-        new InputReader.Request(cluster.kubeconfig(), options.inputs, options.profiles.ruleFiles(), options.apply, options.namespace);
-    SimulationInput input = InputReader.read(request, script.brings(), empty, console, problems);
+    var request = new InputReader.Request(
+        ClusterDump.of(cluster.kubeconfig()), options.inputs, options.profiles.ruleFiles(), options.apply, options.namespace, console.in());
+    SimulationInput input = InputReader.read(request, script.brings(), empty.watches(), progress, problems);
     if (input == null) {
       return false;
     }
@@ -111,12 +133,12 @@ public final class SimulationRun {
     }
     CapacityQuestion question = capacity.question();
     if (question != null) {
-      CapacityQuestion.Answer answer = new Inquiry(input, world.configuration(), console, problems).ask(question).orElse(null);
+      CapacityQuestion.Answer answer = new Inquiry(input, world.configuration(), progress, problems).ask(question).orElse(null);
       return answer != null && output.write(answer::text, () -> answer.tree(problems), problems);
     }
     var plan = new Plan(script, until, output::step);
     var wishes = new Simulation.Wishes(options.explain, options.profiles.ignoresVolumes(), plan, options.format != Format.TABLE);
-    Report report = Simulation.run(input, world, wishes, console, problems);
+    Report report = Simulation.run(input, world, wishes, progress, problems);
     if (report == null) {
       return false;
     }
@@ -140,7 +162,7 @@ public final class SimulationRun {
   }
 
   private boolean replayRecording(Path file, World world, ReportOutput output, Problems problems) {
-    ReplayReport report = RecordingReplay.run(file, options.replayMode, world, console, problems);
+    ReplayReport report = RecordingReplay.run(file, options.replayMode, world, progress, problems);
     if (report == null) {
       return false;
     }

@@ -2,10 +2,15 @@ package io.berth.app.simulate;
 
 import io.berth.app.Console;
 import io.berth.app.OptionChecks;
+import io.berth.app.internal.TerminalProgress;
 import io.berth.app.manifest.Problems;
 import io.berth.simulator.trace.GeneratedTrace;
 import io.berth.simulator.trace.OpenbTrace;
 import io.berth.simulator.trace.WorkloadTrace;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.replay.TraceReplay;
+import io.berth.whatif.internal.replay.TraceReport;
+import io.berth.whatif.internal.replay.Traces;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,9 +71,9 @@ final class TraceOptions {
   @Nullable TraceReport replay(List<String> inputs, World world, @Nullable Duration end, Console console, Problems problems) {
     if (isMadeUp()) {
       GeneratedTrace trace = generated.generate(end, problems);
-      return trace == null ? null : TraceReplay.run(trace.trace(), world, trace.length(), console);
+      return trace == null ? null : TraceReplay.run(trace.trace(), world, trace.length(), new TerminalProgress(console));
     }
     WorkloadTrace trace = Traces.openb(Path.of(inputs.get(0)), gpus, problems);
-    return trace == null ? null : TraceReplay.run(trace, world, end, console);
+    return trace == null ? null : TraceReplay.run(trace, world, end, new TerminalProgress(console));
   }
 }

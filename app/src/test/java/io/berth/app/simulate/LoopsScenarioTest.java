@@ -12,6 +12,7 @@ import io.berth.framework.PermitDecision;
 import io.berth.framework.PermitPlugin;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
+import io.berth.whatif.internal.report.Loop;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,16 +2,24 @@ package io.berth.app.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.app.simulate.Report.Counts;
-import io.berth.app.simulate.Report.PendingPod;
-import io.berth.app.simulate.Report.Placement;
-import io.berth.app.simulate.Report.Rejection;
 import io.berth.framework.Code;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.scheduler.Explanation;
+import io.berth.whatif.internal.report.ControllerReport;
+import io.berth.whatif.internal.report.Devices;
+import io.berth.whatif.internal.report.Explained;
+import io.berth.whatif.internal.report.TreeWriter;
+import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.Report.Counts;
+import io.berth.whatif.internal.report.Report.PendingPod;
+import io.berth.whatif.internal.report.Report.Placement;
+import io.berth.whatif.internal.report.Report.Rejection;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.internal.report.Utilisation;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.PrintWriter;
@@ -132,7 +140,7 @@ class ReportsTest {
   @Test
   void theTreeHasAllOfIt() {
     var text = new StringWriter();
-    OutputWriter.yaml(ReportTree.of(report(pending(1).subList(0, 1), List.of(explanation()))), new PrintWriter(text));
+    TreeWriter.yaml(ReportTree.of(report(pending(1).subList(0, 1), List.of(explanation()))), new PrintWriter(text));
     assertThat(text)
         .hasToString(
             """

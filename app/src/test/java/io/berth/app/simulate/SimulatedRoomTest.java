@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.timeline.internal.Note;
 import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.engine.EvictionLoops;
+import io.berth.whatif.internal.engine.Loops;
+import io.berth.whatif.internal.engine.SimulatedRoom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

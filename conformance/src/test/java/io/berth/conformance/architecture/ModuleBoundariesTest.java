@@ -26,7 +26,8 @@ final class ModuleBoundariesTest {
       "io.berth.opsche", Set.of("io.berth.framework"),
       "io.berth.simulator", Set.of("io.berth.framework"),
       "io.berth.cluster", Set.of("io.berth.framework"),
-      "io.berth.app", Set.of("io.berth.framework", "io.berth.cluster"));
+      "io.berth.whatif", Set.of("io.berth.framework", "io.berth.app"),
+      "io.berth.app", Set.of("io.berth.framework", "io.berth.cluster", "io.berth.whatif"));
 
   @ArchTest
   static final ArchRule pluginsDoNotSeeTheEngine =

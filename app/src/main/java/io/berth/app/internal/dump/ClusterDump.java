@@ -1,6 +1,5 @@
 package io.berth.app.internal.dump;
 
-import io.berth.app.internal.rules.WorkloadRules;
 import io.berth.app.manifest.ManifestReader;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
@@ -11,6 +10,8 @@ import io.berth.cluster.Fabric8Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.whatif.internal.input.LiveCluster;
+import io.berth.whatif.internal.rules.WorkloadRules;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -33,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * so that they show nearly the same moment. Nothing is written to the cluster.
  */
 public final class ClusterDump {
-
-  /** An annotation of the first node of a dump: the kinds that the user was not allowed to list. */
-  static final String UNLISTED = "berth.io/unlisted-kinds";
 
   private static final Set<String> REQUIRED = Set.of("Node", "Pod");
 
@@ -123,7 +121,7 @@ public final class ClusterDump {
     String nodes = KindListing.keyPrefix(ResourceKind.NODES);
     objects.entrySet().stream().filter(entry -> entry.getKey().startsWith(nodes)).findFirst().ifPresent(first -> {
       var node = json.unmarshal(new ByteArrayInputStream(first.getValue()), GenericKubernetesResource.class);
-      node.getMetadata().getAnnotations().put(UNLISTED, String.join(",", forbidden));
+      node.getMetadata().getAnnotations().put(LiveCluster.UNLISTED, String.join(",", forbidden));
       first.setValue(KindListing.text(node, json));
     });
   }
@@ -159,5 +157,13 @@ public final class ClusterDump {
     List<ByteArrayInputStream> parts = objects.values().stream().map(ByteArrayInputStream::new).toList();
     long size = objects.values().stream().mapToLong(text -> text.length).sum();
     return new Source(server, size, true, () -> new SequenceInputStream(Collections.enumeration(parts)));
+  }
+
+  /** Returns the cluster of a kubeconfig as a source of a simulation; null if there is no kubeconfig. */
+  public static @Nullable LiveCluster of(@Nullable Path kubeconfig) {
+    return kubeconfig == null ? null : (ofPlugins, rules, problems) -> {
+      ClusterDump dump = read(kubeconfig, ofPlugins, rules, problems);
+      return dump == null ? null : dump.source();
+    };
   }
 }

@@ -6,13 +6,21 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.internal.TerminalProgress;
+import io.berth.app.internal.dump.ClusterDump;
 import io.berth.app.internal.dump.ClusterOption;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
-import io.berth.app.simulate.OutputWriter;
 import io.berth.opsche.solver.Planner;
+import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.internal.plan.PlanPage;
+import io.berth.whatif.internal.plan.PlanReport;
+import io.berth.whatif.internal.plan.PlanText;
+import io.berth.whatif.internal.plan.PlanTree;
+import io.berth.whatif.internal.plan.Question;
+import io.berth.whatif.internal.report.TreeWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,16 +122,15 @@ public final class PlanCommand implements Callable<Integer> {
       return null;
     }
     SchedulerConfiguration configuration = profiles.read(plugins, problems);
-    return configuration == null
-        ? null
-        : asked.answer(cluster.kubeconfig(), inputs, profiles.ruleFiles(), configuration, console, problems);
+    var request = new InputReader.Request(ClusterDump.of(cluster.kubeconfig()), inputs, profiles.ruleFiles(), console.in());
+    return configuration == null ? null : asked.answer(request, configuration, new TerminalProgress(console), problems);
   }
 
   private void print(PlanReport report) {
     switch (format) {
       case TABLE -> console.out().print(PlanText.of(report));
-      case JSON -> OutputWriter.json(PlanTree.of(report), console.out());
-      case YAML -> OutputWriter.yaml(PlanTree.of(report), console.out());
+      case JSON -> TreeWriter.json(PlanTree.of(report), console.out());
+      case YAML -> TreeWriter.yaml(PlanTree.of(report), console.out());
     }
   }
 

@@ -9,6 +9,7 @@ import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.ProcessSolver;
 import io.berth.opsche.solver.Solver;
+import io.berth.whatif.internal.plan.Question;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

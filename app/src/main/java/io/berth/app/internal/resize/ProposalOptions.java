@@ -1,0 +1,89 @@
+package io.berth.app.internal.resize;
+
+import io.berth.app.Console;
+import io.berth.app.manifest.Problems;
+import io.berth.app.resize.internal.CheckInput;
+import io.berth.app.resize.internal.ResizeRequest;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say which pod is resized, and to what. */
+final class ProposalOptions {
+  @Option(names = "--pod", paramLabel = "POD", description = "The pod to resize: NAME or NAMESPACE/NAME.")
+  private @Nullable String pod;
+
+  @Option(names = {"-c", "--container"}, paramLabel = "NAME", description = "Its container, if it has several.")
+  private String container = "";
+
+  @Option(names = "--requests", split = ",", paramLabel = "NAME=AMOUNT", description = "The new requests, such as cpu=2,memory=4Gi.")
+  private Map<String, String> requests = new LinkedHashMap<>();
+
+  @Option(names = "--limits", split = ",", paramLabel = "NAME=AMOUNT", description = "The new limits.")
+  private Map<String, String> limits = new LinkedHashMap<>();
+
+  @Option(
+      names = "--proposed",
+      paramLabel = "FILE",
+      description = "The pod as it is to be, instead of the four options above: for several containers, or pod-level resources.")
+  private @Nullable String file;
+
+  /** A pod before and after its resize. */
+  record Proposal(Pod old, Pod proposed) {}
+
+  Stream<String> files() {
+    return Stream.ofNullable(file);
+  }
+
+  /**
+   * Returns the resize; empty if none is asked for, or if its file has errors.
+   *
+   * @throws IllegalArgumentException if the options fit neither each other nor the input
+   */
+  Optional<Proposal> read(CheckInput input, Console console, Problems problems) {
+    boolean hasAmounts = !requests.isEmpty() || !limits.isEmpty();
+    if (pod == null && !hasAmounts && container.isEmpty()) {
+      return Optional.ofNullable(file)
+          .map(name -> CheckInput.read(List.of(name), console.in(), problems).all(Pod.class).toList())
+          .filter(pods -> !problems.hasErrors())
+          .map(pods -> fromFile(input, pods));
+    }
+    if (pod == null || !hasAmounts || file != null) {
+      throw new IllegalArgumentException("give either --pod with --requests or --limits, or --proposed");
+    }
+    Pod old = input.pod(pod);
+    var request = new ResizeRequest(container, ResizeRequest.amounts(requests), ResizeRequest.amounts(limits));
+    try {
+      return Optional.of(new Proposal(old, request.applyTo(old)));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(e.getMessage() + "; choose one with --container", e);
+    }
+  }
+
+  /** Takes only the resources from the proposed pod, as the resize subresource does. */
+  private static Proposal fromFile(CheckInput input, List<Pod> pods) {
+    if (pods.size() != 1) {
+      throw new IllegalArgumentException("--proposed needs a file with one pod, not " + pods.size());
+    }
+    Pod wanted = pods.get(0);
+    Pod old = input.pod(ResizeRequest.key(wanted));
+    if (!names(old).equals(names(wanted))) {
+      throw new IllegalArgumentException("the proposed pod has the containers " + names(wanted) + "; it must keep " + names(old));
+    }
+    Pod proposed = new PodBuilder(old).editSpec().withResources(wanted.getSpec().getResources()).endSpec().build();
+    var sources = ResizeRequest.containers(wanted).iterator();
+    ResizeRequest.containers(proposed).forEach(target -> target.setResources(sources.next().getResources()));
+    return new Proposal(old, proposed);
+  }
+
+  private static List<String> names(Pod pod) {
+    return ResizeRequest.containers(pod).stream().map(Container::getName).toList();
+  }
+}

@@ -1,5 +1,0 @@
-/** Workload rules, which say what pods a custom object stands for. A simulation runs each group of those pods as a Deployment. */
-@NullMarked
-package io.berth.app.internal.rules;
-
-import org.jspecify.annotations.NullMarked;

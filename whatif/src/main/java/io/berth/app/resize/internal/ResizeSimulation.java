@@ -1,0 +1,244 @@
+package io.berth.app.resize.internal;
+
+import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.timeline.TimeText;
+import io.berth.app.timeline.internal.Note;
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.admission.ResizePolicy;
+import io.berth.resize.kai.KaiConfig;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.Finding;
+import io.berth.resize.queues.OwnerWatches;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.KubeletOptions;
+import io.berth.simulator.ResizeRule;
+import io.berth.simulator.SimulatedKubelet;
+import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.report.TextTable;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Queues and resizes in a simulation. A resize passes the API server's checks, the webhook's decision, and the node's kubelet. */
+public final class ResizeSimulation {
+  private final InMemoryCluster cluster;
+  private final VirtualTime time;
+  private final EffectiveRequests rule;
+  private final SimulatedQueues queues;
+  private final SimulatedShares shares;
+  private final Instant start;
+  private final List<Attempt> attempts = new ArrayList<>();
+  private Consumer<Note> notes = note -> {};
+  private boolean queuesEnabled;
+
+  /** A resize, with the pod as it was stored afterwards. */
+  private record Attempt(Duration at, ResizeRequest request, Verdict verdict, Pod pod) {}
+
+  /** Creates a simulation that does nothing yet. */
+  public ResizeSimulation(InMemoryCluster cluster, VirtualTime time, EffectiveRequests rule) {
+    this.cluster = cluster;
+    this.time = time;
+    this.rule = rule;
+    this.queues = new SimulatedQueues(time, rule);
+    this.shares = new SimulatedShares(queues);
+    this.start = time.now();
+  }
+
+  /** Returns the kinds that the scheduler watches, and KAI's Config if queues are among them. */
+  public static List<ResourceKind<?>> kinds(List<ResourceKind<?>> watched) {
+    return watched.contains(KaiQueue.KIND) ? Stream.concat(watched.stream(), Stream.of(KaiConfig.KIND)).distinct().toList() : watched;
+  }
+
+  /** Sends notes on resizes and queues to a timeline. */
+  public void record(Consumer<Note> sink) {
+    notes = sink;
+    queues.record(sink);
+    shares.record(sink);
+  }
+
+  /** Returns the observer of fair share. */
+  public SimulatedShares shares() {
+    return shares;
+  }
+
+  /** Starts to count queues as the profiles do, if queues are among the {@link #kinds}. */
+  public void watch(List<ResourceKind<?>> kinds, List<Profile> profiles) {
+    queuesEnabled = kinds.contains(KaiQueue.KIND);
+    if (queuesEnabled) {
+      queues.accounting().setRules(QueueCapacity.jobRules(profiles));
+      new OwnerWatches(queues.accounting(), cluster::watch, warning -> {});
+      kinds.forEach(kind -> queues.watch(cluster, kind));
+    }
+  }
+
+  /** Starts kubelets that take no time to start or resize a pod, and the whole grace period to end one. Call it after loading the input. */
+  public SimulatedKubelet startKubelets() {
+    for (Pod pod : cluster.list(ResourceKind.PODS)) {
+      if (nodeOf(pod) != null) {
+        cluster.update(running(pod));
+      }
+    }
+    KubeletOptions options =
+        KubeletOptions.defaults()
+            .withStartDelay(Duration.ZERO)
+            .withResizeDelay(Duration.ZERO)
+            .withTerminationDelay(ChronoUnit.YEARS.getDuration())
+            .withRunTime(pod -> Optional.empty())
+            .withResizes(ResizeRule.withinCapacity())
+            .withRequests(rule);
+    var kubelets = new SimulatedKubelet(cluster, time, time.executor(), options);
+    kubelets.start();
+    return kubelets;
+  }
+
+  /** A pod of the input runs already, so no kubelet may turn it away; its status keeps the old size while a resize is pending. */
+  private static Pod running(Pod pod) {
+    var status = new PodBuilder(pod).editOrNewStatus().withPhase("Running");
+    for (Container container : pod.getSpec().getContainers()) {
+      Predicate<ContainerStatusBuilder> its = each -> container.getName().equals(each.getName());
+      if (!status.hasMatchingContainerStatus(its)) {
+        status.addNewContainerStatus().withName(container.getName()).endContainerStatus();
+      }
+      var current = status.editMatchingContainerStatus(its);
+      if (!current.hasResources() && Objects.requireNonNullElse(current.getAllocatedResources(), Map.of()).isEmpty()) {
+        var resources = ResizeRequest.resources(container);
+        current.withResources(resources).withAllocatedResources(resources.getRequests()).endContainerStatus();
+      }
+    }
+    return status.endStatus().build();
+  }
+
+  private @Nullable Node nodeOf(Pod pod) {
+    return cluster.node(Objects.requireNonNullElse(pod.getSpec().getNodeName(), ""));
+  }
+
+  /**
+   * Resizes the pod unless that is refused.
+   *
+   * @throws IllegalArgumentException if the request names no regular container of the pod
+   */
+  public void resize(Pod old, ResizeRequest request, Problems problems) {
+    if (old.getSpec().getInitContainers().stream().anyMatch(container -> container.getName().equals(request.container()))) {
+      throw new IllegalArgumentException(request.container() + " is an init container, which the simulated kubelet does not resize");
+    }
+    Pod proposed = request.applyTo(old);
+    Verdict verdict = Verdict.of(old, proposed, cluster, queues.accounting(), rule, policy());
+    warnings(verdict).forEach(warning -> problems.warning("resize " + verdict.reason(), new Problem(null, "", "", warning, "")));
+    notes.accept(verdict.note());
+    Pod stored = verdict.allowed() ? cluster.update(proposed) : old;
+    if (queuesEnabled) {
+      queues.accounting().put(stored, rule); // the step's next pod is reviewed before the watch delivers this one
+    }
+    attempts.add(new Attempt(Duration.between(start, time.now()), request, verdict, stored));
+  }
+
+  private ResizePolicy policy() {
+    KaiConfig config = queuesEnabled ? cluster.get(KaiConfig.KIND, "", KaiConfig.NAME) : null;
+    return config == null ? ResizePolicy.defaults() : ResizePolicy.defaults().with(config);
+  }
+
+  private List<String> warnings(Verdict verdict) {
+    if (queuesEnabled) {
+      return verdict.decision().warnings();
+    }
+    return verdict.member().podGroup().isEmpty() && verdict.member().queue().isEmpty()
+        ? List.of()
+        : List.of("the resize of pod " + verdict.pod() + " was not checked against a queue; enable QueueCapacity with --config");
+  }
+
+  /** Returns refused, allowed, or the kubelet's word for an allowed resize that is still pending. */
+  private String result(Attempt attempt) {
+    if (!attempt.verdict.allowed()) {
+      return "refused";
+    }
+    return Stream.ofNullable(cluster.get(attempt.pod))
+        .filter(pod -> pod.getSpec().getContainers().equals(attempt.pod.getSpec().getContainers()))
+        .flatMap(pod -> pod.getStatus().getConditions().stream())
+        .filter(condition -> "PodResizePending".equals(condition.getType()))
+        .map(condition -> String.valueOf(condition.getReason()).toLowerCase(Locale.ROOT))
+        .findFirst()
+        .orElse("allowed");
+  }
+
+  /** Returns the report's sections on resizes and queues; empty if there are neither. */
+  public String text() {
+    var table = new TextTable("AT", "POD", "TO", "RESULT");
+    var refusals = new StringBuilder();
+    for (Attempt attempt : attempts) {
+      table.row(TimeText.of(attempt.at), attempt.verdict.pod(), attempt.request.toString(), result(attempt));
+      if (!attempt.verdict.allowed()) {
+        refusals.append(TimeText.of(attempt.at)).append(": ").append(Printable.line(attempt.verdict.message())).append('\n');
+      }
+    }
+    return (attempts.isEmpty() ? "" : "Resizes\n" + table + refusals + "\n") + (queuesEnabled ? queuesText() : "");
+  }
+
+  private String queuesText() {
+    var text = new StringBuilder("Queues\n").append(report().table());
+    findings().forEach(finding -> text.append("warning: ").append(Printable.line(finding)).append('\n'));
+    return text.append('\n').toString();
+  }
+
+  private List<String> findings() {
+    QueueAccounting accounting = queues.accounting();
+    return Stream.concat(accounting.findings().stream(), accounting.workloadsWithoutQueue().stream()).map(Finding::message).toList();
+  }
+
+  /** Returns a warning for each workload of a profile with QueueCapacity whose pods have no queue. */
+  public List<String> workloadsWithoutQueue() {
+    return queues.accounting().workloadsWithoutQueue().stream().map(Finding::message).toList();
+  }
+
+  /** Returns the values of a pod's job with their origins; empty if queues do not concern the pod. */
+  public Map<String, String> jobOf(Pod pod) {
+    QueueAccounting accounting = queues.accounting();
+    return queuesEnabled && accounting.rules().reads(pod) ? accounting.job(QueuePod.of(pod, rule)).describe() : Map.of();
+  }
+
+  /** Returns the report's tree with the same sections added. */
+  public Map<String, Object> addTo(Map<String, Object> report) {
+    Map<String, Object> tree = new LinkedHashMap<>(report);
+    if (!attempts.isEmpty()) {
+      tree.put("resizes", attempts.stream().map(this::entry).toList());
+    }
+    if (queuesEnabled) {
+      tree.put("queues", report().entries());
+      tree.put("queueWarnings", findings());
+    }
+    return tree;
+  }
+
+  private Map<String, Object> entry(Attempt attempt) {
+    Map<String, Object> entry = attempt.verdict.tree();
+    entry.put("seconds", attempt.at.toMillis() / 1000.0);
+    entry.put("result", result(attempt));
+    return entry;
+  }
+
+  private QueueReport report() {
+    return queues.report();
+  }
+}

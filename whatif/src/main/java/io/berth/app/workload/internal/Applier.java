@@ -1,0 +1,176 @@
+package io.berth.app.workload.internal;
+
+import io.berth.app.manifest.GeneratedNames;
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.internal.AdminAccess;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.RefusedException;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Writes manifests to the cluster. What is refused becomes a problem with the manifest's position. */
+public final class Applier {
+  /** The treatment of an object that exists already. */
+  public enum Mode {
+    /** It is an error. */
+    CREATE,
+    /** It is merged as by {@code kubectl apply}. */
+    APPLY,
+    /** It is merged, and a change of an immutable field is only a warning. */
+    FORCE
+  }
+
+  /** The effect of a manifest, in kubectl's words. */
+  public enum Result { CREATED, CONFIGURED, UNCHANGED, REFUSED }
+
+  /** A refusal by a ResourceQuota or LimitRange is an answer about the cluster, not a fault of the input. */
+  private static final Pattern BY_POLICY = Pattern.compile("(exceeded|failed) quota| per (Container|Pod) is |of the LimitRange");
+
+  private final InMemoryCluster cluster;
+  private final Problems problems;
+  private final Ownership ownership;
+  private final PodLimit limit;
+  private final ManifestMerger merger;
+  private final GeneratedNames names = new GeneratedNames();
+  private final Map<String, String> loadedNamespaces = new HashMap<>();
+  private boolean namespacesDumped;
+
+  Applier(InMemoryCluster cluster, Ownership ownership, Collection<ResourceKind<?>> kinds, Problems problems) {
+    this.cluster = cluster;
+    this.ownership = ownership;
+    this.problems = problems;
+    limit = new PodLimit(problems);
+    merger = new ManifestMerger(problems, kinds);
+  }
+
+  /** Stores an object of the input. */
+  public void load(Manifest manifest) {
+    namespacesDumped |= manifest.object() instanceof Namespace namespace && Workloads.hasUid(namespace);
+    HasMetadata stored = create(manifest, manifest.object() instanceof Pod pod ? PodStates.withAssumedStatus(pod) : manifest.object());
+    if (stored != null && Workloads.isWorkload(stored)) {
+      loadedNamespaces.put(kindAndName(stored), stored.getMetadata().getNamespace());
+    }
+    if (stored != null && !Workloads.hasUid(manifest.object())) {
+      merger.loaded(stored);
+    }
+  }
+
+  public Result apply(Manifest given, Mode mode) {
+    Manifest manifest = named(given);
+    HasMetadata live = cluster.get(manifest.object());
+    if (live != null && mode == Mode.CREATE) {
+      problems.error(new Problem(manifest.origin(), "", "", manifest.subject() + " is there already", "use apply, or another name"));
+      return Result.REFUSED;
+    }
+    if (live == null && mode == Mode.APPLY) {
+      warnOfNamespace(manifest);
+    }
+    HasMetadata stored = live == null ? create(manifest, manifest.object()) : update(manifest, live, mode);
+    if (stored == null) {
+      return Result.REFUSED;
+    }
+    merger.applied(stored, manifest.object());
+    if (live == null) {
+      return Result.CREATED;
+    }
+    return stored.getMetadata().getResourceVersion().equals(live.getMetadata().getResourceVersion()) ? Result.UNCHANGED : Result.CONFIGURED;
+  }
+
+  /** {@code helm template} often writes no namespace, and the workload would then be counted twice. */
+  private void warnOfNamespace(Manifest manifest) {
+    String namespace = Objects.toString(manifest.object().getMetadata().getNamespace(), "");
+    if (namespace.equals("default")) {
+      warnOfNamesake(manifest);
+    } else if (namespacesDumped && !namespace.isEmpty() && knownNamespace(namespace) == null) {
+      String what = "the dump has no namespace " + namespace + ", so kubectl apply would fail";
+      problems.warning("no namespace", problem(manifest, "", what, "correct the name, or apply the Namespace first"));
+    }
+  }
+
+  private void warnOfNamesake(Manifest manifest) {
+    String namespace = loadedNamespaces.get(kindAndName(manifest.object()));
+    if (namespace != null) {
+      String what = "is created beside the one in namespace " + namespace;
+      problems.warning("namesake", problem(manifest, "", what, "to change that one, use --apply with --namespace " + namespace));
+    }
+  }
+
+  private static String kindAndName(HasMetadata object) {
+    return object.getKind() + " " + object.getMetadata().getName();
+  }
+
+  private Manifest named(Manifest manifest) {
+    HasMetadata object = manifest.object();
+    ObjectMeta meta = object.getMetadata();
+    if (meta.getName() != null && !meta.getName().isEmpty()) {
+      return manifest;
+    }
+    String scope = object.getKind() + "/" + Objects.toString(meta.getNamespace(), "") + "/";
+    String name = names.next(scope, meta.getGenerateName(), taken -> cluster.get(Fields.with(object, "metadata.name", taken)) != null);
+    return new Manifest(Fields.with(object, "metadata.name", name), manifest.origin());
+  }
+
+  private @Nullable HasMetadata create(Manifest manifest, HasMetadata object) {
+    if (object instanceof Pod pod && PodStates.isBound(pod) && cluster.node(PodStates.node(pod)) == null) {
+      String what = "there is no node " + PodStates.node(pod) + " at that time";
+      problems.error(problem(manifest, "spec.nodeName", what, "create it first, or leave this out"));
+      return null;
+    }
+    if (object instanceof CronJob) {
+      problems.warning("CronJob", problem(manifest, "", "is not expanded to pods, since it has none until its time comes", ""));
+    }
+    AdminAccess.check(manifest, this::knownNamespace, problems);
+    return write(manifest, ownership.link(ManifestMerger.withoutMarker(object)), cluster::create);
+  }
+
+  private @Nullable HasMetadata knownNamespace(String name) {
+    HasMetadata namespace = cluster.get(ResourceKind.NAMESPACES, "", name);
+    return namespace == null || ManifestMerger.isInferred(namespace) ? null : namespace;
+  }
+
+  private @Nullable HasMetadata update(Manifest manifest, HasMetadata live, Mode mode) {
+    HasMetadata merged = merger.merge(manifest, live);
+    if (merged == null) {
+      return null;
+    }
+    String immutable = Fields.isBuiltIn(live) ? ImmutableFields.firstChanged(live, merged).orElse(null) : null;
+    if (immutable != null && mode == Mode.APPLY) {
+      problems.error(problem(manifest, immutable, "is immutable, so kubectl apply would fail", "keep its value, or rename the object"));
+      return null;
+    } else if (immutable != null) {
+      problems.warning("immutable", problem(manifest, immutable, "is immutable on a cluster", "it is changed here all the same"));
+    }
+    return write(manifest, merged, cluster::update);
+  }
+
+  private @Nullable HasMetadata write(Manifest manifest, HasMetadata object, UnaryOperator<HasMetadata> request) {
+    try {
+      return limit.admits(new Manifest(object, manifest.origin())) ? request.apply(object) : null;
+    } catch (RefusedException e) {
+      String what = "an API server would refuse it: " + e.getMessage();
+      if (BY_POLICY.matcher(what).find()) {
+        problems.warning("policy", problem(manifest, "", what, "it is left out"));
+      } else {
+        problems.error(problem(manifest, "", what, "correct the object"));
+      }
+      return null;
+    }
+  }
+
+  private static Problem problem(Manifest manifest, String field, String what, String advice) {
+    return new Problem(manifest.origin(), manifest.subject(), field, what, advice);
+  }
+}

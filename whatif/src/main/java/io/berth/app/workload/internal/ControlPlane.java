@@ -1,0 +1,310 @@
+package io.berth.app.workload.internal;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.timeline.internal.Changes;
+import io.berth.framework.cluster.Cluster;
+import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.framework.selector.NodeTaint;
+import io.berth.simulator.Controller;
+import io.berth.simulator.DisruptionController;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.SimulatedKubelet;
+import io.berth.simulator.VirtualTime;
+import io.berth.simulator.controllers.DaemonSetController;
+import io.berth.simulator.controllers.DeploymentController;
+import io.berth.simulator.controllers.JobController;
+import io.berth.simulator.controllers.NodeDrain;
+import io.berth.simulator.controllers.NodeLifecycleController;
+import io.berth.simulator.controllers.ReplicaSetController;
+import io.berth.simulator.controllers.ReplicationManager;
+import io.berth.simulator.controllers.StatefulSetController;
+import io.berth.simulator.controllers.TaintEvictionController;
+import io.berth.simulator.controllers.VolumeController;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The controllers of a simulated cluster, and the changes that a user makes to it. A controller starts when the first object that concerns
+ * it appears. Methods must be called between the events of virtual time, not from within one.
+ */
+public final class ControlPlane {
+  private final InMemoryCluster cluster;
+  private final VirtualTime time;
+  private final Problems problems;
+  private final ControllerLoop loop;
+  private final SharedInformers informers;
+  private final InjectedContainers injected;
+  private final PodCreator creator;
+  private final Cluster client;
+  private final Kubelets kubelets;
+  private final NodeOperations nodes;
+  private final Applier applier;
+  private final Ownership ownership = new Ownership();
+  private final PodHistory history = new PodHistory();
+  private final Set<String> createdNodes = new LinkedHashSet<>();
+  private final Set<String> failedAtStart = new HashSet<>();
+
+  /**
+   * Creates the control plane of a cluster whose watches run on {@code time}.
+   *
+   * @param kinds the kinds that plugins watch
+   */
+  public ControlPlane(InMemoryCluster cluster, VirtualTime time, Departures departures, List<ResourceKind<?>> kinds, Problems problems) {
+    this(cluster, time, departures, kinds, problems, false);
+  }
+
+  public ControlPlane(
+      InMemoryCluster cluster, VirtualTime time, Departures departures, List<ResourceKind<?>> kinds, Problems problems, boolean polled) {
+    this.cluster = cluster;
+    this.time = time;
+    this.problems = problems;
+    loop = new ControllerLoop(time);
+    informers = new SharedInformers(cluster, polled, loop::changed);
+    injected = new InjectedContainers(cluster, problems);
+    creator = new PodCreator(cluster, informers, injected);
+    client = new ControllerClient(cluster, informers, creator);
+    kubelets = new Kubelets(cluster, time, departures);
+    nodes = new NodeOperations(cluster, kubelets, new NodeDrain(client, loop, loop, Duration.ZERO));
+    applier = new Applier(cluster, ownership, kinds, problems);
+  }
+
+  /**
+   * Stores the input in its order and lets the workloads create their first pods.
+   *
+   * @param omitted pods that stay out of the cluster but count for their workloads: finished ones, and those on unknown nodes
+   */
+  public void load(List<Manifest> input, List<Manifest> omitted) {
+    ownership.learn(Stream.concat(input.stream(), omitted.stream()).map(Manifest::object).toList());
+    long errors = problems.errorCount();
+    input.forEach(applier::load);
+    if (problems.errorCount() == errors) {
+      start(input, omitted);
+    }
+  }
+
+  private void start(List<Manifest> input, List<Manifest> omitted) {
+    omitted.forEach(manifest -> informers.addOmitted(asIfStored((Pod) manifest.object())));
+    Ownership.restoreReplicaSets(informers.withPrefix(ResourceKind.PODS, ""), cluster);
+    cluster.list(Workloads.JOBS).stream().filter(Shortfall::hasFailed).map(Workloads::subject).forEach(failedAtStart::add);
+    injected.learn(input);
+    history.start(informers);
+    kubelets.start(informers);
+    nodes.start(informers);
+    new StandInController(cluster, creator, nodes).start(informers);
+    startFor(ResourceKind.REPLICA_SETS, new ReplicaSetController(client, loop, loop, Duration.ZERO));
+    startFor(Workloads.DEPLOYMENTS, new DeploymentController(client, loop, loop, Duration.ZERO, PodCreator::templateHash));
+    startFor(ResourceKind.REPLICATION_CONTROLLERS, new ReplicationManager(client, loop, loop, Duration.ZERO));
+    startFor(ResourceKind.STATEFUL_SETS, new StatefulSetController(client, loop, loop, Duration.ZERO));
+    Controller volumes = new VolumeController(client, loop, loop, Duration.ZERO);
+    VolumeKinds.ALL.forEach(kind -> startFor(kind, volumes));
+    startFor(Workloads.DAEMON_SETS, new DaemonSetController(client, loop, loop, Duration.ZERO));
+    startFor(Workloads.JOBS, new JobController(client, loop, loop, Duration.ZERO));
+    runDue();
+    startFor(ResourceKind.POD_DISRUPTION_BUDGETS, DisruptionController.forSnapshot(client, loop, loop));
+    runDue();
+    warnOfMissingPods(input);
+  }
+
+  private Pod asIfStored(Pod given) {
+    String uid = Workloads.hasUid(given) ? given.getMetadata().getUid() : Ownership.uidFor(Workloads.subject(given));
+    Pod pod = Fields.with(ownership.link(PodStates.withAssumedStatus(given)), "metadata.uid", uid);
+    pod.getMetadata().setCreationTimestamp(Objects.toString(given.getMetadata().getCreationTimestamp(), time.now().toString()));
+    pod.setStatus(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new));
+    return pod;
+  }
+
+  private <T extends HasMetadata> void startFor(ResourceKind<T> kind, Controller controller) {
+    informers.watch(kind, new Changes<T>(object -> controller.start(), (before, after) -> {}, object -> {}));
+  }
+
+  /** From now on, nodes are tainted when their conditions change, and {@code NoExecute} taints evict pods. */
+  public void startNodeControllers() {
+    Controller lifecycle = new NodeLifecycleController(client, loop, loop, Duration.ZERO);
+    Controller eviction = new TaintEvictionController(client, loop, loop, Duration.ZERO);
+    BiConsumer<Node, Node> changed = (before, node) -> {
+      if (!Kubelets.conditions(before).equals(Kubelets.conditions(node))) {
+        lifecycle.start();
+      }
+      if (node.getSpec() != null && node.getSpec().getTaints().stream().anyMatch(taint -> NodeTaint.NO_EXECUTE.equals(taint.getEffect()))) {
+        eviction.start();
+      }
+    };
+    informers.watch(ResourceKind.NODES, new Changes<Node>(node -> changed.accept(node, node), changed, node -> {}));
+  }
+
+  /** Returns the pods that controllers have created, by the subject of their nearest owner among these manifests. */
+  public Map<String, List<Pod>> generatedPods(List<Manifest> input) {
+    Set<String> given = input.stream().filter(m -> Workloads.isWorkload(m.object())).map(Manifest::subject).collect(Collectors.toSet());
+    return history.toPlace().stream()
+        .filter(replica -> !replica.isLoaded())
+        .map(PodHistory.Replica::pod)
+        .collect(Collectors.groupingBy(pod -> owners(pod).filter(given::contains).findFirst().orElse("")));
+  }
+
+  private void warnOfMissingPods(List<Manifest> input) {
+    Map<String, List<Pod>> generated = generatedPods(input);
+    for (Manifest manifest : input) {
+      int added = generated.getOrDefault(manifest.subject(), List.of()).size();
+      if (added > 0 && Workloads.hasUid(manifest.object())) {
+        String what = "comes from an API server, but " + added + " of its pods " + (added == 1 ? "is" : "are") + " not in the input";
+        String advice = "added as if its controller had just created " + (added == 1 ? "it" : "them");
+        var problem = new Problem(manifest.origin(), manifest.subject(), "", what, advice);
+        problems.warning("missing pods of " + manifest.object().getKind(), problem);
+      }
+    }
+  }
+
+  /**
+   * Creates or updates the objects, and returns a result for each. A new node is cordoned until its DaemonSet pods have been tried, since
+   * on a cluster they start while the node is not yet ready for other pods.
+   */
+  public List<Applier.Result> apply(List<Manifest> manifests, Applier.Mode mode) {
+    userChanged();
+    boolean daemons =
+        !informers.withPrefix(Workloads.DAEMON_SETS, "").isEmpty() || manifests.stream().anyMatch(m -> m.object() instanceof DaemonSet);
+    List<Applier.Result> results = new ArrayList<>();
+    List<String> joining = new ArrayList<>();
+    for (Manifest manifest : manifests) {
+      Manifest applied = manifest;
+      if (manifest.object() instanceof Node node && cluster.get(node) == null) {
+        createdNodes.add(node.getMetadata().getName());
+        if (daemons && !NodeOperations.isCordoned(node)) {
+          joining.add(node.getMetadata().getName());
+          applied = new Manifest(Fields.with(node, "spec.unschedulable", true), manifest.origin());
+        }
+      }
+      boolean omitted = mode == Applier.Mode.APPLY && manifest.object() instanceof Pod pod && informers.hasOmitted(Workloads.key(pod));
+      results.add(omitted ? Applier.Result.UNCHANGED : applier.apply(applied, mode));
+    }
+    if (!joining.isEmpty()) {
+      runDue();
+      joining.forEach(node -> nodes.cordon(node, false));
+    }
+    return results;
+  }
+
+  /** Sets the replicas of an existing Deployment, ReplicaSet, StatefulSet or ReplicationController. */
+  public void scale(HasMetadata workload, int replicas) {
+    userChanged();
+    cluster.update(Fields.with(Objects.requireNonNull(cluster.get(workload)), "spec.replicas", replicas));
+  }
+
+  /** Notes a change that may let refused requests succeed. */
+  public void userChanged() {
+    loop.changed();
+    creator.reset();
+  }
+
+  /** Lets the pods end that were terminating when they were loaded, so that no rollout waits for them for ever. */
+  public void finishTerminations() {
+    cluster.list(ResourceKind.PODS).stream().filter(Pod::isMarkedForDeletion).map(PodStates::node).forEach(kubelets::finishTerminations);
+  }
+
+  /** Leaves the starting of pods to kubelets that also resize them. */
+  public void useKubelets(SimulatedKubelet resizing) {
+    kubelets.delegateTo(resizing);
+  }
+
+  /** Returns whether a controller will act later, such as after a backoff or when a toleration ends. */
+  public boolean isWaiting() {
+    return isWaitingSince(Long.MAX_VALUE);
+  }
+
+  /** As above, but counts only timers that were set by the given {@link VirtualTime#nanoTime}. */
+  public boolean isWaitingSince(long nanoTime) {
+    return loop.isWaitingSince(nanoTime);
+  }
+
+  /** Stops the controllers for a while. */
+  public void pause(Duration duration) {
+    loop.pause(duration);
+  }
+
+  /** Returns the events that the controllers see. A new sink is called after the {@link #history}. */
+  public ClusterEvents events() {
+    return informers;
+  }
+
+  SharedInformers informers() {
+    return informers;
+  }
+
+  /** Runs everything that is due now. */
+  public void runDue() {
+    long version;
+    do {
+      version = cluster.resourceVersion();
+      informers.poll();
+      time.run();
+    } while (version != cluster.resourceVersion());
+  }
+
+  public InMemoryCluster cluster() {
+    return cluster;
+  }
+
+  public NodeOperations nodes() {
+    return nodes;
+  }
+
+  public PodHistory history() {
+    return history;
+  }
+
+  /** Returns the names of the nodes that {@link #apply} has created. */
+  public List<String> createdNodes() {
+    return List.copyOf(createdNodes);
+  }
+
+  public List<Shortfall> shortfalls() {
+    return Shortfall.findAll(cluster, creator, failedAtStart);
+  }
+
+  /** Reports refused pods as warnings, for callers that show no {@link #shortfalls}. */
+  public void warnOfRefusals() {
+    shortfalls().stream()
+        .filter(Shortfall::isRefusal)
+        .forEach(shortfall -> problems.warning("refused pods", new Problem(null, shortfall.workload(), "", shortfall.reason(), "")));
+  }
+
+  /** Returns the pods of the namespace whose names begin with the prefix. */
+  public List<Pod> pods(String namespace, String prefix) {
+    return informers.withPrefix(ResourceKind.PODS, namespace + "/" + prefix).stream().filter(pod -> !informers.isOmitted(pod)).toList();
+  }
+
+  /** Returns the pods of a workload; those of a Deployment are the pods of its ReplicaSets. */
+  public List<Pod> podsOf(String kind, String namespace, String name) {
+    return pods(namespace, "").stream().filter(pod -> owners(pod).anyMatch((kind + " " + namespace + "/" + name)::equals)).toList();
+  }
+
+  /** Returns the subjects of the pod and of its owners, nearest first. */
+  public Stream<String> owners(Pod pod) {
+    return Workloads.chain(pod, cluster).stream().map(Workloads::subject);
+  }
+
+  /** Returns the pod of this name or, if that was deleted or evicted, its replacement. */
+  public @Nullable Pod resolve(String namespace, String name) {
+    Pod pod = cluster.get(ResourceKind.PODS, namespace, name);
+    PodHistory.Replica replica = history.formerly(namespace + "/" + name);
+    return (pod == null || pod.isMarkedForDeletion()) && replica != null && !replica.isGone() ? cluster.get(replica.pod()) : pod;
+  }
+}

@@ -1,0 +1,23 @@
+package io.berth.app.workload.internal;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The controller that an object names. */
+public record Owner(@Nullable String apiVersion, String kind, String namespace, String name, @Nullable String uid) {
+
+  /** Returns the object's controller, if it has one. */
+  public static Optional<Owner> of(HasMetadata object) {
+    return object.getMetadata().getOwnerReferences().stream()
+        .filter(reference -> Objects.equals(reference.getController(), true))
+        .map(ref -> new Owner(ref.getApiVersion(), ref.getKind(), object.getMetadata().getNamespace(), ref.getName(), ref.getUid()))
+        .findFirst();
+  }
+
+  @Override
+  public String toString() {
+    return kind + " " + namespace + "/" + name;
+  }
+}

@@ -1,0 +1,76 @@
+package io.berth.app.workload.internal;
+
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Questions about the state of a pod. */
+public final class PodStates {
+  private PodStates() {}
+
+  /** Returns the pod's node; empty if it is not bound. */
+  public static String node(Pod pod) {
+    return Objects.toString(pod.getSpec().getNodeName(), "");
+  }
+
+  public static boolean isBound(Pod pod) {
+    return !node(pod).isEmpty();
+  }
+
+  public static String phase(Pod pod) {
+    return pod.getStatus() == null ? "" : Objects.toString(pod.getStatus().getPhase(), "");
+  }
+
+  public static boolean isFinished(Pod pod) {
+    return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
+  }
+
+  /** Returns whether the pod is neither finished nor terminating. */
+  public static boolean isActive(Pod pod) {
+    return !isFinished(pod) && !pod.isMarkedForDeletion();
+  }
+
+  /** Returns whether a replacement of the pod would have the same name. */
+  static boolean keepsName(Pod pod) {
+    OwnerReference owner = Workloads.controllerOf(pod);
+    return owner == null
+        || owner.getKind().equals("StatefulSet")
+        || (Workloads.kind(owner).isEmpty() && pod.getMetadata().getGenerateName() == null);
+  }
+
+  static boolean isReady(Pod pod) {
+    return condition(pod, "Ready").equals("True");
+  }
+
+  /** Returns the status of a condition; empty if the pod does not have it. */
+  static String condition(Pod pod, String type) {
+    for (PodCondition condition : pod.getStatus() == null ? List.<PodCondition>of() : pod.getStatus().getConditions()) {
+      if (type.equals(condition.getType())) {
+        return String.valueOf(condition.getStatus());
+      }
+    }
+    return "";
+  }
+
+  /** Returns the pod as running and ready, since the given time or since ever. */
+  public static Pod running(Pod pod, @Nullable String since) {
+    Pod next = Fields.with(pod, "status.phase", "Running");
+    var ready = new PodCondition();
+    ready.setType("Ready");
+    ready.setStatus("True");
+    ready.setLastTransitionTime(since);
+    Stream<PodCondition> others = next.getStatus().getConditions().stream().filter(condition -> !"Ready".equals(condition.getType()));
+    next.getStatus().setConditions(Stream.concat(others, Stream.of(ready)).toList());
+    return next;
+  }
+
+  /** Returns a pod of the input with the status that a manifest lacks: a bound pod is running and ready unless its status denies it. */
+  static Pod withAssumedStatus(Pod pod) {
+    boolean stated = phase(pod).equals("Pending") || isFinished(pod) || !condition(pod, "Ready").isEmpty();
+    return stated || !isBound(pod) ? pod : running(pod, null);
+  }
+}

@@ -1,0 +1,80 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.PodHistory.Replica;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.scheduler.Explanation;
+import io.berth.whatif.internal.input.ExplainTargets;
+import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.input.WorkloadNames;
+import io.berth.whatif.internal.report.Explained;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Answers {@code --explain} at the end of a run. */
+record ExplainRequests(SimulationInput input, World world, ControlPlane plane, Problems problems) {
+
+  private static final int PODS_OF_A_WORKLOAD = 3;
+
+  /** Returns the explanations. A name that matches no pod and no workload is reported as an error. */
+  List<Explained> answer(List<String> names) {
+    return explained(names).stream().distinct().flatMap(this::explain).toList();
+  }
+
+  private List<String> explained(List<String> names) {
+    if (names.isEmpty()) {
+      return List.of();
+    }
+    List<Pod> pods = plane.history().all().stream().map(Replica::pod).toList();
+    List<String> namespaces = pods.stream().map(pod -> pod.getMetadata().getNamespace()).distinct().toList();
+    return ExplainTargets.find(names.stream().flatMap(name -> presentNames(name, namespaces)).toList(), input.withPods(pods), problems);
+  }
+
+  /** The name of a replaced pod stands for its replacement. A pod that its StatefulSet has not created yet is skipped. */
+  private Stream<String> presentNames(String given, List<String> allNamespaces) {
+    int slash = given.indexOf('/');
+    String name = given.substring(slash + 1);
+    List<String> namespaces = slash < 0 ? allNamespaces : List.of(given.substring(0, slash));
+    List<String> keys = namespaces.stream().flatMap(each -> Stream.ofNullable(plane.resolve(each, name))).map(Workloads::key).toList();
+    if (keys.isEmpty() && namespaces.stream().anyMatch(namespace -> Workloads.isOrdinal(namespace, name, world.cluster()))) {
+      String what = "the pod does not exist yet, since its StatefulSet waits for an earlier one";
+      problems.warning("explain " + given, new Problem(null, "--explain " + given, "", what, "explain that one"));
+      return Stream.empty();
+    }
+    return keys.isEmpty() ? ofWorkload(given) : keys.stream();
+  }
+
+  /** A workload is explained by one pending pod for each reason, or else by its first pod. */
+  private Stream<String> ofWorkload(String name) {
+    List<Pod> pods = WorkloadNames.pods(name, world.cluster());
+    if (pods.isEmpty()) {
+      if (WorkloadNames.find(name, world.cluster()).isEmpty()) {
+        return Stream.of(name);
+      }
+      problems.warning("explain " + name, new Problem(null, "--explain " + name, "", "the workload has no running or pending pod", ""));
+    }
+    Map<String, Pod> byReason = new LinkedHashMap<>();
+    pods.stream().filter(pod -> !PodStates.isBound(pod)).forEach(pod -> byReason.putIfAbsent(PendingReasons.conditionMessage(pod), pod));
+    return (byReason.isEmpty() ? pods.stream().limit(1) : byReason.values().stream().limit(PODS_OF_A_WORKLOAD)).map(Workloads::key);
+  }
+
+  private Stream<Explained> explain(String key) {
+    Optional<Explanation> explanation = world.explain(key);
+    if (explanation.isEmpty()) {
+      String served = String.join(", ", world.schedulerNames());
+      String what = "the pod asks for a scheduler that is not simulated";
+      String advice = "only " + served + " is; see --scheduler-name";
+      problems.warning("explain " + key, new Problem(null, "--explain " + key, "", what, advice));
+    }
+    String real = ClusterReasons.of(input).messages().getOrDefault(key, "");
+    return explanation.stream()
+        .map(verdicts -> new Explained(verdicts, world.explainRejections(key), real, world.resizes().jobOf(verdicts.pod().pod())));
+  }
+}

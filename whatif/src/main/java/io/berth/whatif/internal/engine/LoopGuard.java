@@ -1,0 +1,155 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.Handle;
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.Profile;
+import io.berth.framework.ReservePlugin;
+import io.berth.framework.Status;
+import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.model.PodInfo;
+import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.report.Loop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds pods that are tried again and again while nothing changes: those that keep giving a reserved node back, and those that are retried
+ * without time passing. A cycle takes no virtual time, so the latter would stop the clock and starve other pods. A plugin that is added to
+ * each profile therefore holds them for a while, or until the next change.
+ */
+final class LoopGuard {
+  private static final String NAME = "LoopGuard";
+  private static final int ATTEMPTS_AT_ONE_INSTANT = 100;
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
+  private static final int MAX_DOUBLINGS = 5;
+
+  private final Loops loops;
+  private final VirtualTime time;
+
+  /** The pods that have failed since the last change, by UID. */
+  private Map<String, Failures> failures = new HashMap<>();
+
+  private final Map<String, Pause> paused = new LinkedHashMap<>();
+
+  /** The UIDs of the pods that have been paused before, and get fewer attempts. */
+  private final Set<String> known = new HashSet<>();
+
+  /** The nodes that pods have reserved and given back in their last attempt, by the pod's key. */
+  private final Map<String, String> givenBack = new HashMap<>();
+
+  private @Nullable Handle handle;
+
+  private record Pause(PodInfo pod, Status reason) {}
+
+  private final class Failures {
+    final Loop series = new Loop(Loop.Kind.RETRIES, loops.now());
+    Duration last = Duration.ZERO;
+    int atLastInstant;
+    int unreserved;
+    int pauses;
+  }
+
+  LoopGuard(Loops loops, VirtualTime time) {
+    this.loops = loops;
+    this.time = time;
+    loops.onChange(this::changed);
+  }
+
+  /** Returns the profile with the plugin. */
+  Profile guarded(Profile profile) {
+    return profile.toBuilder().enable(NAME, created -> {
+      handle = created;
+      return new Gate();
+    }).build();
+  }
+
+  boolean hasPausedPods() {
+    return !paused.isEmpty();
+  }
+
+  void cycleBegins(PodInfo pod) {
+    givenBack.remove(pod.key());
+  }
+
+  /** Returns the node that the pod had reserved when its last attempt failed. */
+  Optional<String> nodeGivenBack(String key) {
+    return Optional.ofNullable(givenBack.get(key));
+  }
+
+  void attemptFailed(PodInfo pod, Set<String> rejectedBy, String message) {
+    Failures failed = failuresOf(pod);
+    failed.atLastInstant = failed.last.equals(loops.now()) ? failed.atLastInstant + 1 : 1;
+    failed.last = loops.now();
+    failed.series.pods.add(pod.key());
+    rejectedBy.stream().filter(plugin -> !plugin.equals(NAME)).forEach(failed.series.plugins::add);
+    boolean stopsTheClock = failed.atLastInstant >= (known.contains(pod.uid()) ? Loop.ROUNDS : ATTEMPTS_AT_ONE_INSTANT);
+    loops.round(failed.series, message, stopsTheClock || failed.unreserved >= Loop.ROUNDS);
+    if (stopsTheClock && !paused.containsKey(pod.uid())) {
+      var pause = new Pause(pod, Status.unschedulable("it is retried in a loop; the last attempt: " + message));
+      known.add(pod.uid());
+      paused.put(pod.uid(), pause);
+      time.schedule(FIRST_PAUSE.multipliedBy(1L << Math.min(failed.pauses++, MAX_DOUBLINGS)), () -> {
+        if (paused.remove(pod.uid(), pause)) {
+          activate(pause);
+        }
+      });
+    }
+  }
+
+  private Failures failuresOf(PodInfo pod) {
+    return failures.computeIfAbsent(pod.uid(), uid -> new Failures());
+  }
+
+  private void changed() {
+    if (!failures.isEmpty()) {
+      failures = new HashMap<>();
+    }
+    paused.values().forEach(this::activate);
+    paused.clear();
+  }
+
+  private void activate(Pause pause) {
+    Handle scheduler = handle;
+    if (scheduler != null) {
+      scheduler.schedulingExecutor().execute(() -> scheduler.activator().activate(List.of(pause.pod)));
+    }
+  }
+
+  private final class Gate implements PreEnqueuePlugin, ReservePlugin, EnqueueExtensions {
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public Status preEnqueue(PodInfo pod) {
+      Pause pause = paused.get(pod.uid());
+      return pause == null ? Status.SUCCESS : pause.reason;
+    }
+
+    @Override
+    public List<ClusterEventWithHint<?>> eventsToRegister() {
+      return List.of();
+    }
+
+    @Override
+    public Status reserve(CycleState state, PodInfo pod, String nodeName) {
+      return Status.SUCCESS;
+    }
+
+    @Override
+    public void unreserve(CycleState state, PodInfo pod, String nodeName) {
+      failuresOf(pod).unreserved++;
+      givenBack.put(pod.key(), nodeName);
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.app.manifest.IoReason;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.page.Explanations;
+import io.berth.app.page.HtmlPage;
+import io.berth.app.timeline.Moment;
+import io.berth.app.timeline.Recorder;
+import io.berth.app.timeline.TimelineText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The page of a run: explains cycles as they come, and is written at the end. */
+public final class PageOutput {
+
+  private final Path file;
+  private final Recorder recorder;
+  private final TimelineText text;
+  private final Explanations explanations;
+  private final WaitNotes waits;
+
+  public PageOutput(Path file, World world, Recorder recorder) {
+    this.file = file;
+    this.recorder = recorder;
+    waits = new WaitNotes(world, recorder);
+    text = recorder.text();
+    explanations = new Explanations(pod -> world.explain(recorder.pod(pod)));
+  }
+
+  /**
+   * Whether nothing is seen, before the run, that would keep the page from being written; otherwise it is told.
+   *
+   * @param read what the run reads, which is not to be lost
+   */
+  public static boolean canBeWritten(@Nullable Path file, List<String> read, Problems problems) {
+    if (file == null) {
+      return true;
+    }
+    String reason = IoReason.againstWriting(file, read);
+    if (reason != null) {
+      problems.error(unwritable(file, reason));
+    }
+    return reason == null;
+  }
+
+  public static Problem unwritable(Path file, String reason) {
+    return Problem.ofFile(file.toString(), "cannot be written (" + reason + ")", "name a file that can be written");
+  }
+
+  /** To be told of each moment when it comes. */
+  public void hear(Moment moment) {
+    waits.hear(moment);
+    explanations.hear(moment, moment.node() < 0 ? "" : text.node(moment.node()));
+  }
+
+  /** Writes it when the run is over; false when it cannot be written, which is told. */
+  public boolean write(String title, Problems problems) {
+    explanations.end();
+    try {
+      Files.writeString(file, HtmlPage.of(title, waits.addTo(recorder.timeline()), explanations));
+      return true;
+    } catch (IOException e) {
+      problems.error(unwritable(file, IoReason.ofWriting(file, e)));
+      return false;
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.dynamicresources.DynamicResources;
+import io.berth.framework.PodWait;
+import io.berth.framework.Profile;
+import io.berth.framework.Status;
+import io.berth.opsche.plan.Verdict;
+import io.berth.plugins.schedulinggates.SchedulingGates;
+import io.berth.scheduler.Explanation;
+import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.report.Caveats;
+import io.berth.whatif.internal.report.Report.PendingPod;
+import io.berth.whatif.internal.report.Report.Rejection;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why pods stay pending: the scheduler's message, and for each node the first plugin that objects. Pods of one controller with the same
+ * message are alike, so one of them is looked at for all.
+ */
+public final class PendingReasons {
+
+  /** Beyond so many different groups a table is not read anyway. */
+  private static final int GROUPS_FOR_A_TABLE = 20;
+
+  private final World world;
+  private final Progress progress;
+  private final Map<String, List<Rejection>> byGroup = new HashMap<>();
+
+  public PendingReasons(World world, Progress progress) {
+    this.world = world;
+    this.progress = progress;
+  }
+
+  /**
+   * The reasons, pod by pod.
+   *
+   * @param all whether every group of pods is looked at
+   */
+  public List<PendingPod> of(List<Pod> pods, boolean all) {
+    var pending = new ArrayList<PendingPod>(pods.size());
+    for (Pod pod : pods) {
+      progress.show(() -> "asking why " + pods.size() + " pods stay pending: " + pending.size() + " done");
+      String namespace = pod.getMetadata().getNamespace();
+      String key = namespace + "/" + pod.getMetadata().getName();
+      String message = conditionMessage(pod);
+      String waiting = whyNotTried(world, pod, key);
+      if (waiting != null) {
+        pending.add(new PendingPod(namespace, pod.getMetadata().getName(), waiting, List.of()));
+      } else {
+        String named = VolumeTies.named(message, pod, world.cluster());
+        pending.add(new PendingPod(namespace, pod.getMetadata().getName(), named, rejections(pod, key, message, all)));
+      }
+    }
+    return pending;
+  }
+
+  /** Returns why a pod waits for something other than a node, or {@code null}. */
+  static @Nullable String whyNotTried(World world, Pod pod, String key) {
+    String name = pod.getSpec().getSchedulerName();
+    if (name != null && !world.schedulerNames().contains(name)) {
+      String served = String.join(", ", world.schedulerNames());
+      String orProfile = Profile.DEFAULT_SCHEDULER_NAME.equals(name) ? ", or add a profile " + name + " to the --config file" : "";
+      return "asks for the scheduler \"" + name + "\", and only " + served + " is simulated; see --scheduler-name" + orProfile;
+    }
+    if (pod.getMetadata().getDeletionTimestamp() != null) {
+      return "is being deleted";
+    }
+    return world.holdOf(key).map(hold -> describe(world, pod, hold)).orElse(null);
+  }
+
+  private static String describe(World world, Pod pod, PodWait hold) {
+    if (hold.stage() != PodWait.Stage.PRE_ENQUEUE) {
+      return "is " + hold.message();
+    }
+    String plugin = hold.holds().keySet().iterator().next();
+    // A simulation also sees claim templates, which the plugin does not.
+    String detail = DynamicResources.NAME.equals(plugin) ? ClaimReasons.of(pod, world.cluster()) : "";
+    if (SchedulingGates.NAME.equals(plugin)) {
+      detail = String.join(", ", hold.pod().schedulingGates());
+    }
+    String reason = detail.isEmpty() ? hold.holds().get(plugin) : detail;
+    return "is held back by " + plugin + (reason.isEmpty() ? "" : ": " + reason);
+  }
+
+  /** What the scheduler wrote into the condition; empty when it wrote nothing. */
+  public static String conditionMessage(Pod pod) {
+    if (pod.getStatus() != null) {
+      for (PodCondition condition : pod.getStatus().getConditions()) {
+        if ("PodScheduled".equals(condition.getType()) && condition.getMessage() != null) {
+          return Caveats.withoutNotFound(condition.getMessage());
+        }
+      }
+    }
+    return "";
+  }
+
+  private List<Rejection> rejections(Pod pod, String key, String message, boolean all) {
+    String group = controller(pod, key) + " " + message;
+    List<Rejection> known = byGroup.get(group);
+    if (known == null) {
+      known = all || byGroup.size() < GROUPS_FOR_A_TABLE ? world.explain(key).map(PendingReasons::rejections).orElse(List.of()) : List.of();
+      known = Stream.concat(known.stream(), world.lateRejections(key).stream()).toList();
+      byGroup.put(group, known);
+    }
+    return known;
+  }
+
+  private static String controller(Pod pod, String key) {
+    for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
+      if (Boolean.TRUE.equals(owner.getController())) {
+        return pod.getMetadata().getNamespace() + "/" + owner.getKind() + "/" + owner.getName();
+      }
+    }
+    return key;
+  }
+
+  /** The first objection on each node, nodes with the same together. */
+  public static List<Rejection> rejections(Explanation explanation) {
+    var nodes = new LinkedHashMap<Rejection, List<String>>();
+    Explanation.Verdict whole = firstObjection(explanation.preFilter());
+    for (Explanation.NodeExplanation node : explanation.nodes()) {
+      Explanation.Verdict first = whole != null ? whole : firstObjection(node.verdicts());
+      if (first != null) {
+        var status = first.status();
+        var kind = new Rejection(first.plugin(), status.code().toString(), status.reasons(), List.of());
+        nodes.computeIfAbsent(kind, k -> new ArrayList<>()).add(node.nodeName());
+      }
+    }
+    return nodes.entrySet().stream()
+        .map(e -> new Rejection(e.getKey().plugin(), e.getKey().code(), e.getKey().reasons(), e.getValue()))
+        .toList();
+  }
+
+  private static Explanation.@Nullable Verdict firstObjection(List<Explanation.Verdict> verdicts) {
+    for (Explanation.Verdict verdict : verdicts) {
+      Status status = verdict.status();
+      if (!status.isSuccess() && !status.isSkip()) {
+        return verdict;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,135 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.app.manifest.Printable;
+import io.berth.app.timeline.TimeText;
+import io.berth.app.timeline.internal.Card;
+import io.berth.app.timeline.internal.Note;
+import io.berth.app.timeline.internal.Note.Tone;
+import io.berth.framework.Timers;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.RoomTrees;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** The requests for room of preemptions, reclaims and plans, and the brakes on them, for the timeline, the page and the report. */
+public final class SimulatedRoom implements RoomListener {
+  private static final String TOPIC = "Evictions";
+
+  private final Timers time;
+  private final Instant start;
+  private final EvictionLoops loops;
+  private final List<Reservation> reservations = new ArrayList<>();
+  private final List<Entry> reported = new ArrayList<>();
+  private final List<Entry> brakes = new ArrayList<>();
+  private Consumer<Note> notes = note -> {};
+
+  /** A line of the report's table, and the same for JSON. */
+  private record Entry(String line, Map<String, Object> tree) {}
+
+  public SimulatedRoom(Timers time, EvictionLoops loops) {
+    this.time = time;
+    this.start = time.now();
+    this.loops = loops;
+  }
+
+  public void record(Consumer<Note> sink) {
+    notes = sink;
+  }
+
+  @Override
+  public void opened(Reservation reservation) {
+    reservations.add(reservation);
+    note("roomRequested", reservation.request(), reservation.request().plugin() + " begins a ", "", Tone.HOLD);
+  }
+
+  @Override
+  public void evicting(Reservation reservation, RoomRequest.Victim victim) {
+    RoomRequest request = reservation.request();
+    List<String> preemptors = request.placements().stream().filter(each -> !each.standIn()).map(each -> each.pod().key()).toList();
+    loops.evicts(victim.pod().uid(), request.plugin(), preemptors);
+  }
+
+  @Override
+  public void ended(Reservation reservation) {
+    if (reservation.state() == Reservation.State.BOUND) {
+      note("roomTaken", reservation.request(), "completed: ", "", Tone.GOOD);
+    } else {
+      note("roomAbandoned", reservation.request(), "abandoned: ", ": " + reservation.reason(), Tone.BAD);
+    }
+  }
+
+  @Override
+  public void reported(RoomRequest request) {
+    Map<String, Object> tree = RoomTrees.of(request);
+    tree.put("atSeconds", seconds(time.now()));
+    reported.add(new Entry(text(time.now()) + ": " + request + " (" + request.plugin() + ")", tree));
+    note("roomReported", request, request.plugin() + " only reports a ", "", Tone.PLAIN);
+  }
+
+  private void note(String what, RoomRequest request, String before, String after, Tone tone) {
+    notes.accept(Note.of(TOPIC, what, before + request + after).about(request.placements().get(0).pod().key()).tone(tone));
+  }
+
+  @Override
+  public void brakeApplied(String workload, Instant until) {
+    String sentence = "reclaims and plans spare " + workload + " until " + text(until) + ", since its evictions brought no lasting gain";
+    brakes.add(new Entry(text(time.now()) + ": " + sentence,
+        ReportTree.map("workload", workload, "startSeconds", seconds(time.now()), "untilSeconds", seconds(until))));
+    notes.accept(Note.of(TOPIC, "brakeApplied", "brake: " + sentence).tone(Tone.BAD)
+        .showing(Card.of(workload, "brake until " + text(until), List.of())));
+  }
+
+  @Override
+  public void brakeReleased(String workload) {
+    notes.accept(Note.of(TOPIC, "brakeReleased", "the brake for " + workload + " is released")
+        .showing(Card.of(workload, "brake released", List.of())));
+  }
+
+  /** Returns the report's sections. Requests that were carried out are in those of their features. */
+  public String text() {
+    return section("Only reported", reported) + section("Brakes", brakes);
+  }
+
+  private static String section(String title, List<Entry> entries) {
+    return entries.isEmpty()
+        ? ""
+        : entries.stream().map(entry -> Printable.line(entry.line)).collect(Collectors.joining("\n", title + "\n", "\n\n"));
+  }
+
+  /** Returns the report's tree with the lists that are not empty. */
+  public Map<String, Object> addTo(Map<String, Object> report) {
+    Map<String, List<?>> lists = new LinkedHashMap<>();
+    lists.put("requests", reservations.stream().map(this::entry).toList());
+    lists.put("reportedOnly", reported.stream().map(Entry::tree).toList());
+    lists.put("brakes", brakes.stream().map(Entry::tree).toList());
+    lists.values().removeIf(List::isEmpty);
+    Map<String, Object> tree = new LinkedHashMap<>(report);
+    tree.putAll(lists);
+    return tree;
+  }
+
+  private Map<String, Object> entry(Reservation reservation) {
+    Map<String, Object> entry = RoomTrees.of(reservation.request());
+    entry.put("atSeconds", seconds(reservation.since()));
+    entry.put("state", reservation.state().toString());
+    entry.put("reason", reservation.reason());
+    return entry;
+  }
+
+  private String text(Instant instant) {
+    return TimeText.of(Duration.between(start, instant));
+  }
+
+  private double seconds(Instant instant) {
+    return Duration.between(start, instant).toMillis() / 1000.0;
+  }
+}

@@ -1,0 +1,307 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problems;
+import io.berth.app.script.ScriptPlayer;
+import io.berth.app.workload.internal.Applier;
+import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.PodHistory.Replica;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.PodVolumes;
+import io.berth.framework.resource.Resources;
+import io.berth.whatif.internal.input.InputGaps;
+import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.report.Caveats;
+import io.berth.whatif.internal.report.ControllerReport;
+import io.berth.whatif.internal.report.Devices;
+import io.berth.whatif.internal.report.Differences;
+import io.berth.whatif.internal.report.Explained;
+import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.Report.Counts;
+import io.berth.whatif.internal.report.Report.PendingPod;
+import io.berth.whatif.internal.report.Report.Placement;
+import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.internal.report.Utilisation;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** An input with its controllers and its scheduler. It is loaded, started, and then changed and settled any number of times. */
+public final class Simulation {
+
+  private static final String DEVICE_API = "resource.k8s.io/";
+
+  private final SimulationInput input;
+  private final World world;
+  private final ControlPlane plane;
+  private final Problems problems;
+  private final Progress progress;
+  private final Function<Pod, Resources> requests;
+  private final Utilisation before;
+  private final Devices devicesBefore;
+  private final Map<String, Applier.Result> applied = new LinkedHashMap<>();
+
+  /** The workloads that are applied, or created by the script. */
+  private final List<Manifest> laterWorkloads = new ArrayList<>();
+
+  /** The replicas that were to be placed before the first change. */
+  private List<Replica> initial = List.of();
+
+  private @Nullable Map<Replica, Pod> baseline;
+  private Runnable afterSettling = () -> {};
+
+  private Simulation(SimulationInput input, World world, ControlPlane plane, Progress progress, Problems problems) {
+    this.input = input;
+    this.problems = problems;
+    this.world = world;
+    this.plane = plane;
+    this.progress = progress;
+    requests = Utilisation.requestsBy(world.requests());
+    before = Utilisation.of(world.cluster(), nodeNames(), requests);
+    devicesBefore = devices();
+    if (!devicesBefore.claims().isEmpty()) {
+      Caveats.tellAbsentConsumers(devicesBefore, input.podKeys(), problems);
+    }
+  }
+
+  /**
+   * What the user wants to know.
+   *
+   * @param explain names of pods
+   * @param ignoreVolumes whether volumes were ignored, so that they are counted
+   * @param plan what happens later, and when it ends
+   * @param allRejections whether to find out for every pending pod why each node was turned down, or for the first groups only
+   */
+  public record Wishes(List<String> explain, boolean ignoreVolumes, Plan plan, boolean allRejections) {}
+
+  /** Runs it; {@code null} when the input turns out to be unusable, which is told. */
+  public static @Nullable Report run(
+      SimulationInput input, World world, Wishes wishes, Progress progress, Problems problems) {
+    Simulation simulation = load(input, world, progress, problems);
+    if (simulation == null) {
+      return null;
+    }
+    simulation.play(wishes.plan);
+    Report report = simulation.report(wishes);
+    return problems.hasErrors() ? null : report;
+  }
+
+  /** Loads the input into an empty world; returns {@code null} after reporting errors. */
+  public static @Nullable Simulation load(SimulationInput input, World world, Progress progress, Problems problems) {
+    ControlPlane plane = world.load(input, problems);
+    return problems.hasErrors() ? null : new Simulation(input, world, plane, progress, problems);
+  }
+
+  /** Starts the scheduler, applies the input's changes, and follows the plan to its end. */
+  void play(Plan plan) {
+    ScriptPlayer player = ScriptPlayer.on(plane, world.kinds(), problems);
+    if (plan.script().resizes()) {
+      plane.useKubelets(world.resizes().startKubelets());
+      player.resizeThrough(world.resizes());
+    }
+    start(plan);
+    plan.run(world, player, this::showProgress);
+  }
+
+  /** Starts the scheduler. If the input has changes, the cluster settles, is {@linkplain #mark marked}, and gets them. */
+  public void start() {
+    start(Plan.simple());
+  }
+
+  private void start(Plan plan) {
+    Stream.of(input.manifests(), plan.script().brings()).forEach(this::runDevicesFor);
+    Stream.of(input.changes(), plan.script().brings()).flatMap(List::stream)
+        .filter(manifest -> Workloads.isWorkload(manifest.object()))
+        .forEach(laterWorkloads::add);
+    plane.startNodeControllers();
+    world.start();
+    world.runDue(this::showProgress);
+    initial = plane.history().toPlace();
+    if (!input.changes().isEmpty()) {
+      plane.finishTerminations();
+      if (!plan.isTimed()) {
+        settle();
+      }
+      mark();
+      plan.steps().accept("apply " + TableReport.names(input.changes().stream().map(Manifest::subject).toList()));
+      apply(input.changes());
+    }
+  }
+
+  /** Lets time pass until nothing changes any more. */
+  public void settle() {
+    world.settle(this::showProgress);
+    afterSettling.run();
+  }
+
+  /** Sets a task that runs at the end of each {@link #settle}. */
+  public void afterSettling(Runnable task) {
+    afterSettling = task;
+  }
+
+  /** Makes the present state the one that {@link #differences} compares with. */
+  public void mark() {
+    baseline = Differences.snapshot(plane);
+    applied.clear();
+  }
+
+  /** Does what {@code kubectl apply} does. */
+  public void apply(List<Manifest> manifests) {
+    runDevicesFor(manifests);
+    Iterator<Applier.Result> results = plane.apply(manifests, Applier.Mode.APPLY).iterator();
+    manifests.forEach(manifest -> applied.put(manifest.subject(), results.next()));
+  }
+
+  /** Warns of what the input lacks for the decisions so far, which include evictions or not. */
+  public void warnOfGaps(boolean evictions, Problems out) {
+    List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
+    List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
+    InputGaps.warn(known, scheduled, evictions, world.pluginInputs().kinds(), out);
+  }
+
+  public World world() {
+    return world;
+  }
+
+  public ControlPlane controlPlane() {
+    return plane;
+  }
+
+  /** Returns the pods that have no node. */
+  public List<Pod> pending() {
+    return outcome().pending();
+  }
+
+  public Differences differences() {
+    return Differences.since(Objects.requireNonNull(baseline, "no state was marked"), applied, plane);
+  }
+
+  /** Describes the present state. A name in the wishes that matches no pod is reported as an error. */
+  public Report report(Wishes wishes) {
+    world.check();
+    List<String> nodes = nodeNames();
+    Outcome outcome = outcome();
+    List<PendingPod> reasons = new PendingReasons(world, progress).of(outcome.pending(), wishes.allRejections);
+    List<Explained> explanations = new ExplainRequests(input, world, plane, problems).answer(wishes.explain);
+    progress.clear();
+    Caveats.tellVolumes(reasons, problems);
+    Caveats.warnOfLostPods(plane.nodes().lostBarePods(), problems);
+    Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), problems);
+    Caveats.tellIgnoredDevices(world.cluster().events(), problems);
+    warnOfGaps(!plane.nodes().drains().isEmpty() || !world.preempted().isEmpty() || world.plans().isEnabled(), problems);
+    return new Report(
+        counts(wishes, outcome),
+        outcome.placements(),
+        reasons,
+        leftOut(),
+        world.preempted(),
+        before.with(nodes.subList(before.nodes().size(), nodes.size())),
+        Utilisation.of(world.cluster(), nodes, requests),
+        devicesBefore,
+        devices(),
+        explanations,
+        problems.warnings(),
+        new ControllerReport(baseline == null ? null : differences(), plane.nodes().drains(), plane.shortfalls()));
+  }
+
+  private List<String> nodeNames() {
+    Stream<String> loaded = input.nodes().stream().map(manifest -> manifest.object().getMetadata().getName());
+    return Stream.concat(loaded, plane.createdNodes().stream()).distinct().toList();
+  }
+
+  /**
+   * What became of the pods that were to be placed.
+   *
+   * @param gone how many are no longer there
+   */
+  private record Outcome(List<Placement> placements, List<Pod> pending, int gone) {
+    int all() {
+      return placements.size() + pending.size() + gone;
+    }
+  }
+
+  private Outcome outcome() {
+    var placements = new ArrayList<Placement>();
+    var pending = new ArrayList<Pod>();
+    int gone = 0;
+    for (Replica replica : toPlace()) {
+      Pod pod = replica.pod();
+      if (replica.isGone()) {
+        gone++;
+      } else if (PodStates.isBound(pod)) {
+        placements.add(new Placement(pod.getMetadata().getNamespace(), pod.getMetadata().getName(), PodStates.node(pod)));
+      } else {
+        pending.add(pod);
+      }
+    }
+    return new Outcome(placements, pending, gone);
+  }
+
+  private void runDevicesFor(List<Manifest> manifests) {
+    Predicate<HasMetadata> usesDevices =
+        each -> each.getApiVersion().startsWith(DEVICE_API) || each instanceof Pod pod && !pod.getSpec().getResourceClaims().isEmpty();
+    if (manifests.stream().map(Manifest::object).anyMatch(usesDevices)) {
+      world.runDevices();
+    }
+  }
+
+  private Devices devices() {
+    return Devices.of(
+        world.cluster().list(ResourceKind.RESOURCE_SLICES), world.cluster().list(ResourceKind.RESOURCE_CLAIMS), world.held());
+  }
+
+  /** Returns the initial replicas in the order of the input, followed by the later ones. */
+  private Set<Replica> toPlace() {
+    Map<String, List<Replica>> bySource = initial.stream().collect(Collectors.groupingBy(this::source));
+    Set<Replica> ordered = new LinkedHashSet<>();
+    input.manifests().forEach(manifest -> ordered.addAll(bySource.getOrDefault(manifest.subject(), List.of())));
+    ordered.addAll(plane.history().toPlace());
+    return ordered;
+  }
+
+  private String source(Replica replica) {
+    return Workloads.subject(replica.isLoaded() ? replica.pod() : Workloads.root(replica.pod(), world.cluster()));
+  }
+
+  private List<Placement> leftOut() {
+    return input.unknownNode().stream()
+        .map(m -> (Pod) m.object())
+        .map(pod -> new Placement(pod.getMetadata().getNamespace(), pod.getMetadata().getName(), pod.getSpec().getNodeName()))
+        .toList();
+  }
+
+  private void showProgress() {
+    progress.show(() -> "placing " + plane.history().toPlace().size() + " pods: " + world.bound() + " placed");
+  }
+
+  private Counts counts(Wishes wishes, Outcome outcome) {
+    int volumes = 0;
+    if (wishes.ignoreVolumes) {
+      volumes = (int) plane.history().toPlace().stream().filter(replica -> PodVolumes.hasScheduledVolume(replica.pod())).count();
+    }
+    return new Counts(
+        nodeNames().size(),
+        input.running().size(),
+        input.finished().size(),
+        input.unknownNode().size(),
+        (int) initial.stream().filter(replica -> !replica.isLoaded()).count(),
+        volumes,
+        outcome.all(),
+        outcome.gone());
+  }
+}

@@ -1,0 +1,126 @@
+package io.berth.whatif.internal.input;
+
+import io.berth.app.manifest.Inventory;
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.ManifestReader;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.Source;
+import io.berth.app.manifest.Sources;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
+import io.berth.whatif.internal.rules.CustomWorkloads;
+import io.berth.whatif.internal.rules.WorkloadRules;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what the user named, and shows how far it has come. */
+public final class InputReader {
+
+  private InputReader() {}
+
+  /** The cluster and the files that a command names: its input, workload rules, and the manifests to apply with their default namespace. */
+  public record Request(
+      @Nullable LiveCluster cluster, List<String> files, List<Path> ruleFiles, List<String> apply, String namespace, InputStream in) {
+    public Request(@Nullable LiveCluster cluster, List<String> files, List<Path> ruleFiles, InputStream in) {
+      this(cluster, files, ruleFiles, List.of(), "default", in);
+    }
+  }
+
+  /**
+   * Reads the live cluster, if there is one, and then the files. Returns {@code null} after reporting errors.
+   *
+   * @param later the objects that a script will create
+   */
+  public static @Nullable SimulationInput read(
+      Request request, List<Manifest> later, List<WatchScope<?>> watches, Progress progress, Problems problems) {
+    List<ResourceKind<?>> watched = watches.stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
+    WorkloadRules rules = WorkloadRules.read(request.ruleFiles(), problems);
+    List<ResourceKind<?>> kinds = rules.kindsAnd(watched);
+    List<Manifest> changes = new ArrayList<>();
+    Inventory inventory = readCluster(sources(request, rules, watches, problems), changes, kinds, progress, problems);
+    changes.addAll(readApplied(request, kinds, progress, problems));
+    if (problems.hasErrors()) {
+      return null;
+    }
+    var custom = new CustomWorkloads(rules, inventory, problems);
+    custom.addToCluster();
+    List<Manifest> applied = custom.replaceIn(changes, watched);
+    ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), later.stream()).toList());
+    SimulationInput input = SimulationInput.of(inventory, rules, watched, problems).withChanges(applied);
+    return problems.hasErrors() ? null : input;
+  }
+
+  private static List<Source> sources(Request request, WorkloadRules rules, List<WatchScope<?>> watches, Problems problems) {
+    LiveCluster cluster = request.cluster();
+    List<Source> sources = new ArrayList<>(Sources.of(request.files(), request.in(), problems));
+    Source dump = cluster == null || problems.hasErrors() ? null : cluster.read(watches, rules, problems);
+    if (dump != null) {
+      sources.add(0, dump);
+    }
+    return sources;
+  }
+
+  private static Inventory readCluster(
+      List<Source> sources, List<Manifest> changes, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
+    var inventory = new Inventory(problems, (earlier, later) -> {
+      if (!Workloads.hasUid(earlier.object())) {
+        return later;
+      }
+      changes.add(later); // a manifest over an object of a dump, as if it were given with --apply
+      return earlier;
+    });
+    readInto(inventory, sources, "default", kinds, progress, problems);
+    if (!problems.hasErrors() && inventory.manifests().isEmpty()) {
+      problems.error(new Problem(null, "", "", "nothing in the input is used by a simulation", "give it nodes and pods, or workloads"));
+    }
+    return inventory;
+  }
+
+  /** Reads the manifests of {@code --apply}. Those without a namespace take the request's. */
+  private static List<Manifest> readApplied(Request request, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
+    var inventory = new Inventory(problems);
+    if (!request.apply().isEmpty()) {
+      readInto(inventory, Sources.of(request.apply(), request.in(), problems), request.namespace(), kinds, progress, problems);
+    }
+    for (Manifest manifest : inventory.withGeneratedNames()) {
+      String what = "kubectl apply would fail for an object without a name";
+      String advice = "it is created here as by kubectl create";
+      problems.warning(what, new Problem(manifest.origin(), manifest.subject(), "metadata.generateName", what, advice));
+    }
+    return inventory.manifests();
+  }
+
+  /** Reads the manifests of a file that an option names. */
+  public static List<Manifest> readFile(String file, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
+    var inventory = new Inventory(problems);
+    readInto(inventory, Sources.of(List.of(file), InputStream.nullInputStream(), problems), "default", kinds, progress, problems);
+    return inventory.manifests();
+  }
+
+  private static void readInto(
+      Inventory inventory, List<Source> sources, String namespace, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
+    new ManifestReader(inventory, problems, (source, bytes, objects) -> progress.show(() -> text(source, bytes, objects)), kinds)
+        .read(sources, namespace);
+    progress.clear();
+  }
+
+  private static String text(Source source, long bytes, long objects) {
+    String share =
+        source.size() > 0
+            ? 100 * bytes / source.size() + "% of " + megabytes(source.size())
+            : megabytes(bytes);
+    return "reading " + source.name() + ": " + share + ", " + objects + " objects";
+  }
+
+  private static String megabytes(long bytes) {
+    return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+  }
+}

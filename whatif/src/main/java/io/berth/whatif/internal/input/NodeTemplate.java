@@ -1,0 +1,108 @@
+package io.berth.whatif.internal.input;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Origin;
+import io.berth.app.workload.internal.Owner;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.framework.internal.volumes.Capacity;
+import io.berth.framework.selector.Selector;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
+import io.fabric8.kubernetes.api.model.storage.CSINode;
+import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A kind of node, of which healthy copies are made.
+ *
+ * @param local the node's ResourceSlices, CSINode, storage capacities and static pods, which each copy has too
+ */
+public record NodeTemplate(Node node, List<HasMetadata> local) {
+
+  /** The beginnings of taints that describe the state of one node rather than its kind. */
+  private static final List<String> STATE_TAINTS = List.of("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/",
+      "ToBeDeletedByClusterAutoscaler", "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupted");
+
+  /** Returns the template of the node, with those of the objects that belong to it. */
+  public static NodeTemplate of(Node node, List<HasMetadata> objects) {
+    String name = node.getMetadata().getName();
+    return new NodeTemplate(node, objects.stream()
+        .filter(object -> (object instanceof ResourceSlice slice && name.equals(slice.getSpec().getNodeName()))
+            || (object instanceof CSINode && name.equals(object.getMetadata().getName()))
+            || (object instanceof CSIStorageCapacity capacity && isLocal(capacity, node))
+            || (object instanceof Pod pod && isStatic(pod) && PodStates.node(pod).equals(name)))
+        .toList());
+  }
+
+  private static boolean isLocal(CSIStorageCapacity capacity, Node node) {
+    Selector topology = Capacity.of(capacity).topology();
+    Map<String, String> labels = node.getMetadata().getLabels();
+    return topology.matches(labels) && !renamed(topology.exactLabels(), node, "").equals(topology.exactLabels());
+  }
+
+  /** Replaces the node's name in labels. Drivers of local volumes have a topology label of their own with that value. */
+  private static Map<String, String> renamed(Map<String, String> labels, Node node, String name) {
+    Map<String, String> copy = new LinkedHashMap<>(labels);
+    copy.replaceAll((key, value) -> key.equals("kubernetes.io/hostname")
+        || ((key.endsWith("node") || key.endsWith("nodename")) && node.getMetadata().getName().equals(value)) ? name : value);
+    return copy;
+  }
+
+  /** Returns whether the pod exists because its node does: a static pod, or a DaemonSet's. */
+  public static boolean isNodeAgent(Pod pod) {
+    return isStatic(pod) || Owner.of(pod).filter(owner -> owner.kind().equals("DaemonSet")).isPresent();
+  }
+
+  private static boolean isStatic(Pod pod) {
+    return pod.getMetadata().getAnnotations().containsKey("kubernetes.io/config.mirror");
+  }
+
+  /** Returns the objects of a new node. */
+  public List<Manifest> copy(String name) {
+    List<Taint> taints = Stream.ofNullable(node.getSpec()).flatMap(spec -> spec.getTaints().stream())
+        .filter(taint -> STATE_TAINTS.stream().noneMatch(taint.getKey()::startsWith))
+        .toList();
+    Node copy = new NodeBuilder()
+        .withNewMetadata().withName(name).addToLabels(renamed(node.getMetadata().getLabels(), node, name))
+        .addToLabels("kubernetes.io/hostname", name)
+        .withAnnotations(node.getMetadata().getAnnotations()).endMetadata()
+        .withNewSpec().withTaints(taints).endSpec()
+        .withNewStatusLike(node.getStatus()).withConditions(List.of()).withImages(List.of()).endStatus()
+        .build();
+    return Stream.concat(Stream.of(copy), local.stream().map(object -> copy(object, name)))
+        .map(object -> new Manifest(object, Origin.of("--nodes-needed")))
+        .toList();
+  }
+
+  private HasMetadata copy(HasMetadata object, String node) {
+    String name = object.getMetadata().getName() + "-" + node;
+    if (object instanceof CSINode csiNode) {
+      return csiNode.edit().withNewMetadata().withName(node).withAnnotations(csiNode.getMetadata().getAnnotations()).endMetadata().build();
+    }
+    if (object instanceof CSIStorageCapacity capacity) {
+      return capacity.edit().withNewMetadata().withName(name).withNamespace(object.getMetadata().getNamespace()).endMetadata()
+          .withNewNodeTopology().withMatchLabels(renamed(Capacity.of(capacity).topology().exactLabels(), this.node, node)).endNodeTopology()
+          .build();
+    }
+    if (object instanceof ResourceSlice slice) {
+      return new ResourceSliceBuilder(slice).withNewMetadata().withName(name).endMetadata()
+          .editSpec().withNodeName(node).editPool().withName(slice.getSpec().getPool().getName() + "-" + node).endPool().endSpec()
+          .build();
+    }
+    PodTemplateSpec template = PodTemplates.of((Pod) object);
+    return new PodBuilder()
+        .withNewMetadataLike(template.getMetadata()).withName(name).withNamespace(object.getMetadata().getNamespace()).endMetadata()
+        .withNewSpecLike(template.getSpec()).withNodeName(node).endSpec()
+        .build();
+  }
+}

@@ -1,0 +1,53 @@
+package io.berth.whatif.internal.input;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.simulator.VirtualTime;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The instant at which a simulation begins. What happens in it must be later than everything in a dump, since ages decide much. */
+public final class StartTime {
+  public static final Instant EARLIEST = VirtualTime.create().now();
+
+  private Instant latest = EARLIEST;
+  private String latestText = EARLIEST.toString();
+
+  private StartTime() {}
+
+  /** Returns a second after the last creation, start of a pod or heartbeat of a node, unless all are before {@link #EARLIEST}. */
+  public static Instant of(List<Manifest> input) {
+    var time = new StartTime();
+    input.forEach(manifest -> time.add(manifest.object()));
+    return time.latest.equals(EARLIEST) ? EARLIEST : time.latest.plusSeconds(1);
+  }
+
+  private void add(HasMetadata object) {
+    add(object.getMetadata().getCreationTimestamp());
+    if (object instanceof Pod pod && pod.getStatus() != null) {
+      add(pod.getStatus().getStartTime());
+    } else if (object instanceof Node node && node.getStatus() != null) {
+      node.getStatus().getConditions().forEach(condition -> add(condition.getLastHeartbeatTime()));
+    }
+  }
+
+  /** Times in UTC sort as text, so few need to be parsed. */
+  private void add(@Nullable String text) {
+    if (text == null || (text.endsWith("Z") && text.compareTo(latestText) <= 0)) {
+      return;
+    }
+    try {
+      Instant time = Instant.parse(text);
+      if (time.isAfter(latest)) {
+        latest = time;
+        latestText = time.toString();
+      }
+    } catch (DateTimeParseException ignored) {
+      // the times of custom resources are not validated
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.berth.whatif.internal.plan;
+
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.Applier;
+import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.InputGaps;
+import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.questions.DrainQuestion;
+import io.berth.whatif.internal.questions.Inquiry;
+import io.berth.whatif.internal.report.Caveats;
+import io.berth.whatif.internal.report.Devices;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The input of a command as a cluster whose scheduler knows everything and places nothing. */
+public final class FrozenCluster {
+  private final SimulationInput input;
+  private final World world;
+  private final Progress progress;
+
+  private FrozenCluster(SimulationInput input, World world, Progress progress) {
+    this.input = input;
+    this.world = world;
+    this.progress = progress;
+  }
+
+  /** Reads the input and starts the scheduler. Claims are created for pods that need them. Returns null after reporting errors. */
+  public static @Nullable FrozenCluster read(
+      InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems) {
+    World world;
+    try {
+      world = World.watching(configuration);
+    } catch (IllegalArgumentException e) {
+      problems.error(Problem.ofFile("the scheduler configuration", String.valueOf(e.getMessage()), ""));
+      return null;
+    }
+    SimulationInput input = InputReader.read(request, List.of(), world.watches(), progress, problems);
+    if (input == null) {
+      return null;
+    }
+    var frozen = new FrozenCluster(input, world, progress);
+    input = input.unordered(); // no pod becomes ready here
+    ControlPlane plane = world.load(input, problems);
+    plane.apply(input.changes(), Applier.Mode.APPLY);
+    if (problems.hasErrors()) {
+      return null;
+    }
+    InMemoryCluster cluster = world.cluster();
+    Devices devices = Devices.of(cluster.list(ResourceKind.RESOURCE_SLICES), cluster.list(ResourceKind.RESOURCE_CLAIMS), List.of());
+    Caveats.tellAbsentConsumers(devices, input.podKeys(), problems);
+    world.runDevices();
+    world.start();
+    world.time().advance(Duration.ofSeconds(1));
+    world.check();
+    frozen.restoreOrder();
+    plane.warnOfRefusals();
+    Caveats.tellIgnoredDevices(cluster.events(), problems);
+    return frozen;
+  }
+
+  /** Gives the StatefulSets their own policy back once their pods exist, because a plan depends on it. */
+  private void restoreOrder() {
+    for (Manifest manifest : Stream.concat(input.others().stream(), input.changes().stream()).toList()) {
+      if (manifest.object() instanceof StatefulSet given && world.cluster().get(given) != null) {
+        String policy = Objects.requireNonNullElse(given.getSpec().getPodManagementPolicy(), "OrderedReady");
+        world.cluster().update(Workloads.withPolicy(Objects.requireNonNull(world.cluster().get(given)), policy));
+      }
+    }
+  }
+
+  /** Returns the clock that runs the scheduler's tasks. */
+  public VirtualTime time() {
+    return world.time();
+  }
+
+  /** Warns of what the input lacks for a plan that evicts pods and seeks nodes for these. */
+  public void warnOfGaps(List<Pod> pods, Problems problems) {
+    InputGaps.warn(input.manifests(), pods, true, world.pluginInputs().kinds(), problems);
+  }
+
+  /** Returns what {@code berth simulate --drain} answers for the same input, as its JSON tree; empty if there is no answer. */
+  public Map<String, Object> drain(List<String> nodes, SchedulerConfiguration configuration) {
+    var problems = new Problems();
+    var inquiry = new Inquiry(input, configuration, progress, problems);
+    return inquiry.ask(new DrainQuestion(nodes)).map(answer -> answer.tree(problems)).orElse(Map.of());
+  }
+}

@@ -1,0 +1,128 @@
+package io.berth.whatif.internal.plan;
+
+import io.berth.app.page.internal.Markup;
+import io.berth.app.timeline.AmountText;
+import io.berth.framework.resource.ResourceName;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.snapshot.Pin;
+import io.berth.opsche.snapshot.PodDevices;
+import io.berth.opsche.snapshot.SnapshotNode;
+import io.berth.opsche.snapshot.SnapshotPod;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/** A report as one HTML file without scripts: the tables, and a bar for each resource of each node before and after the plan. */
+public final class PlanPage {
+  private static final int MAX_UNCHANGED_NODES = 200;
+
+  private final StringBuilder html = new StringBuilder();
+  private final PlanReport report;
+  private final Map<String, Step> steps;
+  private final Map<String, List<Step>> arrivals;
+  private final Set<SnapshotNode> emptied;
+  private final Set<ResourceName> resources = new TreeSet<>();
+
+  private PlanPage(PlanReport report) {
+    this.report = report;
+    steps = report.plan().steps().stream().collect(Collectors.toMap(step -> step.pod().uid(), step -> step));
+    arrivals = report.plan().arrivals().stream().collect(Collectors.groupingBy(Step::to));
+    emptied = Set.copyOf(report.emptied());
+    report.snapshot().pods().forEach(pod -> resources.addAll(pod.info().resources().incoming().names()));
+  }
+
+  public static String of(String title, PlanReport report) {
+    var page = new PlanPage(report);
+    page.body();
+    return Markup.fill("plan.html", Map.of("title", Markup.escaped(title), "body", page.html.toString()));
+  }
+
+  private void body() {
+    element("h1", report.headline());
+    report.notes().forEach(note -> element("p", note));
+    report.tables().forEach(this::table);
+    Set<String> touched = report.plan().nodes();
+    Predicate<SnapshotNode> affected = node -> touched.contains(node.name()) || emptied.contains(node);
+    List<SnapshotNode> others = report.snapshot().nodes().stream().filter(affected.negate()).toList();
+    nodes("Nodes in the plan", report.snapshot().nodes().stream().filter(affected).toList());
+    String shown = others.size() > MAX_UNCHANGED_NODES ? " (the first " + MAX_UNCHANGED_NODES + " of " + others.size() + ")" : "";
+    nodes("Unchanged nodes" + shown, others.stream().limit(MAX_UNCHANGED_NODES).toList());
+  }
+
+  private void table(List<List<String>> rows) {
+    html.append("<div class=table tabindex=0><table>");
+    for (int i = 0; i < rows.size(); i++) {
+      String tag = i == 0 ? "th" : "td";
+      html.append("<tr>");
+      rows.get(i).forEach(cell -> element(tag, cell));
+      html.append("</tr>\n");
+    }
+    html.append("</table></div>\n");
+  }
+
+  private void nodes(String heading, List<SnapshotNode> nodes) {
+    if (!nodes.isEmpty()) {
+      element("h2", heading);
+      html.append("<div class=nodes>");
+      nodes.forEach(this::node);
+      html.append("</div>\n");
+    }
+  }
+
+  private void node(SnapshotNode node) {
+    html.append(emptied.contains(node) ? "<section class=emptied>" : "<section>");
+    element("h3", node.name() + (node.unusable() == null ? "" : " " + node.unusable()));
+    List.of("", "before", "after").forEach(column -> element("small", column));
+    for (ResourceName name : resources) {
+      long capacity = node.allocatable().get(name);
+      row(node, name + " " + AmountText.forPeople(name, capacity), capacity, pod -> pod.holds().get(name), pod -> pod.requests().get(name));
+    }
+    row(node, "devices " + node.devices().size(), (long) node.devices().size() * PodDevices.WHOLE,
+        pod -> pod.devices().held().values().stream().mapToLong(Integer::longValue).sum(),
+        pod -> pod.devices().demands().stream().mapToLong(PodDevices.Demand::leastTotal).sum());
+    html.append("</section>\n");
+  }
+
+  private void row(SnapshotNode node, String label, long capacity, ToLongFunction<SnapshotPod> held, ToLongFunction<SnapshotPod> needed) {
+    if (capacity == 0) {
+      return;
+    }
+    List<SnapshotPod> staying = node.pods().stream().filter(pod -> !steps.containsKey(pod.uid())).toList();
+    Runnable openBar = () -> {
+      html.append("<div class=bar>");
+      staying.forEach(pod -> segment(pod, held.applyAsLong(pod), capacity));
+    };
+    element("small", label);
+    openBar.run();
+    node.pods().stream().filter(pod -> steps.containsKey(pod.uid())).forEach(pod -> segment(pod, held.applyAsLong(pod), capacity));
+    html.append("</div>");
+    openBar.run();
+    arrivals.getOrDefault(node.name(), List.of()).forEach(step -> segment(step.pod(), needed.applyAsLong(step.pod()), capacity));
+    html.append("</div>");
+  }
+
+  private void segment(SnapshotPod pod, long amount, long capacity) {
+    if (amount == 0) {
+      return;
+    }
+    Step step = steps.get(pod.uid());
+    Pin pin = pod.pin();
+    String style = pin == null ? "stays" : "pinned";
+    String tip = pod + " " + (pin == null ? "stays" : pin.description());
+    if (step != null) {
+      style = step.isMove() ? "moved" : step.isPlacement() ? "placed" : "evicted";
+      tip = step.toString();
+    }
+    html.append(String.format(Locale.ROOT, "<i class=%s style=\"width:%.2f%%\" title=\"%s\">%s</i>",
+        style, 100.0 * amount / capacity, Markup.escaped(tip), Markup.escaped(pod.info().name())));
+  }
+
+  private void element(String tag, String text) {
+    html.append('<').append(tag).append('>').append(Markup.escaped(text)).append("</").append(tag).append('>');
+  }
+}

@@ -1,0 +1,186 @@
+package io.berth.whatif.internal.plan;
+
+import io.berth.app.timeline.AmountText;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import io.berth.opsche.plan.Goal;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.plan.Validator;
+import io.berth.opsche.snapshot.Pin;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotNode;
+import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.opsche.solver.Planner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The answer of {@code berth plan}, from which all output formats are made.
+ *
+ * @param pending why each pod remains pending, by {@code namespace/name}
+ * @param kept what keeps each node in use that the goal wants empty
+ * @param drain the answer of {@code berth simulate --drain} for the nodes that the goal names; empty if it names none
+ */
+public record PlanReport(
+    PlanSnapshot snapshot,
+    Goal goal,
+    Planner.Result result,
+    Map<String, String> pending,
+    Map<String, List<String>> kept,
+    Map<String, Object> drain) {
+  /** One request to the API server: the eviction of a step's pod, or the binding of the pod or its replacement. */
+  record Action(boolean evicts, Step step) {
+    String verb() {
+      return evicts ? "evict" : "bind";
+    }
+
+    String node() {
+      return evicts ? step.from() : step.to();
+    }
+
+    String note() {
+      if (!evicts) {
+        return step.isPlacement() ? "was pending" : "replacement, from " + step.from() + otherSize();
+      }
+      String budget = step.pod().budget();
+      return (step.isMove() ? "moves to " + step.to() : "gets no other node") + (budget == null ? "" : "; uses budget " + budget)
+          + (step.isMove() && step.pod().hasUncheckedVolumes() ? "; its volumes were not considered" : "");
+    }
+
+    private String otherSize() {
+      Resources before = step.pod().info().resources().incoming();
+      Resources after = step.pod().replacement().resources().incoming();
+      return after.names().stream()
+          .filter(name -> after.get(name) != before.get(name))
+          .map(name -> "; requests " + name + " " + AmountText.forPeople(name, after.getExact(name)) + " instead of "
+              + AmountText.forPeople(name, before.getExact(name)))
+          .collect(Collectors.joining());
+    }
+  }
+
+  PlanReport withDrain(Map<String, Object> answer) {
+    return new PlanReport(snapshot, goal, result, pending, kept, answer);
+  }
+
+  public boolean isAnswered() {
+    return result.kind() == Planner.Kind.VALID || result.kind() == Planner.Kind.NO_PLAN;
+  }
+
+  public Plan plan() {
+    return result.plan();
+  }
+
+  List<Action> actions() {
+    Stream<Action> evictions = plan().victims().stream().map(step -> new Action(true, step));
+    return Stream.concat(evictions, plan().arrivals().stream().map(step -> new Action(false, step))).toList();
+  }
+
+  List<SnapshotNode> emptied() {
+    return goal.emptied(snapshot, plan());
+  }
+
+  /** Returns one sentence that answers the question. */
+  String headline() {
+    String moves = " with " + count(plan().moves().size(), "move");
+    if (goal.equals(Goal.FEWEST_NODES)) {
+      return emptied().size() + " of " + count(snapshot.nodes().size(), "node") + " can be removed" + moves + ".";
+    }
+    if (!goal.equals(Goal.PLACE_PENDING)) {
+      return emptied().size() + " of " + count(goal.nodes().size(), "node") + " can be emptied" + moves + ".";
+    }
+    int placed = plan().placements().size();
+    String all = count(placed + pending.size(), "pending pod");
+    if (placed == 0) {
+      return pending.isEmpty() ? "No pod is pending." : "No plan found for " + all + ".";
+    }
+    String losses = plan().evictions().isEmpty() ? "" : " and " + count(plan().evictions().size(), "eviction") + " without a new node";
+    return placed + " of " + all + " can be placed" + moves + losses + ".";
+  }
+
+  /** Returns lines that state what the plan wins, and what limited the search. */
+  List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    if (!emptied().isEmpty()) {
+      notes.add("Empty afterwards: " + emptied().stream().map(SnapshotNode::name).collect(Collectors.joining(", ")));
+      addTotal("Capacity freed: ", emptied().stream().map(SnapshotNode::allocatable), notes);
+    }
+    addTotal("Requests placed: ", plan().placements().stream().map(step -> step.pod().requests()), notes);
+    addTotal("Requests evicted: ", plan().evictions().stream().map(step -> step.pod().holds()), notes);
+    if (goal.equals(Goal.PLACE_PENDING) ? !pending.isEmpty() : !kept.isEmpty()) {
+      addLimits(notes);
+    }
+    int rejection = result.reason().indexOf(Validator.VICTIM_RULES + ": ");
+    if (rejection >= 0) {
+      notes.add("Refused by the victim rules" + result.reason().substring(rejection + Validator.VICTIM_RULES.length()));
+    }
+    if (!drain.isEmpty()) {
+      notes.add("With kubectl drain instead, " + drain.get("answer"));
+    }
+    if (!goal.equals(Goal.PLACE_PENDING) || !snapshot.pending().isEmpty()) {
+      notes.add(plan().isProvenOptimal() ? "Proven optimal: no better plan exists." : "Not proven optimal: a better plan may exist.");
+    }
+    return notes;
+  }
+
+  private void addLimits(List<String> notes) {
+    List<SnapshotPod> relevant = snapshot.pods().stream().filter(pod -> goal.nodes().isEmpty() || kept.containsKey(pod.node())).toList();
+    long withoutClaim = relevant.stream().filter(pod -> Pin.MISSING_CLAIM.equals(pod.pin())).count();
+    if (withoutClaim > 0) {
+      notes.add("Not moved without their resourceclaims in the input: " + count(withoutClaim, "pod"));
+    }
+    relevant.stream().flatMap(pod -> Stream.ofNullable(pod.pin()))
+        .filter(pin -> kept.isEmpty() && pin.isVictimRule())
+        .collect(Collectors.groupingBy(Pin::description, TreeMap::new, Collectors.counting()))
+        .forEach((description, pods) -> notes.add(count(pods, "pod") + " " + description));
+    for (Pin pin : Pin.LIFTABLE) {
+      long pods = relevant.stream().filter(pod -> pod.pin() != null && pod.pin().name().equals(pin.name())).count();
+      if (pods > 0) {
+        String option = pin.equals(Pin.VOLUME_CLAIM) ? "--ignore-volumes" : "--also-move " + pin.name();
+        notes.add("Not moved without " + option + ": " + count(pods, "pod"));
+      }
+    }
+    Map<String, Integer> left = new TreeMap<>();
+    relevant.stream().flatMap(pod -> Stream.ofNullable(pod.budget())).forEach(key -> left.put(key, snapshot.budgets().get(key)));
+    plan().victims().stream().flatMap(step -> Stream.ofNullable(step.pod().budget())).forEach(key -> left.merge(key, -1, Integer::sum));
+    left.values().removeIf(evictions -> evictions > 0);
+    if (!left.isEmpty() && kept.isEmpty()) {
+      notes.add("Budgets that allow no further eviction: " + String.join(", ", left.keySet()));
+    }
+  }
+
+  private static void addTotal(String label, Stream<Resources> amounts, List<String> notes) {
+    Resources total = amounts.reduce(Resources.EMPTY, Resources::plus);
+    List<String> parts = total.names().stream()
+        .filter(name -> !name.equals(ResourceName.PODS))
+        .map(name -> name + " " + AmountText.forPeople(name, total.getExact(name)))
+        .toList();
+    if (!parts.isEmpty()) {
+      notes.add(label + String.join(", ", parts));
+    }
+  }
+
+  /** Returns the steps as a table; the first row is the header. */
+  List<List<String>> stepTable() {
+    List<List<String>> rows = new ArrayList<>(List.of(List.of("STEP", "ACTION", "POD", "NODE", "NOTE")));
+    actions().forEach(a -> rows.add(List.of(Integer.toString(rows.size()), a.verb(), a.step().pod().toString(), a.node(), a.note())));
+    return rows;
+  }
+
+  /** Returns the tables that have rows; the first row of each is its header. */
+  List<List<List<String>>> tables() {
+    List<List<String>> nodes = new ArrayList<>(List.of(List.of("NOT EMPTIED", "REASON")));
+    kept.forEach((node, reasons) -> reasons.forEach(reason -> nodes.add(List.of(node, reason))));
+    List<List<String>> pods = new ArrayList<>(List.of(List.of("STILL PENDING", "REASON")));
+    pending.forEach((pod, reason) -> pods.add(List.of(pod, reason)));
+    return Stream.of(stepTable(), nodes, pods).filter(table -> table.size() > 1).toList();
+  }
+
+  private static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+}

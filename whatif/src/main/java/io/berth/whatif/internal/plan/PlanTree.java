@@ -1,0 +1,51 @@
+package io.berth.whatif.internal.plan;
+
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.snapshot.Pods;
+import io.berth.opsche.snapshot.SnapshotNode;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** A report as maps and lists, for JSON and YAML. */
+public final class PlanTree {
+  private PlanTree() {}
+
+  public static Map<String, Object> of(PlanReport report) {
+    Plan plan = report.plan();
+    Map<String, Object> tree = new LinkedHashMap<>();
+    tree.put("goal", report.goal().name());
+    tree.put("summary", report.headline());
+    tree.put("provenOptimal", plan.isProvenOptimal());
+    tree.put("solverRuns", report.result().solverRuns());
+    tree.put("placements", plan.placements().stream().map(PlanTree::step).toList());
+    tree.put("moves", plan.moves().stream().map(PlanTree::step).toList());
+    tree.put("evictions", plan.evictions().stream().map(PlanTree::step).toList());
+    tree.put("quotas", plan.quotas());
+    tree.put("order", report.actions().stream().map(PlanTree::action).toList());
+    tree.put("emptiedNodes", report.emptied().stream().map(SnapshotNode::name).toList());
+    tree.put("keptNodes", report.kept());
+    tree.put("pendingPods", report.pending());
+    if (!report.drain().isEmpty()) {
+      tree.put("drain", report.drain());
+    }
+    return tree;
+  }
+
+  private static Map<String, String> action(PlanReport.Action action) {
+    return new TreeMap<>(Map.of("action", action.verb(), "node", action.node(), "pod", action.step().pod().toString()));
+  }
+
+  private static Map<String, String> step(Step step) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    fields.put("pod", step.pod().toString());
+    fields.put("workload", Objects.requireNonNullElse(Pods.workload(step.pod().info()), ""));
+    fields.put("from", step.from());
+    fields.put("to", step.to());
+    fields.put("budget", Objects.requireNonNullElse(step.pod().budget(), ""));
+    fields.values().removeIf(String::isEmpty);
+    return fields;
+  }
+}

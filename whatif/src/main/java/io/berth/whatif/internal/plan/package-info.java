@@ -1,0 +1,5 @@
+/** Plans that move pods, computed for manifests. */
+@NullMarked
+package io.berth.whatif.internal.plan;
+
+import org.jspecify.annotations.NullMarked;

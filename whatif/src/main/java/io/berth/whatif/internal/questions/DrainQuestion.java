@@ -1,0 +1,123 @@
+package io.berth.whatif.internal.questions;
+
+import io.berth.app.workload.internal.Drain;
+import io.berth.app.workload.internal.NodeOperations;
+import io.berth.app.workload.internal.Owner;
+import io.berth.app.workload.internal.Shortfall;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.engine.VolumeTies;
+import io.berth.whatif.internal.report.Caveats;
+import io.berth.whatif.internal.report.ControllerReport;
+import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether nodes can be drained so that every pod runs again, and in which order. All are cordoned first, so that no pod moves twice. A
+ * node that fails is moved to the front once; if it fails again, it stays in service. Each attempt is a new simulation, at most two for
+ * each node, and the last one proves the order. {@code berth plan --empty} asks this question as well.
+ */
+public record DrainQuestion(List<String> nodes) implements CapacityQuestion {
+
+  public DrainQuestion {
+    nodes = nodes.stream().map(DrainQuestion::nodeName).distinct().toList();
+  }
+
+  /** Accepts a name as {@code kubectl get nodes -o name} prints it. */
+  public static String nodeName(String given) {
+    return given.strip().replaceFirst("^node/", "");
+  }
+
+  @Override
+  public Answer answer(Inquiry inquiry) {
+    List<String> order = new ArrayList<>(nodes);
+    Set<String> promoted = new HashSet<>();
+    List<Drain> blocked = new ArrayList<>();
+    List<Pod> runOnce = new ArrayList<>();
+    Simulation simulation = inquiry.start();
+    inquiry.warnOfUnfinishedChanges(simulation);
+    VolumeTies.warnIfIgnored(nodes, simulation.world(), inquiry.problems());
+    for (Drain failure = drainAll(inquiry, simulation, order); failure != null; failure = drainAll(inquiry, simulation, order)) {
+      boolean wasFirst = order.get(0).equals(failure.node());
+      order.remove(failure.node());
+      if (!wasFirst && promoted.add(failure.node())) {
+        order.add(0, failure.node());
+      } else {
+        blocked.add(failure);
+      }
+      runOnce.addAll(simulation.controlPlane().nodes().lostRunOncePods());
+      simulation = inquiry.restart();
+    }
+    Caveats.warnOfRunOncePods(runOnce, inquiry.problems());
+    simulation.warnOfGaps(true, inquiry.problems());
+    return describe(order, new ControllerReport(order.isEmpty() ? null : simulation.differences(), blocked, List.of()));
+  }
+
+  /** Cordons the nodes and drains them in their order. Returns the first drain that fails, if any. */
+  private static @Nullable Drain drainAll(Inquiry inquiry, Simulation simulation, List<String> order) {
+    for (String node : order) {
+      if (simulation.world().cluster().node(node) == null) {
+        throw inquiry.invalid("--drain " + node, "the input has no node of this name", "use the names that kubectl get nodes prints");
+      }
+      simulation.controlPlane().nodes().cordon(node, true);
+    }
+    for (String node : order) {
+      List<String> obstacles = drain(inquiry, simulation, node);
+      if (!obstacles.isEmpty()) {
+        return new Drain(node, false, obstacles);
+      }
+    }
+    return null;
+  }
+
+  /** Drains one node and returns the obstacles. */
+  private static List<String> drain(Inquiry inquiry, Simulation simulation, String node) {
+    var displaced = new Displacement(simulation, Set.of(node));
+    NodeOperations operations = simulation.controlPlane().nodes();
+    operations.drain(node);
+    simulation.settle();
+    Drain drain = operations.drains().stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
+    Map<String, List<String>> pods = new LinkedHashMap<>();
+    for (Report.PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {
+      String why = "would be pending: " + pod.message().replaceFirst("\\. preemption: .*", "");
+      pods.computeIfAbsent(why, unused -> new ArrayList<>()).add(pod.namespace() + "/" + pod.pod());
+    }
+    List<Pod> lost = displaced.notReplaced();
+    List<Shortfall> shortfalls = lost.isEmpty() ? List.of() : simulation.controlPlane().shortfalls();
+    lost.stream()
+        .filter(pod -> drain.obstacles().isEmpty() || Owner.of(pod).isEmpty())
+        .forEach(pod -> pods.computeIfAbsent(whyNotMoved(pod, simulation, shortfalls), why -> new ArrayList<>()).add(Workloads.key(pod)));
+    Stream<String> ofPods = pods.entrySet().stream().map(group -> TableReport.names(group.getValue()) + " " + group.getKey());
+    return Stream.concat(drain.obstacles().stream(), ofPods).toList();
+  }
+
+  private static String whyNotMoved(Pod pod, Simulation simulation, List<Shortfall> shortfalls) {
+    if (Owner.of(pod).isEmpty()) {
+      return "would be lost without a controller (kubectl drain needs --force)";
+    }
+    if (simulation.world().cluster().get(pod) != null) {
+      return "would be on the node afterwards";
+    }
+    List<String> owners = simulation.controlPlane().owners(pod).toList();
+    return "would not be replaced" + shortfalls.stream().filter(each -> owners.contains(each.workload())).findFirst()
+        .map(each -> " (" + each.sentence() + ")").orElse("");
+  }
+
+  private Answer describe(List<String> order, ControllerReport report) {
+    Map<String, Object> fields = ReportTree.map("drainable", order.size() == nodes.size(), "order", order);
+    fields.putAll(report.tree());
+    String which = order.isEmpty() ? "" : (order.size() == 1 ? ": " : ", in this order: ") + String.join(", ", order);
+    String headline = order.size() + " of " + TableReport.count(nodes.size(), "node") + " can be drained" + which + ".";
+    return new Answer(headline, report.text(), fields);
+  }
+}

@@ -1,0 +1,157 @@
+package io.berth.whatif.internal.questions;
+
+import io.berth.app.manifest.Inventory;
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.RefusedException;
+import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.PodTemplates;
+import io.berth.whatif.internal.input.WorkloadNames;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.internal.rules.CustomWorkloads;
+import io.berth.whatif.internal.rules.WorkloadRules;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * How many more replicas of a pod or workload fit. As cluster-capacity does, it adds copies until one is pending or refused. No pod is
+ * evicted.
+ */
+public record HeadroomQuestion(String name) implements CapacityQuestion {
+
+  private static final int MAX_REPLICAS = 150_000;
+  private static final int MAX_BATCH = 512;
+
+  @Override
+  public Answer answer(Inquiry inquiry) {
+    Simulation simulation = inquiry.withoutEvictions().start();
+    InMemoryCluster cluster = simulation.world().cluster();
+    List<Manifest> file = read(inquiry, simulation.world().kinds());
+    List<HasMetadata> candidates =
+        file.isEmpty() ? WorkloadNames.find(name, cluster) : file.stream().map(Manifest::object).filter(HeadroomQuestion::hasPods).toList();
+    HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
+    refuseFixedPlacement(subject, inquiry);
+    boolean hasCurrentPods = file.isEmpty() && simulation.controlPlane().shortfalls().stream()
+        .noneMatch(shortfall -> shortfall.isRefusal() && shortfall.workload().equals(Workloads.subject(subject)));
+    simulation.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
+    Pod model = model(subject, hasCurrentPods ? WorkloadNames.pods(WorkloadNames.of(subject), cluster) : List.of());
+    if (subject instanceof StatefulSet set && VolumeKinds.ALL.stream().anyMatch(kind -> !cluster.list(kind).isEmpty())) {
+      giveOwnClaims(model, set);
+    }
+    refuseOtherScheduler(model, simulation.world(), inquiry);
+    List<Pod> copies = new ArrayList<>();
+    Optional<String> refusal = fill(simulation, model, copies);
+    List<Pod> results = copies.stream().flatMap(copy -> Stream.ofNullable(cluster.get(copy))).toList();
+    List<Pod> pending = results.stream().filter(pod -> !PodStates.isBound(pod)).toList();
+    Optional<String> limit = pending.stream().findFirst().map(pod -> inquiry.reasons(simulation, List.of(pod)).get(0).message());
+    simulation.warnOfGaps(false, inquiry.problems());
+    return describe(Workloads.subject(subject), results, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
+  }
+
+  private List<Manifest> read(Inquiry inquiry, List<ResourceKind<?>> watched) {
+    Problems problems = inquiry.problems();
+    WorkloadRules rules = inquiry.input().rules();
+    return new CustomWorkloads(rules, new Inventory(problems), problems).replaceIn(inquiry.read(name, rules.kindsAnd(watched)), watched);
+  }
+
+  private void refuseFixedPlacement(HasMetadata subject, Inquiry inquiry) {
+    if (subject instanceof DaemonSet) {
+      throw inquiry.invalid("--headroom " + name, "a DaemonSet has one pod on each node", "--apply shows whether those fit");
+    }
+    String node = Workloads.isWorkload(subject) ? Workloads.template(subject).getSpec().getNodeName() : null;
+    if (node != null && !node.isEmpty()) {
+      throw inquiry.invalid("--headroom " + name, "its template sets nodeName, so its pods bypass the scheduler",
+          "select node " + node + " with a nodeSelector instead");
+    }
+  }
+
+  private void refuseOtherScheduler(Pod model, World world, Inquiry inquiry) {
+    String named = model.getSpec().getSchedulerName();
+    String scheduler = named == null || named.isEmpty() ? Profile.DEFAULT_SCHEDULER_NAME : named;
+    if (!world.schedulerNames().contains(scheduler)) {
+      throw inquiry.invalid("--headroom " + name, "it asks for the scheduler \"" + scheduler + "\", which is not simulated",
+          "see --scheduler-name, or give a --config file with a profile of that name");
+    }
+  }
+
+  private static boolean hasPods(HasMetadata object) {
+    return object instanceof Pod || Workloads.isWorkload(object);
+  }
+
+  /** The newest pod is preferred to the template, because it has what the controller and webhooks add, such as sidecars. */
+  private static Pod model(HasMetadata subject, List<Pod> pods) {
+    Comparator<Pod> byCreation = Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp());
+    HasMetadata source = pods.isEmpty() ? subject : Collections.max(pods, byCreation);
+    PodTemplateSpec template = source instanceof Pod pod ? PodTemplates.of(pod) : Workloads.template(source);
+    return new PodBuilder()
+        .withNewMetadataLike(template.getMetadata()).withNamespace(subject.getMetadata().getNamespace())
+        .withName(null).withGenerateName(subject.getMetadata().getName() + "-").endMetadata()
+        .withNewSpecLike(template.getSpec()).withNodeName(null).endSpec()
+        .build();
+  }
+
+  /** Each replica of a StatefulSet has its own claims. As ephemeral volumes, the set's templates give each copy its own too. */
+  private static void giveOwnClaims(Pod model, StatefulSet set) {
+    for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
+      String name = template.getMetadata().getName();
+      model.getSpec().getVolumes().removeIf(volume -> name.equals(volume.getName()));
+      model.getSpec().getVolumes().add(new VolumeBuilder().withName(name)
+          .withNewEphemeral().withNewVolumeClaimTemplate().withSpec(template.getSpec()).endVolumeClaimTemplate().endEphemeral().build());
+    }
+  }
+
+  /** Creates copies in growing batches until one stays pending. Returns the API server's message if it refused a copy. */
+  private static Optional<String> fill(Simulation simulation, Pod model, List<Pod> copies) {
+    InMemoryCluster cluster = simulation.world().cluster();
+    for (int batch = 1; copies.size() < MAX_REPLICAS; batch = Math.min(2 * batch, MAX_BATCH)) {
+      int first = copies.size();
+      try {
+        while (copies.size() < Math.min(first + batch, MAX_REPLICAS)) {
+          copies.add(cluster.create(model));
+        }
+      } catch (RefusedException e) {
+        return Optional.of(String.valueOf(e.getMessage()));
+      } finally {
+        simulation.settle();
+      }
+      if (copies.subList(first, copies.size()).stream().map(cluster::get).anyMatch(pod -> pod == null || !PodStates.isBound(pod))) {
+        break;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Answer describe(String subject, List<Pod> copies, String limit) {
+    List<String> nodes = copies.stream().filter(PodStates::isBound).map(PodStates::node).toList();
+    Map<String, Long> perNode = nodes.stream().collect(Collectors.groupingBy(node -> node, TreeMap::new, Collectors.counting()));
+    List<String> shares = perNode.entrySet().stream().map(share -> share.getKey() + " (" + share.getValue() + ")").toList();
+    return new Answer(
+        "There is room for " + TableReport.count(nodes.size(), "more replica") + " of " + subject + ".",
+        (shares.isEmpty() ? "" : "Nodes: " + TableReport.names(shares) + "\n") + "Limit: " + Printable.line(limit),
+        ReportTree.map("workload", subject, "replicas", nodes.size(), "nodes", perNode, "limit", limit));
+  }
+}

@@ -1,0 +1,107 @@
+package io.berth.whatif.internal.questions;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.app.workload.internal.PodHistory;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.scheduler.Explanation;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.NodeTemplate;
+import io.berth.whatif.internal.report.Caveats;
+import io.berth.whatif.internal.report.ControllerReport;
+import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How many nodes of a kind the pending pods need. Nodes join one at a time, each getting its DaemonSet pods first, until no pod is pending
+ * or a new node takes none.
+ */
+public record NodesNeededQuestion(String name) implements CapacityQuestion {
+
+  @Override
+  public Answer answer(Inquiry inquiry) {
+    Simulation simulation = inquiry.start();
+    NodeTemplate template = template(inquiry, simulation);
+    String kind = template.node().getMetadata().getName();
+    InMemoryCluster cluster = simulation.world().cluster();
+    Iterator<String> names = Stream.iterate(1, i -> i + 1).map(i -> "new-node-" + i).filter(node -> cluster.node(node) == null).iterator();
+    int placedBefore = placed(simulation);
+    int placed = placedBefore;
+    int nodes = 0;
+    while (pods(simulation).anyMatch(pod -> !PodStates.isBound(pod))) {
+      simulation.apply(template.copy(names.next()));
+      simulation.settle();
+      if (placed(simulation) <= placed) {
+        break; // the node is not counted, but the reasons of the remaining pods include it
+      }
+      placed = placed(simulation);
+      nodes++;
+    }
+    List<Report.PendingPod> pending = withCurrentMessages(inquiry.reasons(simulation, simulation.pending()), simulation.world());
+    simulation.warnOfGaps(false, inquiry.problems());
+    var shortfalls = new ControllerReport(null, List.of(), simulation.controlPlane().shortfalls());
+    Map<String, Object> fields =
+        ReportTree.map("like", kind, "nodes", nodes, "placed", placed - placedBefore, "pending", ReportTree.pending(pending));
+    fields.putAll(shortfalls.tree());
+    String headline = headline(kind, nodes, placed - placedBefore, pending.size());
+    return new Answer(headline, shortfalls.text() + TableReport.pending(pending), fields);
+  }
+
+  /** The scheduler does not retry a pod for a node that cannot help it, so the pod's message may be older than the new nodes. */
+  private static List<Report.PendingPod> withCurrentMessages(List<Report.PendingPod> pods, World world) {
+    String current = "0/" + world.cluster().list(ResourceKind.NODES).size() + " nodes";
+    Map<List<Report.Rejection>, Optional<String>> messages = new HashMap<>();
+    return pods.stream().map(pod -> {
+      if (pod.rejections().isEmpty() || pod.message().startsWith(current)) {
+        return pod;
+      }
+      String key = pod.namespace() + "/" + pod.pod();
+      Optional<String> message = messages.computeIfAbsent(pod.rejections(), unused -> world.explain(key).map(Explanation::message));
+      return new Report.PendingPod(pod.namespace(), pod.pod(), Caveats.withoutNotFound(message.orElse(pod.message())), pod.rejections());
+    }).toList();
+  }
+
+  private NodeTemplate template(Inquiry inquiry, Simulation simulation) {
+    List<HasMetadata> file = inquiry.read(name, simulation.world().kinds()).stream().map(Manifest::object).toList();
+    InMemoryCluster cluster = simulation.world().cluster();
+    Stream<Node> nodes = file.isEmpty()
+        ? Stream.ofNullable(cluster.node(DrainQuestion.nodeName(name)))
+        : file.stream().filter(Node.class::isInstance).map(Node.class::cast);
+    Stream<HasMetadata> existing =
+        Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, ResourceKind.PODS)
+            .flatMap(kind -> cluster.list(kind).stream());
+    return NodeTemplate.of(inquiry.single(nodes.toList(), "--nodes-needed " + name, "node"), file.isEmpty() ? existing.toList() : file);
+  }
+
+  private static int placed(Simulation simulation) {
+    return (int) pods(simulation).filter(PodStates::isBound).count();
+  }
+
+  private static Stream<Pod> pods(Simulation simulation) {
+    return simulation.controlPlane().history().toPlace().stream()
+        .filter(replica -> !replica.isGone())
+        .map(PodHistory.Replica::pod)
+        .filter(pod -> !NodeTemplate.isNodeAgent(pod));
+  }
+
+  private static String headline(String kind, int nodes, int placed, int pending) {
+    if (nodes == 0) {
+      return pending == 0 ? "No node is needed: no pod is pending." : "Nodes like " + kind + " would take no pending pod.";
+    }
+    return TableReport.count(nodes, "more node") + " like " + kind + (nodes == 1 ? " is" : " are") + " needed for "
+        + TableReport.count(placed, "pending pod") + (pending == 0 ? "." : "; further nodes would not help the other " + pending + ".");
+  }
+}

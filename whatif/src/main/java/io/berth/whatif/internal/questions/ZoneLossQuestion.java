@@ -1,0 +1,86 @@
+package io.berth.whatif.internal.questions;
+
+import io.berth.app.manifest.Printable;
+import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.engine.VolumeTies;
+import io.berth.whatif.internal.report.Caveats;
+import io.berth.whatif.internal.report.ControllerReport;
+import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
+import io.fabric8.kubernetes.api.model.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Simulates the loss of all nodes of some zones, or of all nodes with a label. */
+public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
+
+  private static final String ZONE = "topology.kubernetes.io/zone";
+
+  /** The time given to quotas to stop charging the lost pods, and to controllers to retry. No event announces either. */
+  private static final Duration QUOTA_RELEASE = Duration.ofHours(1);
+
+  public ZoneLossQuestion {
+    zones = zones.stream().map(String::strip).distinct().toList();
+  }
+
+  @Override
+  public Answer answer(Inquiry inquiry) {
+    Simulation simulation = inquiry.start();
+    inquiry.warnOfUnfinishedChanges(simulation);
+    ControlPlane plane = simulation.controlPlane();
+    Set<String> lost = new TreeSet<>();
+    zones.forEach(zone -> lost.addAll(nodes(zone, inquiry, plane.cluster().list(ResourceKind.NODES))));
+    VolumeTies.warnIfIgnored(lost, simulation.world(), inquiry.problems());
+    Map<String, List<String>> lostVolumes = VolumeTies.lostWith(lost, plane.cluster());
+    var displaced = new Displacement(simulation, lost);
+    lost.forEach(plane.nodes()::lose);
+    simulation.settle();
+    if (!plane.shortfalls().isEmpty()) {
+      simulation.world().goTo(simulation.world().time().now().plus(QUOTA_RELEASE));
+      simulation.settle();
+    }
+    List<Report.PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
+    List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
+    Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), inquiry.problems());
+    simulation.warnOfGaps(false, inquiry.problems());
+
+    var changes = new ControllerReport(simulation.differences(), List.of(), plane.shortfalls());
+    Map<String, Object> fields = ReportTree.map(
+        "nodes", List.copyOf(lost), "moved", displaced.moved(), "pending", ReportTree.pending(pending), "notReplaced", notReplaced);
+    fields.putAll(changes.tree());
+    String data = "";
+    if (!lostVolumes.isEmpty()) {
+      fields.put("lostVolumes", lostVolumes);
+      data = lostVolumes.entrySet().stream().map(pod -> Printable.line(pod.getKey() + ": " + String.join(", ", pod.getValue())))
+          .collect(Collectors.joining("\n", "Pods whose volumes are lost\n", "\n\n"));
+    }
+    String headline = "Without " + String.join(", ", zones) + " (" + TableReport.count(lost.size(), "node") + "): "
+        + TableReport.count(displaced.moved(), "pod") + " moved, " + pending.size() + " pending, " + notReplaced.size() + " not replaced.";
+    String gone = notReplaced.isEmpty() ? "" : "Not replaced\n" + TableReport.names(notReplaced) + "\n\n";
+    return new Answer(headline, changes.text() + data + gone + TableReport.pending(pending), fields);
+  }
+
+  private static Set<String> nodes(String zone, Inquiry inquiry, List<Node> all) {
+    int equals = zone.indexOf('=');
+    String label = equals < 0 ? ZONE : zone.substring(0, equals);
+    Map<String, Set<String>> byValue = new TreeMap<>();
+    all.stream().map(Node::getMetadata).filter(node -> node.getLabels().containsKey(label))
+        .forEach(node -> byValue.computeIfAbsent(node.getLabels().get(label), unused -> new TreeSet<>()).add(node.getName()));
+    Set<String> nodes = byValue.get(zone.substring(equals + 1));
+    if (nodes == null) {
+      String values = TableReport.names(List.copyOf(byValue.keySet()));
+      String advice = byValue.isEmpty() ? "select the nodes by another label, as LABEL=VALUE" : "the values are " + values;
+      throw inquiry.invalid("--lose-zone " + zone, "no node has this value of " + label, advice);
+    }
+    return nodes;
+  }
+}

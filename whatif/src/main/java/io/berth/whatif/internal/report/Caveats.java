@@ -1,0 +1,85 @@
+package io.berth.whatif.internal.report;
+
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.Owner;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.plugins.volumes.VolumePlugins;
+import io.berth.simulator.RecordedEvent;
+import io.berth.whatif.internal.input.NodeTemplate;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Tells where a real scheduler would do more than is simulated, so that nobody takes the result for the whole truth. */
+public final class Caveats {
+
+  private Caveats() {}
+
+  /**
+   * Removes the "not found" behind a rejection for volumes. As upstream, DynamicResources appends it whenever an earlier plugin rejects a
+   * pod in PreFilter, but here it reads as if the volume were missing.
+   */
+  public static String withoutNotFound(String message) {
+    return message.contains("volume") || message.contains("Volume") ? message.replace(". not found", ".") : message;
+  }
+
+  /** Pods that stay pending only because volumes are not simulated can be placed without them. */
+  public static void tellVolumes(List<Report.PendingPod> pending, Problems problems) {
+    long held =
+        pending.stream()
+            .filter(pod -> pod.rejections().stream().anyMatch(rejection -> VolumePlugins.GUARD.equals(rejection.plugin())))
+            .count();
+    if (held > 0) {
+      String what = held + (held == 1 ? " pod stays" : " pods stay") + " pending because the input has no claims, volumes or storage classes";
+      problems.warning("volumes", new Problem(null, "", "", what, "--ignore-volumes places pods as if they had none"));
+    }
+  }
+
+  /** Claims that are held by pods nobody knows here are given back when the run begins, though those pods may well run. */
+  public static void tellAbsentConsumers(Devices devices, Set<String> known, Problems problems) {
+    for (Devices.Claim claim : devices.claims()) {
+      for (String pod : claim.pods()) {
+        if (!known.contains(claim.namespace() + "/" + pod)) {
+          String subject = "ResourceClaim " + claim.namespace() + "/" + claim.name();
+          String what = "is held by pod " + pod + ", which is not in the input";
+          problems.warning("absent consumers", new Problem(null, subject, "status.reservedFor", what, "it is given back when the run begins; add the pod"));
+        }
+      }
+    }
+  }
+
+  /** Warns of ignored device pools and of claims that a quota refuses; the pods' own reasons show neither. */
+  public static void tellIgnoredDevices(List<RecordedEvent> events, Problems problems) {
+    for (RecordedEvent event : events) {
+      if (event.reason().equals("ResourcePoolIgnored") || event.reason().equals("ResourceSliceIgnored")) {
+        problems.warning(event.note(), new Problem(null, "ResourceSlice " + event.regarding(), "", event.note(), "none of its devices is given away"));
+      } else if (event.reason().equals("FailedResourceClaimCreation") && event.note().contains("exceeded quota")) {
+        problems.warning("claim quota", new Problem(null, "Pod " + event.regarding(), "", event.note(), "the pod waits for its claim"));
+      }
+    }
+  }
+
+  /** Warns of pods that run once and were not replaced, with one line for each owner. A pod may be given several times. */
+  public static void warnOfRunOncePods(List<Pod> pods, Problems problems) {
+    Map<String, Set<String>> byOwner = new TreeMap<>();
+    pods.forEach(pod -> byOwner.computeIfAbsent(Owner.of(pod).orElseThrow().toString(), owner -> new TreeSet<>()).add(Workloads.key(pod)));
+    byOwner.forEach((owner, names) -> {
+      String what = "no replacement is assumed for " + TableReport.names(List.copyOf(names));
+      String why = "its pods run once (restartPolicy Never or OnFailure), and its controller is not simulated";
+      problems.warning("run-once pods of " + owner, new Problem(null, owner, "", what, why));
+    });
+  }
+
+  /** Warns of the pods without a controller that drains have evicted. */
+  public static void warnOfLostPods(List<Pod> pods, Problems problems) {
+    List<String> names = pods.stream().filter(pod -> !NodeTemplate.isNodeAgent(pod)).map(Workloads::key).distinct().toList();
+    if (!names.isEmpty()) {
+      String what = "a drain evicted " + TableReport.names(names) + ", which no controller replaces";
+      problems.warning("lost pods", new Problem(null, "", "", what, "kubectl drain needs --force for that"));
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package io.berth.whatif.internal.report;
+
+import io.berth.app.workload.internal.Applier;
+import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.PodHistory.Replica;
+import io.berth.app.workload.internal.PodStates;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The differences between two states of a simulation.
+ *
+ * @param objects the effect of each applied manifest, by its subject
+ */
+public record Differences(Map<String, Applier.Result> objects, List<Entry> entries) {
+
+  private static final int MOST_ROWS_OF_A_KIND = 25;
+
+  /** The kinds of difference, most serious first. */
+  enum Change {
+    NO_LONGER_FITS("no longer fits", "noLongerFits"),
+    DOES_NOT_FIT("does not fit", "doesNotFit"),
+    ADDED("added", "added"),
+    REMOVED("removed", "removed"),
+    MOVED("moved", "moved"),
+    REPLACED("replaced", "replaced"),
+    NOW_FITS("now fits", "nowFits");
+
+    private final String text;
+    private final String key;
+
+    Change(String text, String key) {
+      this.text = text;
+      this.key = key;
+    }
+  }
+
+  /**
+   * The difference for one pod. Fields that do not apply are empty.
+   *
+   * @param replacement the name of the pod that took its place
+   * @param from its node before
+   * @param to its node, or its replacement's, now
+   */
+  record Entry(Change change, String namespace, String pod, String replacement, String from, String to) {}
+
+  /** Returns the pods that are running or pending. */
+  public static Map<Replica, Pod> snapshot(ControlPlane plane) {
+    return plane.history().all().stream().filter(Differences::isPresent).collect(Collectors.toMap(replica -> replica, Replica::pod));
+  }
+
+  public static Differences since(Map<Replica, Pod> baseline, Map<String, Applier.Result> applied, ControlPlane plane) {
+    List<Entry> entries =
+        plane.history().all().stream()
+            .flatMap(replica -> Stream.ofNullable(entry(baseline.get(replica), isPresent(replica) ? replica.pod() : null)))
+            .sorted(Comparator.comparing(Entry::change).thenComparing(Entry::namespace).thenComparing(Entry::pod))
+            .toList();
+    return new Differences(new LinkedHashMap<>(applied), entries);
+  }
+
+  private static boolean isPresent(Replica replica) {
+    return !replica.isGone() && PodStates.isActive(replica.pod());
+  }
+
+  private static @Nullable Entry entry(@Nullable Pod before, @Nullable Pod after) {
+    Pod pod = before == null ? after : before;
+    Change change = change(before, after);
+    if (pod == null || change == null) {
+      return null;
+    }
+    String replacement = after == null || isSame(pod, after) ? "" : after.getMetadata().getName();
+    return new Entry(change, pod.getMetadata().getNamespace(), pod.getMetadata().getName(), replacement, node(before), node(after));
+  }
+
+  private static @Nullable Change change(@Nullable Pod before, @Nullable Pod after) {
+    if (after == null) {
+      return Change.REMOVED;
+    } else if (before == null) {
+      return PodStates.isBound(after) ? Change.ADDED : Change.DOES_NOT_FIT;
+    } else if (node(before).equals(node(after))) {
+      return isSame(before, after) ? null : PodStates.isBound(after) ? Change.REPLACED : Change.DOES_NOT_FIT;
+    } else if (!PodStates.isBound(after)) {
+      return Change.NO_LONGER_FITS;
+    }
+    return PodStates.isBound(before) ? Change.MOVED : Change.NOW_FITS;
+  }
+
+  private static boolean isSame(Pod one, Pod other) {
+    return one.getMetadata().getUid().equals(other.getMetadata().getUid());
+  }
+
+  private static String node(@Nullable Pod pod) {
+    return pod == null ? "" : PodStates.node(pod);
+  }
+
+  /** Returns the section for people; {@link #tree} has what it cuts short. */
+  String text() {
+    var text = new StringBuilder("Changes\n");
+    for (Applier.Result result : Applier.Result.values()) {
+      List<String> subjects = objects.keySet().stream().filter(subject -> objects.get(subject) == result).toList();
+      if (!subjects.isEmpty()) {
+        text.append(word(result)).append(": ").append(TableReport.names(subjects)).append('\n');
+      }
+    }
+    return text.append(entries.isEmpty() ? "No pod changes.\n" : table()).append('\n').toString();
+  }
+
+  private String table() {
+    var table = new TextTable("CHANGE", "NAMESPACE", "POD", "NODE");
+    Map<Change, Integer> counts = new EnumMap<>(Change.class);
+    for (Entry entry : entries) {
+      if (counts.merge(entry.change, 1, Integer::sum) <= MOST_ROWS_OF_A_KIND) {
+        String to = entry.to.isEmpty() && entry.change != Change.REMOVED ? "(pending)" : entry.to;
+        table.row(entry.change.text, entry.namespace, arrow(entry.pod, entry.replacement), arrow(entry.from, to));
+      }
+    }
+    var totals = new StringJoiner(", ");
+    counts.forEach((change, count) -> totals.add(count + " " + (count == 1 ? change.text : plural(change.text))));
+    return table + "Pods: " + totals + (Collections.max(counts.values()) > MOST_ROWS_OF_A_KIND ? "; -o json lists them all\n" : "\n");
+  }
+
+  private static String plural(String verb) {
+    return verb.replace("fits", "fit").replace("does", "do");
+  }
+
+  private static String arrow(String from, String to) {
+    return Stream.of(from, to).filter(name -> !name.isEmpty()).distinct().collect(Collectors.joining(" -> "));
+  }
+
+  private static String word(Applier.Result result) {
+    return result.name().toLowerCase(Locale.ROOT);
+  }
+
+  Map<String, Object> tree() {
+    return ReportTree.map(
+        "objects", objects.entrySet().stream().map(e -> ReportTree.map("object", e.getKey(), "result", word(e.getValue()))).toList(),
+        "pods", entries.stream().map(Differences::tree).toList());
+  }
+
+  private static Map<String, Object> tree(Entry e) {
+    return ReportTree.map(
+        "change", e.change.key, "namespace", e.namespace, "pod", e.pod, "replacement", e.replacement, "from", e.from, "to", e.to);
+  }
+}

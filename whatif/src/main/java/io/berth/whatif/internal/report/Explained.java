@@ -1,0 +1,19 @@
+package io.berth.whatif.internal.report;
+
+import io.berth.scheduler.Explanation;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The answer to {@code --explain} for one pod.
+ *
+ * @param causes the causes of rejections, by node name
+ * @param clusterMessage why the pod is pending on the cluster that was dumped; empty if it is not
+ * @param job the queue, priority, preemptibility, group and role with their origins; empty without queues
+ */
+public record Explained(Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job) {
+
+  List<String> causesOn(Explanation.NodeExplanation node) {
+    return causes.getOrDefault(node.nodeName(), List.of());
+  }
+}

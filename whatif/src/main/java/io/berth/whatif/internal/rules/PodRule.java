@@ -1,0 +1,55 @@
+package io.berth.whatif.internal.rules;
+
+import io.berth.framework.config.ArgsReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** One entry of a rule's {@code pods}: the expressions that find a group of equal pods, or one group for each item of a list. */
+record PodRule(Expression forEach, Expression name, Expression replicas, Expression labels, List<Expression> layers) {
+  /**
+   * The equal pods that an object asks for.
+   *
+   * @param labels the labels by which the operator marks these pods; empty if the rule names none
+   */
+  record Group(String name, long replicas, Map<?, ?> labels, Map<?, ?> template) {}
+
+  static PodRule read(ArgsReader entry) {
+    if (!entry.has("template")) {
+      entry.problems().add(entry.path("template"), "is missing; give the place of the pod template, such as spec.template");
+    }
+    Stream<Expression> overlays = entry.strings("overlays").stream().map(text -> new Expression(entry.path("overlays"), text));
+    return new PodRule(field(entry, "forEach", "[{}]"), field(entry, "name", "''"), field(entry, "replicas", "1"),
+        field(entry, "labels", "{}"), Stream.concat(Stream.of(field(entry, "template", "{}")), overlays).toList());
+  }
+
+  private static Expression field(ArgsReader entry, String name, String otherwise) {
+    return new Expression(entry.path(name), Objects.requireNonNullElse(entry.string(name), otherwise));
+  }
+
+  Stream<Expression> expressions() {
+    return Stream.concat(Stream.of(forEach, name, replicas, labels), layers.stream());
+  }
+
+  /** Evaluates the expressions on an object's tree; throws an {@link IllegalArgumentException} if one fails. */
+  List<Group> groups(Map<?, ?> object) {
+    Map<String, Object> variables = new HashMap<>(Map.of("item", Map.of(), "index", 0L));
+    List.of("metadata", "spec", "status").forEach(part -> variables.put(part, Objects.requireNonNullElse(object.get(part), Map.of())));
+    List<Group> groups = new ArrayList<>();
+    List<?> items = forEach.evaluate(variables, List.class, "a list");
+    for (Object item : items) {
+      variables.put("item", item);
+      variables.put("index", (long) groups.size());
+      Map<?, ?> template = Map.of();
+      for (Expression layer : layers) {
+        template = Overlays.merge(template, layer.evaluate(variables, Map.class, "an object"));
+      }
+      groups.add(new Group(name.evaluate(variables, String.class, "text"), replicas.evaluate(variables, Long.class, "a whole number"),
+          labels.evaluate(variables, Map.class, "an object"), template));
+    }
+    return groups;
+  }
+}
