@@ -59,4 +59,13 @@ public interface PreemptionExtensions extends Plugin {
   default @Nullable VictimRank rankOf(PodInfo pod) {
     return null;
   }
+
+  /**
+   * Called before the first cycle for a pod that an earlier scheduler has nominated, unless it waits for victims of its own preemption.
+   * The pod fits on the node once the terminating pods are gone. A plugin whose search could have made the nomination opens a
+   * {@linkplain io.berth.framework.disruption.RoomRequest#isResumed resumed} request. Otherwise the room is held as for a preemptor.
+   *
+   * @param leaving the pods that are terminating on the node, or have left it and still hold resources
+   */
+  default void resumeRequest(PodInfo nominee, String nodeName, List<PodInfo> leaving) {}
 }

@@ -2,6 +2,7 @@ package io.berth.framework;
 
 import io.berth.framework.model.PodInfo;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Callbacks for plugins whose resources are released later than the preempted pods that used them. All calls come on the scheduler's
@@ -27,6 +28,14 @@ public interface VictimExtensions extends Plugin {
 
   /** Returns what the victim has yet to release, such as {@code claim team/gpu}. Reclaims and plans wait until this is empty. */
   default List<String> unreleased(PodInfo victim) {
+    return List.of();
+  }
+
+  /**
+   * Returns stand-ins for the pods that have left these nodes and whose resources are not released yet, each with its UID and node.
+   * Called once before the first cycle, with the nodes to which an earlier scheduler has nominated pods.
+   */
+  default List<PodInfo> departedPods(Set<String> nodeNames) {
     return List.of();
   }
 

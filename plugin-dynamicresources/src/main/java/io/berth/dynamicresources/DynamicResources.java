@@ -366,6 +366,11 @@ public final class DynamicResources
   }
 
   @Override
+  public List<PodInfo> departedPods(Set<String> nodeNames) {
+    return preemption.lifecycle().map(lifecycle -> lifecycle.departedPods(nodeNames)).orElse(List.of());
+  }
+
+  @Override
   public List<String> unreleased(PodInfo victim) {
     return preemption.lifecycle().map(lifecycle -> lifecycle.unreleased(victim)).orElse(List.of());
   }

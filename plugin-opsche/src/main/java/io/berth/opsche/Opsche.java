@@ -21,6 +21,7 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -164,7 +165,8 @@ public final class Opsche
   /** A plan that a restart interrupted leaves nominations in pods' statuses. Without DefaultPreemption nothing else would clear them. */
   private void withdrawStaleNomination(PodInfo pod) {
     String name = handle.nominator().nominatedNode(pod.uid());
-    if (name == null || handle.room().reservationOf(pod) != null) {
+    Reservation held = handle.room().reservationOf(pod);
+    if (name == null || (held != null && (held.expires() || !held.request().isResumed()))) {
       return;
     }
     NodeInfo node = handle.snapshot().node(name);

@@ -10,6 +10,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cycle.CycleContext;
@@ -70,6 +71,8 @@ final class Engine {
   private final NodeHandler nodeHandler;
   private final PodHandler podHandler;
   private boolean cyclePosted;
+  private boolean standby = true;
+  private boolean tookOver;
 
   Engine(SchedulerBuilder builder) {
     parts = EngineParts.of(builder);
@@ -139,9 +142,16 @@ final class Engine {
   }
 
   private void firstListsComplete() {
+    if (standby) {
+      return;
+    }
     parts.lifecycle().startPlugins(parts.health());
     queue.recheckGates(); // PreEnqueue saw the first pods while listers and usage were incomplete
     parts.holds().startReporting();
+    if (!tookOver && isRunning()) {
+      tookOver = true;
+      new Takeover(parts.room(), (profile, nodes) -> profiles.get(profile).nominations().departedPods(nodes)).resume(parts.pods().all());
+    }
   }
 
   private void retryAll() {
@@ -226,7 +236,18 @@ final class Engine {
   }
 
   void start() {
-    parts.lifecycle().start(this::openWatches);
+    parts.lifecycle().start(this::openWatches, this::leaveStandby);
+  }
+
+  void startStandby() {
+    parts.lifecycle().start(this::openWatches, null);
+  }
+
+  private void leaveStandby() {
+    standby = false;
+    if (watches.isSettled()) {
+      firstListsComplete();
+    }
   }
 
   private void openWatches() {
@@ -259,7 +280,7 @@ final class Engine {
   }
 
   private boolean isRunning() {
-    return watches.isSettled() && !parts.lifecycle().isClosed() && parts.health().isHealthy();
+    return !standby && watches.isSettled() && !parts.lifecycle().isClosed() && parts.health().isHealthy();
   }
 
   private boolean mayBegin() {

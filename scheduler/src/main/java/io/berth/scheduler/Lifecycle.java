@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,7 @@ final class Lifecycle implements Executor {
   private final Queue<Runnable> held = new ArrayDeque<>(); // guarded by this
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private boolean started; // guarded by this
+  private boolean activated; // guarded by this
   private boolean released; // guarded by this
   private volatile boolean closed;
   private boolean pluginsStarted; // confined to the scheduler's thread
@@ -55,24 +57,33 @@ final class Lifecycle implements Executor {
     }
   }
 
-  /** Releases the held tasks, and then runs the given one unless the scheduler is closed by then. */
-  synchronized void start(Runnable openWatches) {
+  /**
+   * Releases the held tasks, and then runs each of the given ones once, unless the scheduler is closed by then.
+   *
+   * @param activate {@code null} for a standby
+   */
+  synchronized void start(Runnable openWatches, @Nullable Runnable activate) {
     if (closed) {
       throw new IllegalStateException("the scheduler is closed and cannot start again; build a new one");
     }
-    if (started) {
-      return;
-    }
+    boolean opens = !started;
+    Runnable activation = activated ? null : activate;
     started = true;
+    activated |= activate != null;
     while (!held.isEmpty()) {
       thread.execute(held.remove());
     }
     released = true;
-    thread.execute(() -> {
-      if (!closed) {
-        openWatches.run();
-      }
-    });
+    if (opens || activation != null) {
+      thread.execute(() -> {
+        if (activation != null && !closed) {
+          activation.run();
+        }
+        if (opens && !closed) {
+          openWatches.run();
+        }
+      });
+    }
   }
 
   /** Starts the plugins, once. Called on the scheduler's thread. */

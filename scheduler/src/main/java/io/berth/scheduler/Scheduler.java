@@ -44,6 +44,16 @@ public final class Scheduler implements AutoCloseable {
     engine.start();
   }
 
+  /**
+   * Opens the watches and keeps the caches up to date, but starts no plugin, runs no cycle and writes nothing until {@link #start()}.
+   * For a replica that waits to be elected. Has no effect after a start. Any thread.
+   *
+   * @throws IllegalStateException if the scheduler is closed
+   */
+  public void startStandby() {
+    engine.startStandby();
+  }
+
   /** Returns whether all watches have delivered their first lists, except those of optional kinds that are unavailable. */
   public boolean isSynced() {
     return engine.watches().allSynced();

@@ -81,7 +81,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
 
   @Override
   public void schedulerStarted(World here, Scheduler scheduler) {
-    excuseAll(Excuse.RESTART);
+    promises.stream().filter(promise -> !isResumable(here, promise)).forEach(promise -> promise.excuse(Excuse.RESTART));
+    evictedSinceChange.clear();
     promises.forEach(promise -> promise.end(here.time().now()));
     victims.clear();
     scheduler.room().addListener(new RoomListener() {
@@ -105,6 +106,29 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         braked(here, workload);
       }
     });
+  }
+
+  /** A new scheduler must continue a request whose nominations and evictions have all reached the cluster. It abandons a plan. */
+  private static boolean isResumable(World here, Promise promise) {
+    InMemoryCluster cluster = here.cluster();
+    return promise.isHeld() && !promise.room.cause().isPlan() && promise.choseAllVictims()
+        && promise.room.victims().stream().map(victim -> cluster.get(victim.pod())).allMatch(it -> it == null || it.isMarkedForDeletion())
+        && promise.waiting().stream().allMatch(winner -> promise.room.cause() == EvictionCause.RESIZE
+            || Optional.ofNullable(cluster.get(winner.pod())).map(Pod::getStatus)
+                .filter(status -> winner.nodeName().equals(status.getNominatedNodeName())).isPresent());
+  }
+
+  /** Passes the winner of an earlier scheduler's request on to the request that resumes it. */
+  private void inherit(Promise resumed) {
+    PodInfo nominee = resumed.room.winners().get(0);
+    Promise earlier = promises.stream().filter(promise -> promise.excuse() == null && promise.waiting().stream()
+        .anyMatch(winner -> winner.uid().equals(nominee.uid()) && winner.nodeName().equals(nominee.nodeName()))).findFirst().orElse(null);
+    if (earlier == null) {
+      resumed.excuse(Excuse.RESTART);
+    } else {
+      count("requests resumed after a restart");
+      resumed.inherit(earlier, requireNonNull(earlier.winner(nominee, nominee.nodeName())));
+    }
   }
 
   /** Returns the requests whose room is held now. */
@@ -142,6 +166,9 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   private void open(World here, Promise promise) {
     Room room = promise.room;
     here.story().tell(room.toString());
+    if (room.request().isResumed()) {
+      inherit(promise);
+    }
     List<PodInfo> evicted = room.victims().stream().filter(victim -> !victim.terminating()).toList();
     evicted.forEach(victim -> checkVictim(here, room, victim));
     for (Promise earlier : promises) {
@@ -193,8 +220,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
           && earlier.room.victims().stream().anyMatch(this::leavesUnseen)) {
         earlier.excuse(Excuse.UPSTREAM);
       }
-      if (later.room.isFor(winner.uid()) && evictsMore && earlier.excuse() == null && !earlier.room.victims().isEmpty()
-          && earlier.room.victims().stream().noneMatch(PodInfo::terminating)) {
+      if (later.room.isFor(winner.uid()) && evictsMore && earlier.excuse() == null && earlier.choseAllVictims()) {
         requireNonNull(world).violated("winner", earlier + " is followed by a " + later + ", without a fault or change");
       }
       for (PodInfo other : later.room.winners()) {
@@ -275,7 +301,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         || (action instanceof Action.OfTheme own && own.mayDelayEvents())) {
       faultyUntil = Instant.MAX;
       excuseAll(Excuse.FAULT);
-    } else if (isChange(action)) {
+    } else if (isChange(action) && !(action instanceof Action.Crash)) {
       excuseAll(Excuse.CHANGE);
       faultyUntil = faultyUntil.isAfter(now) ? faultyUntil : now.plusNanos(1); // the scheduler may decide before it sees the change
     }
@@ -317,6 +343,11 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     if (promise.isHeld()) {
       return false;
     }
+    if (promise.room.cause() == EvictionCause.RESIZE && promise.excuse() == null
+        && promise.room.victims().stream().flatMap(victim -> Stream.ofNullable(here.cluster().get(victim.pod())))
+            .anyMatch(Pod::isMarkedForDeletion)) {
+      promise.endAgain(here.time().now()); // a resize needs no hold, so a new scheduler only waits for its victims
+    }
     if (promise.room.cause() == EvictionCause.RESIZE) {
       promise.waiting().stream().filter(winner -> !isDeferred(here, winner)).forEach(promise::fulfil);
     }
@@ -326,7 +357,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
       count("requests excused by " + promise.excuse());
     } else if (!promise.endedBefore(here.time().now().minus(QUIET))) {
       return false;
-    } else if (!promise.room.victims().isEmpty()) {
+    } else if (promise.hasVictims()) {
       here.violated("winner", promise + ", but " + promise.waiting() + " did not get the room, without a fault or change");
     }
     return true;

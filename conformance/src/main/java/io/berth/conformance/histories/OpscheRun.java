@@ -106,7 +106,7 @@ final class OpscheRun implements ThemeRun, WorldObserver {
     if (!room.cause().isPlan()) {
       room.winners().forEach(winner -> preemptors.add(winner.uid()));
     }
-    if (room.cause() == EvictionCause.PREEMPTION) {
+    if (room.cause() == EvictionCause.PREEMPTION && !room.request().isResumed()) {
       room.winners().forEach(winner -> requireNonNull(checks).preempts(winner, winner.nodeName()));
     }
   }

@@ -17,7 +17,7 @@ final class Promise {
   /** A reason why a winner may stay without its room. */
   enum Excuse {
     FAULT("a fault"),
-    RESTART("a restart"),
+    RESTART("a restart in a plan, or before the evictions were complete"),
     CHANGE("a later change"),
     OUTRANKED("a pod that the hold does not exclude"),
     UPSTREAM("upstream's behaviour");
@@ -39,6 +39,7 @@ final class Promise {
   private final List<PodInfo> waiting;
   private final Set<Excuse> excuses = new LinkedHashSet<>();
   private @Nullable Instant endedAt;
+  private boolean inherited;
 
   Promise(Reservation reservation) {
     this.reservation = reservation;
@@ -64,6 +65,23 @@ final class Promise {
     waiting.remove(winner);
   }
 
+  /** Takes over a winner, and the excuses so far, from the request that an earlier scheduler made for it. */
+  void inherit(Promise earlier, PodInfo winner) {
+    earlier.fulfil(winner);
+    excuses.addAll(earlier.excuses);
+    inherited = true;
+  }
+
+  /** Returns whether pods were evicted for this request, or for the request that it resumes. */
+  boolean hasVictims() {
+    return inherited || !room.victims().isEmpty();
+  }
+
+  /** Returns whether the search chose all victims itself, so that its winners need no others. */
+  boolean choseAllVictims() {
+    return inherited || (hasVictims() && room.victims().stream().noneMatch(PodInfo::terminating));
+  }
+
   boolean isFulfilled() {
     return waiting.isEmpty();
   }
@@ -85,6 +103,11 @@ final class Promise {
   /** Notes that the scheduler no longer holds the room. */
   void end(Instant now) {
     endedAt = requireNonNullElse(endedAt, now);
+  }
+
+  /** Restarts the time within which the winners must get their room. */
+  void endAgain(Instant now) {
+    endedAt = now;
   }
 
   boolean isHeld() {

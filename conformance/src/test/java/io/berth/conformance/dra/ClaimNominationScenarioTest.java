@@ -213,19 +213,18 @@ class ClaimNominationScenarioTest {
         .run();
   }
 
-  /** After a restart there is only what the cluster remembers: the pod's node. */
   @Test
-  void forANominationWithoutARecordNothingIsHeldAndThePodMayPreemptAsUpstreamHasIt() {
+  void aNewSchedulerHoldsTheFreeDeviceAgain() {
     d1IsHeldAndQWaits()
         .when("the scheduler crashes", Stage::crashScheduler)
         .when("and starts again", Stage::startScheduler)
         .then(
             stage -> {
               assertThat(stage.pod("p")).isNominatedTo("n1");
-              assertThat(stage.pod("q")).isOn("n1");
+              assertThat(stage.pod("q")).isPending();
             })
         .after(SLOW.plus(SETTLED))
-        .then(stage -> assertThat(stage.pod("p")).isOn("n1").evictsExactly("v", "f", "q"))
+        .then(stage -> assertThat(stage.pod("p")).isOn("n1").evictsExactly("v", "f"))
         .run();
   }
 

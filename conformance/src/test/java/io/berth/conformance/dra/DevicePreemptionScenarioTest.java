@@ -21,6 +21,8 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Preemption for devices from the decision (t0) over the end of the victims (t1), the end of their reservation (t2) and of their allocation
@@ -176,19 +178,25 @@ class DevicePreemptionScenarioTest {
         .run();
   }
 
-  @Test
-  void aRestartForgetsWhatIsHeldAndTheClusterSettlesAllTheSame() {
-    withNodes(node("n").cpu("4"))
-        .with(slice("n", "d1")).with(claims("a", "b"))
-        .arrives(user("low", 0, "a"))
-        .arrives(user("high", 100, "b"))
-        .after(Duration.ofSeconds(5))
-        .when("the scheduler crashes", Stage::crashScheduler)
-        .when("and starts again", Stage::startScheduler)
+  /** The victim is terminating after 5 s, and gone after 60 s, when its claim still has the device. */
+  @ParameterizedTest
+  @ValueSource(ints = {5, 60})
+  void aNewSchedulerHoldsTheDeviceAndEvictsNoSecondVictim(int restartAfterSeconds) {
+    withNodes(node("n1").cpu("4"), node("n2").cpu("4"))
+        .with(slice("n1", "d1"), slice("n2", "d1")).with(claims("a", "b", "c", "d"))
+        .arrives(user("low", 0, "a")).arrives(user("medium", 10, "b")).arrives(meek("thief", 100, "c"))
+        .after(Duration.ofSeconds(1))
+        .arrives(user("high", 100, "d"))
+        .after(Duration.ofSeconds(restartAfterSeconds))
+        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler())
         .after(VICTIMS_ARE_GONE)
         .when("the claim controller starts", controller::start)
         .after(SETTLED)
-        .then(stage -> assertThat(stage.pod("high")).isOn("n"))
+        .then(stage -> {
+          assertThat(stage.world().removed()).containsExactly("low");
+          assertThat(devices(stage, "d")).hasSize(1);
+          assertThat(stage.pod("thief")).isPending();
+        })
         .run();
   }
 

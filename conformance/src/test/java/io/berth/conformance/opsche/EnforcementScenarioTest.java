@@ -322,6 +322,23 @@ class EnforcementScenarioTest {
   }
 
   @Test
+  void aNewSchedulerAbandonsThePlanAndKeepsTheRoomThatItsVictimLeaves() {
+    w.figureOne().create(four()).after(3);
+    assertThat(w.plugin.state()).isEqualTo(EVICTING);
+
+    w.world.crashScheduler();
+    w.events.clear();
+    w.world.startScheduler();
+    w.after(1);
+
+    assertThat(w.handle.room().reservations()).singleElement()
+        .hasToString("resumed preemption for default/four on n2, victim default/three-0 (releasing)");
+    assertThat(w.settle().nodesOf("four")).containsExactly("n2");
+    assertThat(w.states()).doesNotContain(EVICTING);
+    assertThat(w.world.removed()).containsExactly("three-0");
+  }
+
+  @Test
   void aLeftoverNominationIsClearedWithoutDefaultPreemption() {
     w.profile = builder -> builder.disable("DefaultPreemption");
     w.start(node("n1").cpu("1")).create(four()).handle.planning().nominate(w.handle.pod("default/four"), "n1", List.of());

@@ -14,6 +14,7 @@ public final class RoomRequest {
   private final List<PodInfo> awaited;
   private final EvictionLimits limits;
   private final boolean respectsBudgets;
+  private final boolean resumed;
 
   /**
    * Room for one pod on one node.
@@ -44,6 +45,7 @@ public final class RoomRequest {
     awaited = List.copyOf(builder.awaited);
     limits = builder.limits;
     respectsBudgets = builder.respectsBudgets || cause.isPlan();
+    resumed = builder.resumed;
   }
 
   /** Starts a request in the name of a plugin. A plan that evicts any pod without a new node has the cause {@code PLAN_EVICTION}. */
@@ -86,11 +88,17 @@ public final class RoomRequest {
     return respectsBudgets;
   }
 
+  /** Returns whether the request continues one that an earlier scheduler has made. Such a request evicts no pod. */
+  public boolean isResumed() {
+    return resumed;
+  }
+
   /** Returns cause, winners and victims by name, such as {@code reclaim for a/job on n1, victims b/web-1, b/web-2}. */
   @Override
   public String toString() {
     String names = victims.stream().map(victim -> victim.pod().key()).collect(Collectors.joining(", "));
-    return (cause.isPlan() ? "plan" : cause) + " for " + placements.stream().map(Placement::toString).collect(Collectors.joining(", "))
+    return (resumed ? "resumed " : "") + (cause.isPlan() ? "plan" : cause) + " for "
+        + placements.stream().map(Placement::toString).collect(Collectors.joining(", "))
         + (victims.isEmpty() ? ", no victims" : (victims.size() == 1 ? ", victim " : ", victims ") + names);
   }
 
@@ -103,6 +111,7 @@ public final class RoomRequest {
     private final List<PodInfo> awaited = new ArrayList<>();
     private EvictionLimits limits = EvictionLimits.NONE;
     private boolean respectsBudgets;
+    private boolean resumed;
 
     private Builder(String plugin, EvictionCause cause) {
       this.plugin = plugin;
@@ -147,6 +156,12 @@ public final class RoomRequest {
     /** Sets whether victims are removed through the Eviction API. Those of plans always are. */
     public Builder respectBudgets(boolean value) {
       respectsBudgets = value;
+      return this;
+    }
+
+    /** Marks the request as {@linkplain RoomRequest#isResumed resumed}. */
+    public Builder resumed() {
+      resumed = true;
       return this;
     }
 

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A preemptor's room is also held against the priorities of its victims, if those are higher than its own.
  * For every cause, a group whose eviction has begun is evicted whole, and the queue plugins hold the winners' room in their queues.
- * All state is in memory. Call the service on the scheduler's thread; only Berth implements it.
+ * All state is in memory; a scheduler that starts {@linkplain RoomRequest#isResumed resumes} the requests that nominations show.
+ * Call the service on the scheduler's thread; only Berth implements it.
  */
 public interface RoomService {
   /** The outcome of {@link #open}. */

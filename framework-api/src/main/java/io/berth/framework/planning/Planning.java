@@ -21,7 +21,7 @@ public interface Planning {
    */
   boolean isSynced();
 
-  /** Returns whether the scheduler runs cycles: it has started, is healthy and is not closed. Background work should stop otherwise. */
+  /** Returns whether the scheduler runs cycles: it has started, is no standby, is healthy and open. Background work stops otherwise. */
   boolean isRunning();
 
   /** Returns whether the scheduler is closed. A plugin that polls must stop then, because an embedder's timers keep running. */

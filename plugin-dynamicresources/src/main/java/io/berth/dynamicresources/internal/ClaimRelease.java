@@ -163,7 +163,8 @@ public final class ClaimRelease {
     return false;
   }
 
-  private @Nullable PodInfo known(ClaimInfo claim, ResourceClaimConsumerReference consumer) {
+  /** Returns the consumer's pod, or {@code null} if it is gone or has ended. */
+  public @Nullable PodInfo known(ClaimInfo claim, ResourceClaimConsumerReference consumer) {
     PodInfo pod = handle.pod(claim.namespace() + "/" + consumer.getName());
     return pod != null && pod.uid().equals(consumer.getUid()) ? pod : null;
   }

@@ -14,12 +14,15 @@ import io.berth.framework.NominationLoss;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -156,6 +159,28 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   @Override
   public List<String> unreleased(PodInfo victim) {
     return victimClaims.settlingOf(victim.nodeName(), victim.uid()).stream().map(uid -> "claim " + claimName(uid)).toList();
+  }
+
+  @Override
+  public List<PodInfo> departedPods(Set<String> nodeNames) {
+    Map<String, PodBuilder> byUid = new TreeMap<>();
+    for (ClaimInfo claim : devices.claims().list()) {
+      ClaimAllocation booked = devices.claims().booked(claim.uid());
+      for (ResourceClaimConsumerReference consumer : claim.reservedFor()) {
+        if (booked != null && ClaimInfo.isPod(consumer) && devices.release().known(claim, consumer) == null) {
+          nodeNames.stream().filter(node -> booked.isLocal(node, devices.pools())).findFirst().ifPresent(node ->
+              byUid.computeIfAbsent(consumer.getUid(), uid -> standIn(claim, consumer, node)).editSpec()
+                  .addNewResourceClaim().withName(claim.uid()).withResourceClaimName(claim.name()).endResourceClaim().endSpec());
+        }
+      }
+    }
+    return byUid.values().stream().map(pod -> PodInfo.of(pod.build(), handle.effectiveRequests())).toList();
+  }
+
+  private static PodBuilder standIn(ClaimInfo claim, ResourceClaimConsumerReference consumer, String node) {
+    return new PodBuilder()
+        .withNewMetadata().withNamespace(claim.namespace()).withName(consumer.getName()).withUid(consumer.getUid()).endMetadata()
+        .withNewSpec().withNodeName(node).endSpec();
   }
 
   private String claimName(String uid) {

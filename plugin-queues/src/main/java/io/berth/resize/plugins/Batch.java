@@ -11,9 +11,11 @@ import java.util.function.Supplier;
 
 /**
  * Collects the keys of changed objects and processes them together, a fixed time after the first change. A batch with a delay also
- * waits until the scheduler has listed the cluster. No timer runs while nothing changes, and none is renewed after close.
+ * waits until the scheduler has listed the cluster and runs. No timer runs while nothing changes, and none is renewed after close.
  */
 final class Batch {
+  private static final int MAX_KEYS_OF_STANDBY = 10_000;
+
   private final Handle handle;
   private final Duration delay;
   private final Supplier<? extends Collection<String>> allKeys;
@@ -63,7 +65,11 @@ final class Batch {
       return;
     }
     scheduled = false;
-    if (!delay.isZero() && !handle.planning().isSynced()) {
+    if (!delay.isZero() && !(handle.planning().isSynced() && handle.planning().isRunning())) {
+      if (handle.planning().isSynced() && keys.size() > MAX_KEYS_OF_STANDBY) {
+        keys = new LinkedHashSet<>();
+        all = true;
+      }
       schedule();
       return;
     }

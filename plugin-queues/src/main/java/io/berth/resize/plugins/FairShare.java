@@ -213,6 +213,15 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
     return waits && !preemptor.isSystemCritical() ? RECLAIM_FIRST : PreemptionEligibility.ELIGIBLE;
   }
 
+  @Override
+  public void resumeRequest(PodInfo nominee, String nodeName, List<PodInfo> leaving) {
+    QueuePod counted = pending(nominee);
+    if (counted != null && shared.args.reclaim()) {
+      shared.ensureDivided();
+      shared.reclaims.resume(counted, nodeName, leaving, handle);
+    }
+  }
+
   /** A plan is made for all pending pods at once, and does not wait for the next round. */
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {

@@ -83,6 +83,9 @@ final class LimitPreemption {
 
   void podChanged(String key) {
     QueuePod pod = queues.accounting().pod(key);
+    if (pod == null && !handle.planning().isRunning()) { // a standby serves no pod, which would remove it
+      waiting.remove(key);
+    }
     PodJob job = pod == null || !pod.placed() ? null : queues.accounting().job(pod);
     Place after = job == null || !job.membership().preemptible() ? null : new Place(job.membership().queue(), job.priority());
     Place before = after == null ? places.remove(key) : places.put(key, after);

@@ -16,6 +16,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.Hold;
+import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,6 +81,19 @@ final class Reclaims {
     return Status.SUCCESS;
   }
 
+  /** Holds the room that an earlier scheduler has reclaimed for a pod, if the pod is still within the share of its queue. */
+  void resume(QueuePod pod, String node, List<PodInfo> leaving, Handle handle) {
+    Membership member = queues.accounting().membership(pod);
+    QueueShare share = shared.shares.byName().get(member.queue());
+    ShareAmounts demand = ShareAmounts.of(queues.accounting().demand(pod, node));
+    if (share != null && ReclaimCheck.of(share, demand, member.preemptible(), queues.planned()::of).entryRefusal() == null) {
+      var reclaim = new Reclaim(queues.info(pod), member.queue(), node, List.of());
+      RoomRequest.Builder request = RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).resumed().place(reclaim.pod(), node);
+      Stream.concat(leaving.stream(), leavingUnderItsLimit(reclaim).stream()).forEach(request::await);
+      handle.room().open(request.build(), new Reporter(List.of(reclaim), handle));
+    }
+  }
+
   /** Returns the leaving pods, on any nodes, below a queue whose limit holds the winner. */
   private List<PodInfo> leavingUnderItsLimit(Reclaim reclaim) {
     QueuePod winner = queues.counted(reclaim.pod());
@@ -112,7 +126,8 @@ final class Reclaims {
     for (Progress progress : open) {
       QueueShare share = shared.shares.byName().get(progress.reclaim.queue());
       QueuePod counted = queues.counted(progress.reclaim.pod());
-      if (progress.reservation.request().victims().isEmpty() && share != null && counted != null && !counted.placed()
+      RoomRequest request = progress.reservation.request();
+      if (request.victims().isEmpty() && !request.isResumed() && share != null && counted != null && !counted.placed()
           && ReclaimCheck.of(share, ShareAmounts.ZERO, true, queues.planned()::of).entryRefusal() != null) {
         progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");
       }

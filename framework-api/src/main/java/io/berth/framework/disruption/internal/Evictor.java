@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Evictor {
   private static final String DISRUPTION_TARGET = "DisruptionTarget";
   private static final String PREEMPTION_BY_SCHEDULER = "PreemptionByScheduler";
+  private static final String PREEMPTING = "preempting to accommodate a higher priority pod";
 
   private final Handle handle;
   private final String plugin;
@@ -43,7 +44,7 @@ final class Evictor {
   /** Evicts one victim of a request. To be called on the scheduler's own thread; completes on any. */
   CompletionStage<Eviction> evict(RoomRequest request, RoomRequest.Victim victim) {
     PodInfo winner = request.placements().get(0).pod();
-    String cause = victim.cause().isPreemption() ? "preempting to accommodate a higher priority pod" : victim.message();
+    String cause = victim.cause().isPreemption() ? PREEMPTING : victim.message();
     return request.respectsBudgets() && !isUnbound(victim.pod())
         ? evictWithinBudgets(victim, winner)
         : delete(victim.pod(), winner, cause, victim.message());
@@ -132,6 +133,18 @@ final class Evictor {
   static boolean isMarked(PodInfo pod) {
     PodCondition condition = condition(pod.pod());
     return condition != null && "True".equals(condition.getStatus()) && PREEMPTION_BY_SCHEDULER.equals(condition.getReason());
+  }
+
+  /** Returns whether the pod's status shows a preemption, and not a reclaim. */
+  static boolean isPreempted(PodInfo pod) {
+    PodCondition condition = condition(pod.pod());
+    return condition != null && isMarked(pod) && String.valueOf(condition.getMessage()).endsWith(PREEMPTING);
+  }
+
+  /** Returns whether the pod is terminating after a scheduler or the Eviction API has marked it. */
+  static boolean isEvicted(PodInfo pod) {
+    PodCondition condition = pod.terminating() ? condition(pod.pod()) : null;
+    return condition != null && (isMarked(pod) || "EvictionByEvictionAPI".equals(condition.getReason()));
   }
 
   private static @Nullable PodCondition condition(Pod pod) {

@@ -10,6 +10,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
+import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.annotations.State;
 
 /** The transitions of one reservation, as {@link RoomService} draws them. Most states are derived from the pods as the watch shows them. */
 final class OpenReservation implements Reservation {
@@ -227,7 +229,7 @@ final class OpenReservation implements Reservation {
     }
     slot.pinned = false;
     Status status = handle.planning().nominate(pod, slot.placement.node(), leavingFrom(slot));
-    slot.pinned = status.isSuccess();
+    slot.pinned = managed && status.isSuccess();
     slot.wasAssumed = false;
     return status;
   }

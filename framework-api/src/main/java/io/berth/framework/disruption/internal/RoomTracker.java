@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /** The open reservations of one scheduler, indexed by winner and by node. The engine reports changes of pods, and reads the holds. */
 public final class RoomTracker implements RoomService {
   private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
-  private static final RoomListener NO_LISTENER = new RoomListener() {};
+  static final RoomListener NO_LISTENER = new RoomListener() {};
 
   private final Function<String, Handle> profiles;
   private final Predicate<String> placedUids;
@@ -110,7 +110,7 @@ public final class RoomTracker implements RoomService {
     return held;
   }
 
-  private List<PreemptionExtensions> pluginsOf(PodInfo pod) {
+  List<PreemptionExtensions> pluginsOf(PodInfo pod) {
     return profiles.apply(pod.schedulerName()).runner().preemptionExtensions();
   }
 
@@ -143,6 +143,10 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public Opening open(RoomRequest request, RoomListener listener) {
+    return open(request, listener, true);
+  }
+
+  Opening open(RoomRequest request, RoomListener listener, boolean managed) {
     for (RoomRequest.Placement placement : request.placements()) {
       if (isManaged(placement.pod())) {
         return new Opening.Refused(Status.unschedulable("room is already held for pod " + placement.pod().key()), null);
@@ -153,9 +157,9 @@ public final class RoomTracker implements RoomService {
       return refused;
     }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
-    var reservation = new OpenReservation(this, request, listener, handle, true);
+    var reservation = new OpenReservation(this, request, listener, handle, managed);
     Snapshot snapshot = handle.planning().currentSnapshot();
-    if (!request.cause().isPlan()) {
+    if (managed && !request.cause().isPlan()) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(pod -> pod.terminating() || isVictim(pod)).forEach(reservation::alsoAwait);
     }

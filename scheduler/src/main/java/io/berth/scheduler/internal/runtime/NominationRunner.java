@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,6 +97,11 @@ public final class NominationRunner {
     List<String> all = new ArrayList<>();
     runAll(victimPlugins, "Unreleased", victim, plugin -> all.addAll(plugin.unreleased(victim)));
     return all;
+  }
+
+  /** Returns {@link VictimExtensions#departedPods} of all plugins. */
+  public List<PodInfo> departedPods(Set<String> nodeNames) {
+    return victimPlugins.stream().flatMap(plugin -> plugin.departedPods(nodeNames).stream()).toList();
   }
 
   void forgetVictims(PodInfo pod, String nodeName, List<PodInfo> victims) {

@@ -1,0 +1,130 @@
+package io.berth.framework.disruption.internal;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rebuilds, before the first cycle, the holds of an earlier scheduler from the nominations and the terminating pods that it has left.
+ *
+ * <table>
+ *   <caption>The first row that applies to a nominated pod decides</caption>
+ *   <tr><th>state of the cluster</th><th>hold</th></tr>
+ *   <tr><td>a pod that it may preempt terminates on its node, marked as preempted</td><td>a preemption, which its cycles end</td></tr>
+ *   <tr><td>it would not fit without the terminating pods, because evictions were missing</td><td>the same</td></tr>
+ *   <tr><td>a plugin {@linkplain PreemptionExtensions#resumeRequest resumes} its own request</td><td>that request</td></tr>
+ *   <tr><td>the victim of a reclaim or plan terminates on its node</td><td>a preemption that is kept until the room is free</td></tr>
+ *   <tr><td>any other</td><td>a preemption, which its cycles end</td></tr>
+ * </table>
+ *
+ * <p>A plan is not continued: its remaining victims stay, and no room is held for replacements that do not exist yet.
+ */
+public final class Takeover {
+  private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
+  private static final String NAME = "RoomService";
+
+  private final RoomTracker room;
+  private final Handle handle;
+  private final BiFunction<String, Set<String>, List<PodInfo>> departedPods;
+
+  /** A nominated pod, with the pods that terminate on its node and the stand-ins of those that have left resources there. */
+  private record Nominee(PodInfo pod, NodeInfo node, List<PodInfo> terminating, List<PodInfo> departed) {
+    List<PodInfo> leaving() {
+      return Stream.concat(terminating.stream(), departed.stream()).toList();
+    }
+  }
+
+  /**
+   * Creates the step.
+   *
+   * @param departedPods returns {@link io.berth.framework.VictimExtensions#departedPods} for a profile's name and a set of nodes
+   */
+  public Takeover(RoomTracker room, BiFunction<String, Set<String>, List<PodInfo>> departedPods) {
+    this.room = room;
+    this.handle = room.handle();
+    this.departedPods = departedPods;
+  }
+
+  /** Opens a request for each nominated pod among all pods of the cluster, the highest priority first. */
+  public void resume(Collection<PodInfo> pods) {
+    if (handle.nominator().isEmpty()) {
+      return;
+    }
+    try {
+      List<Nominee> nominees = nominees(pods);
+      Set<String> fitting = fitting(nominees, pods);
+      nominees.forEach(nominee -> resume(nominee, fitting.contains(nominee.pod.uid())));
+    } catch (RuntimeException e) {
+      LOG.error("a plugin failed while the holds of nominated pods were rebuilt; the remaining pods keep only their nominations", e);
+    }
+  }
+
+  private void resume(Nominee nominee, boolean fits) {
+    PodInfo pod = nominee.pod;
+    VictimRules rules = room.victimRules(EvictionCause.PREEMPTION, pod);
+    List<PodInfo> victims = nominee.terminating.stream().filter(Evictor::isEvicted).toList();
+    boolean preempts = victims.stream()
+        .anyMatch(victim -> Evictor.isPreempted(victim) && rules.mayEvict(victim, nominee.node) instanceof PreemptionEligibility.Eligible);
+    if (fits && !preempts) {
+      for (PreemptionExtensions plugin : room.pluginsOf(pod)) {
+        plugin.resumeRequest(pod, nominee.node.name(), nominee.leaving());
+        if (room.reservationOf(pod) != null) {
+          return;
+        }
+      }
+    }
+    RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().place(pod, nominee.node.name());
+    victims.forEach(victim -> request.evict(victim, ""));
+    nominee.leaving().forEach(request::await);
+    room.open(request.build(), RoomTracker.NO_LISTENER, fits && !preempts && !victims.isEmpty());
+  }
+
+  private List<Nominee> nominees(Collection<PodInfo> pods) {
+    List<PodInfo> nominated = pods.stream().filter(this::isNominee)
+        .sorted(Comparator.comparingInt(PodInfo::priority).reversed().thenComparing(PodInfo::key)).toList();
+    Set<String> nodes = nominated.stream().map(PodInfo::nominatedNodeName).collect(Collectors.toCollection(TreeSet::new));
+    Map<String, List<PodInfo>> departedByProfile = new HashMap<>();
+    var snapshot = handle.planning().currentSnapshot();
+    return nominated.stream().flatMap(pod -> Stream.ofNullable(snapshot.node(pod.nominatedNodeName())).map(node -> new Nominee(pod, node,
+        node.pods().stream().filter(other -> Evictor.isEvicted(other) || room.isLeaving(other)).toList(),
+        departedByProfile.computeIfAbsent(pod.schedulerName(), profile -> departedPods.apply(profile, nodes)).stream()
+            .filter(other -> other.nodeName().equals(node.name())).toList()))).toList();
+  }
+
+  /** A pod that a plugin holds before the queue has no cycle that could end its request. */
+  private boolean isNominee(PodInfo pod) {
+    if (!pod.nominatedNodeName().equals(handle.nominator().nominatedNode(pod.uid())) || pod.terminating()) {
+      return false;
+    }
+    PodWait wait = handle.podWait(pod.uid());
+    return wait != null && !wait.isHeld();
+  }
+
+  /** Returns the UIDs of the pods that fit once the leaving pods are gone. A trial cannot release the resources of departed pods. */
+  private Set<String> fitting(List<Nominee> nominees, Collection<PodInfo> pods) {
+    return handle.planning().trial(trial -> {
+      Stream.concat(pods.stream().filter(Evictor::isEvicted), nominees.stream().flatMap(nominee -> nominee.terminating.stream()))
+          .filter(pod -> !pod.nodeName().isEmpty()).sorted(Comparator.comparing(PodInfo::key)).forEach(trial::remove);
+      return nominees.stream().filter(nominee -> !nominee.departed.isEmpty() || trial.fits(nominee.pod, nominee.node.name()).isSuccess())
+          .map(nominee -> nominee.pod.uid()).collect(Collectors.toSet());
+    });
+  }
+}
