@@ -1,5 +1,6 @@
 package io.berth.app.manifest;
 
+import io.berth.framework.internal.KindCatalogue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
@@ -145,7 +146,7 @@ public final class Inventory implements ManifestSink {
   private static String key(HasMetadata object, String name) {
     String namespace = object.getMetadata().getNamespace();
     // Custom kinds of different groups may share a name, with each other or with a built-in kind.
-    String kind = Kinds.isBuiltIn(object) ? object.getKind() : object.getKind() + "." + object.getApiVersion();
+    String kind = KindCatalogue.of(object) != null ? object.getKind() : object.getKind() + "." + object.getApiVersion();
     return kind + "/" + (namespace == null ? "" : namespace) + "/" + name;
   }
 }

@@ -1,32 +1,11 @@
 package io.berth.app.manifest;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.framework.internal.KindCatalogue;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.LimitRange;
-import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Namespaced;
-import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.ReplicationController;
-import io.fabric8.kubernetes.api.model.ResourceQuota;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.apps.DaemonSet;
-import io.fabric8.kubernetes.api.model.apps.Deployment;
-import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
-import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
-import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,33 +20,10 @@ final class Kinds {
   /** Groups of the API server's own kinds that have no {@code .k8s.io} in their name. */
   private static final Set<String> BUILT_IN = Set.of("v1", "apps", "batch", "policy", "autoscaling", "extensions");
 
-  private static final Map<String, Class<? extends HasMetadata>> TYPES = new LinkedHashMap<>();
+  private static final Map<String, ResourceKind<?>> TYPES = new LinkedHashMap<>();
 
   static {
-    add("v1", Pod.class, Node.class, Namespace.class, Service.class, ReplicationController.class, LimitRange.class, ResourceQuota.class);
-    add("apps/v1", ReplicaSet.class, Deployment.class, StatefulSet.class, DaemonSet.class);
-    add("batch/v1", Job.class, CronJob.class);
-    add("scheduling.k8s.io/v1", PriorityClass.class);
-    add("node.k8s.io/v1", RuntimeClass.class);
-    VolumeKinds.ALL.forEach(kind -> add(kind.apiVersion(), kind.type()));
-    add("policy/v1", PodDisruptionBudget.class);
-    add(
-        "resource.k8s.io/v1",
-        ResourceClaim.class,
-        ResourceClaimTemplate.class,
-        ResourceSlice.class,
-        DeviceClass.class,
-        DeviceTaintRule.class);
-    // Older versions whose objects have the same fields.
-    add(
-        "resource.k8s.io/v1beta2",
-        ResourceClaim.class,
-        ResourceClaimTemplate.class,
-        ResourceSlice.class,
-        DeviceClass.class,
-        DeviceTaintRule.class);
-    add("resource.k8s.io/v1alpha3", DeviceTaintRule.class);
-    add(V1beta1Devices.API_VERSION, ResourceClaim.class, ResourceClaimTemplate.class, ResourceSlice.class, DeviceClass.class);
+    KindCatalogue.entries().forEach(entry -> entry.versions().forEach(kind -> TYPES.put(kind.apiVersion() + " " + kind.kind(), kind)));
   }
 
   private final Map<String, ResourceKind<?>> ofPlugins = new LinkedHashMap<>();
@@ -81,29 +37,14 @@ final class Kinds {
     return ofPlugins.get(apiVersion + " " + kind);
   }
 
-  /** Returns whether the object is of a kind that every simulation reads. */
-  static boolean isBuiltIn(HasMetadata object) {
-    return TYPES.containsValue(object.getClass());
-  }
-
   static List<ResourceKind<?>> builtIn() {
-    return TYPES.entrySet().stream().<ResourceKind<?>>map(entry -> {
-      ResourceKind<?> kind = ResourceKind.of(entry.getValue());
-      String version = entry.getKey().substring(entry.getKey().indexOf('/') + 1, entry.getKey().indexOf(' '));
-      return new ResourceKind<>(kind.group(), version, kind.plural(), kind.kind(), kind.namespaced(), kind.type());
-    }).toList();
-  }
-
-  @SafeVarargs
-  private static void add(String apiVersion, Class<? extends HasMetadata>... types) {
-    for (Class<? extends HasMetadata> type : types) {
-      TYPES.put(apiVersion + " " + type.getSimpleName(), type);
-    }
+    return List.copyOf(TYPES.values());
   }
 
   /** The type for a kind; {@code null} when it is not built in. */
   static @Nullable Class<? extends HasMetadata> type(String apiVersion, String kind) {
-    return TYPES.get(apiVersion + " " + kind);
+    ResourceKind<?> builtIn = TYPES.get(apiVersion + " " + kind);
+    return builtIn == null ? null : builtIn.type();
   }
 
   static boolean isNamespaced(Class<?> type) {

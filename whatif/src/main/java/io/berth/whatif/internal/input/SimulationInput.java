@@ -8,23 +8,11 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.KindCatalogue;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.LimitRange;
-import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.ResourceQuota;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
-import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
-import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -139,26 +127,14 @@ public record SimulationInput(
 
     void add(Manifest manifest) {
       HasMetadata object = manifest.object();
+      KindCatalogue.Entry builtIn = KindCatalogue.of(object);
       if (object instanceof Pod pod) {
         addPod(manifest, pod);
       } else if (object instanceof Node) {
         nodes.add(manifest);
-      } else if (object instanceof PriorityClass
-          || object instanceof RuntimeClass
-          || object instanceof Namespace
-          || object instanceof LimitRange
-          || object instanceof ResourceQuota) {
+      } else if (builtIn != null && builtIn.uses().contains(KindCatalogue.Use.ADMISSION)) {
         classes.add(manifest);
-      } else if (object instanceof Service
-          || Workloads.isWorkload(object)
-          || object instanceof CronJob
-          || object instanceof PodDisruptionBudget
-          || object instanceof DeviceClass
-          || object instanceof DeviceTaintRule
-          || object instanceof ResourceClaim
-          || object instanceof ResourceClaimTemplate
-          || object instanceof ResourceSlice
-          || watched.stream().anyMatch(kind -> kind.describes(object))) {
+      } else if (builtIn != null || watched.stream().anyMatch(kind -> kind.describes(object))) {
         others.add(manifest);
       }
     }
