@@ -1,9 +1,14 @@
 package io.berth.conformance.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -12,22 +17,55 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Who may see whom. */
 @AnalyzeClasses(packages = "io.berth", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ModuleBoundariesTest {
-  /** The modules whose internal packages a module may use. */
+  /** The folder of the module that has each package. Several modules have packages below {@code io.berth.app}. */
+  private static final Map<String, Set<String>> MODULES = modulesByPackage();
+
+  /** For each module, the other modules that may use its internal packages. */
   private static final Map<String, Set<String>> FRIENDS = Map.of(
-      "io.berth.scheduler", Set.of("io.berth.framework"),
-      "io.berth.plugins", Set.of("io.berth.framework"),
-      "io.berth.dynamicresources", Set.of("io.berth.framework"),
-      "io.berth.opsche", Set.of("io.berth.framework"),
-      "io.berth.simulator", Set.of("io.berth.framework"),
-      "io.berth.cluster", Set.of("io.berth.framework"),
-      "io.berth.whatif", Set.of("io.berth.framework", "io.berth.app"),
-      "io.berth.app", Set.of("io.berth.framework", "io.berth.cluster", "io.berth.whatif"));
+      "framework-api", Set.of(
+          "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
+          "simulator", "cluster-fabric8", "admission-webhook", "manifests", "config", "whatif", "app"),
+      "manifests", Set.of("whatif", "app"),
+      "cluster-fabric8", Set.of("app"),
+      "whatif", Set.of("testkit-scenario", "app"));
+
+  @ArchTest
+  static void noPackageIsSplitBetweenModules(JavaClasses unused) {
+    assertThat(MODULES).allSatisfy((name, modules) -> assertThat(modules).as(name).hasSize(1));
+  }
+
+  @ArchTest
+  static final ArchRule thePackagesOfWhatIfHaveNoCycle = haveNoCycle("io.berth.whatif");
+
+  @ArchTest
+  static final ArchRule thePackagesOfTheClusterHaveNoCycle = haveNoCycle("io.berth.cluster");
+
+  @ArchTest
+  static final ArchRule onlyCommandsSeePicocli =
+      noClasses()
+          .that(not(inModules("app", "examples", "conformance", "benchmarks")))
+          .and()
+          .doNotHaveSimpleName("FeatureGatesOption")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("picocli..");
 
   @ArchTest
   static final ArchRule pluginsDoNotSeeTheEngine =
@@ -87,8 +125,7 @@ final class ModuleBoundariesTest {
   @ArchTest
   static final ArchRule theClientStaysInItsModules =
       noClasses()
-          .that()
-          .resideOutsideOfPackages("io.berth.cluster..", "io.berth.app..", "io.berth.examples..", "io.berth.conformance..", "io.berth.benchmarks..")
+          .that(not(inModules("cluster-fabric8", "app", "examples", "conformance", "benchmarks")))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.fabric8.kubernetes.client.dsl..", "io.fabric8.kubernetes.client.informers..");
@@ -115,9 +152,8 @@ final class ModuleBoundariesTest {
         for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
           JavaClass target = dependency.getTargetClass();
           String name = target.getPackageName();
-          String from = module(origin.getPackageName());
-          boolean listed = FRIENDS.getOrDefault(from, Set.of()).contains(module(name));
-          if (name.startsWith("io.berth.") && name.contains(".internal") && !module(name).equals(from) && !listed) {
+          if (name.startsWith("io.berth.") && name.contains(".internal") && !module(target).equals(module(origin))
+              && !FRIENDS.getOrDefault(module(target), Set.of()).contains(module(origin))) {
             events.add(SimpleConditionEvent.violated(dependency, dependency.getDescription()));
           }
         }
@@ -125,9 +161,40 @@ final class ModuleBoundariesTest {
     };
   }
 
-  /** The module's root package: the first three segments. */
-  private static String module(String packageName) {
-    String[] parts = packageName.split("\\.");
-    return parts.length < 3 ? packageName : String.join(".", parts[0], parts[1], parts[2]);
+  /** Returns a rule for a package and all packages below it. */
+  private static ArchRule haveNoCycle(String root) {
+    return slices().assignedFrom(new SliceAssignment() {
+      @Override
+      public SliceIdentifier getIdentifierOf(JavaClass type) {
+        return type.getPackageName().startsWith(root) ? SliceIdentifier.of(type.getPackageName()) : SliceIdentifier.ignore();
+      }
+
+      @Override
+      public String getDescription() {
+        return root;
+      }
+    }).should().beFreeOfCycles();
+  }
+
+  private static DescribedPredicate<JavaClass> inModules(String... folders) {
+    return DescribedPredicate.describe("in " + List.of(folders), type -> List.of(folders).contains(module(type)));
+  }
+
+  private static String module(JavaClass type) {
+    return String.join(", ", MODULES.getOrDefault(type.getPackageName(), Set.of()));
+  }
+
+  private static Map<String, Set<String>> modulesByPackage() {
+    Map<String, Set<String>> modules = new TreeMap<>();
+    for (File module : new File("..").listFiles(folder -> new File(folder, "src/main/java").isDirectory())) {
+      Path sources = module.toPath().resolve("src/main/java");
+      try (Stream<Path> files = Files.walk(sources)) {
+        files.filter(Files::isRegularFile).map(file -> sources.relativize(file.getParent()).toString().replace(File.separatorChar, '.'))
+            .forEach(name -> modules.computeIfAbsent(name, unused -> new TreeSet<>()).add(module.getName()));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return modules;
   }
 }
