@@ -1,4 +1,4 @@
-# What a day of typing brings: see docs/simulate.md.
+# Common typing mistakes: see docs/reference/simulation.md.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -16,7 +16,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 final class PerformanceDocTest {
   private static final Pattern COMMAND = Pattern.compile("^    benchmarks/(\\w+) ([^#\n]*)", Pattern.MULTILINE);
 
-  private final String guide = Files.readString(Path.of("../docs/performance.md"));
+  private final String guide = Files.readString(Path.of("METHODS.md"));
 
   PerformanceDocTest() throws IOException {}
 

@@ -10,18 +10,21 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each block of Java in these guides stands, to the letter, in a sample or in one of its tests, which are compiled and run. */
+/** Each block of Java in the README and the manual stands, to the letter, in a sample or in one of its tests, which are compiled and run. */
 final class GuidesTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern BLOCK = Pattern.compile("^```java\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
 
-  @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/plugins.md", "docs/testing.md", "docs/record.md"})
-  void whatAGuideShowsIsCompiledAndRun(String guide) throws IOException {
-    List<String> blocks = BLOCK.matcher(Files.readString(ROOT.resolve(guide))).results().map(found -> found.group(1)).toList();
+  @Test
+  void whatTheManualShowsIsCompiledAndRun() throws IOException {
+    StringBuilder manual = new StringBuilder(Files.readString(ROOT.resolve("README.md")));
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
+        manual.append(Files.readString(page));
+      }
+    }
+    List<String> blocks = BLOCK.matcher(manual).results().map(found -> found.group(1)).toList();
     assertThat(blocks).isNotEmpty();
     List<String> samples = samples();
     assertThat(blocks).allSatisfy(block -> assertThat(samples).as(block).anyMatch(sample -> sample.contains(block)));
@@ -33,7 +36,8 @@ final class GuidesTest {
     for (String file : List.of("pom.xml", "reactor.xml", "build.gradle", "spring-boot/pom.xml")) {
       projects.append(Files.readString(ROOT.resolve("conformance/consumer").resolve(file)).replaceAll("<!--.*?-->", ""));
     }
-    var blocks = Pattern.compile("```(?:xml|groovy)\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(ROOT.resolve("docs/install.md")));
+    var blocks = Pattern.compile("```(?:xml|groovy)\n(.*?)```", Pattern.DOTALL)
+        .matcher(Files.readString(ROOT.resolve("docs/guides/embedding.md")));
     assertThat(blocks.results()).isNotEmpty().allSatisfy(block -> assertThat(projects).containsIgnoringWhitespaces(block.group(1)));
   }
 

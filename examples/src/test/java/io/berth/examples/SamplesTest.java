@@ -3,16 +3,11 @@ package io.berth.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 final class SamplesTest {
-  private static final Path ROOT = Path.of("..");
-
   @Test
   void theEmbeddedSchedulerPlacesOnePodAndSaysWhyNotTheOther() {
     assertThat(printedBy(() -> EmbeddedScheduler.main(new String[0])))
@@ -40,19 +35,8 @@ final class SamplesTest {
   }
 
   @Test
-  void theReadmeShowsTheEmbeddedSchedulerAsItIs() throws IOException {
-    String source = Files.readString(ROOT.resolve("examples/src/main/java/io/berth/examples/EmbeddedScheduler.java"));
-    String shown = source.substring(source.indexOf("import"));
-    assertThat(Files.readString(ROOT.resolve("README.md"))).contains("```java\n" + shown + "```\n");
-  }
-
-  @Test
-  void theGuideToTracesShowsTheHeavyTailedLoadAndWhatItPrints() throws IOException {
-    String guide = Files.readString(ROOT.resolve("docs/traces.md"));
-    String source = Files.readString(ROOT.resolve("examples/src/main/java/io/berth/examples/HeavyTailedLoad.java"));
-    assertThat(guide).contains("```java\n" + source.substring(source.indexOf("import")) + "```\n");
-    String[] printed = printedBy(() -> HeavyTailedLoad.main(new String[0]));
-    assertThat(guide).contains("\n    " + String.join("\n    ", printed) + "\n");
+  void theHeavyTailedLoadGivesTheSameFiguresOnEveryMachine() {
+    assertThat(printedBy(() -> HeavyTailedLoad.main(new String[0]))).containsExactly("usage 84.1 %, 435 pods ran after 6.6 s, 1.8 wait");
   }
 
   private static String[] printedBy(Runnable sample) {

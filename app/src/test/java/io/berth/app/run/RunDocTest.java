@@ -28,7 +28,7 @@ final class RunDocTest {
   private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
   private static final Pattern GATE = Pattern.compile("^\\| `\\w+` \\| [^|]+ \\| (on|off) \\|", Pattern.MULTILINE);
 
-  private final String guide = Files.readString(Path.of("../docs/run.md"));
+  private final String guide = Files.readString(Path.of("../docs/guides/run.md"));
   private final String readme = Files.readString(Path.of("../README.md"));
 
   RunDocTest() throws IOException {}
@@ -53,16 +53,17 @@ final class RunDocTest {
   }
 
   @Test
-  void everyFeatureGateIsListedAsItIs() {
-    List<String> rows = GATE.matcher(guide).results().map(MatchResult::group).toList();
+  void everyFeatureGateIsListedAsItIs() throws IOException {
+    String reference = Files.readString(Path.of("../docs/reference/configuration.md"));
+    List<Feature> gates = FeatureGates.known().stream().sorted(Comparator.comparing(Feature::name)).toList();
 
-    assertThat(rows)
-        .containsExactlyElementsOf(FeatureGates.known().stream().sorted(Comparator.comparing(Feature::name)).map(RunDocTest::row).toList());
+    assertThat(GATE.matcher(reference).results().map(MatchResult::group))
+        .containsExactlyElementsOf(gates.stream().filter(gate -> !gate.locked()).map(RunDocTest::row).toList());
+    assertThat(gates).allSatisfy(gate -> assertThat(reference).contains("`" + gate.name() + "`"));
   }
 
   private static String row(Feature feature) {
     String maturity = feature.maturity() == Feature.Maturity.GA ? "GA" : feature.maturity().name().toLowerCase(Locale.ROOT);
-    return "| `%s` | %s%s | %s |"
-        .formatted(feature.name(), maturity, feature.locked() ? ", locked" : "", feature.enabledByDefault() ? "on" : "off");
+    return "| `%s` | %s | %s |".formatted(feature.name(), maturity, feature.enabledByDefault() ? "on" : "off");
   }
 }

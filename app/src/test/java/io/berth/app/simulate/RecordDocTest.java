@@ -19,7 +19,7 @@ class RecordDocTest {
 
   @Test
   void whatTheGuideShowsIsWhatTheCommandsSay() throws IOException {
-    List<SimulateDocTest.Block> blocks = SimulateDocTest.blocks(Files.readString(ROOT.resolve("docs/record.md")));
+    List<SimulateDocTest.Block> blocks = SimulateDocTest.blocks(Files.readString(ROOT.resolve("docs/guides/record.md")));
     assertThat(blocks).hasSizeGreaterThanOrEqualTo(2);
     for (SimulateDocTest.Block block : blocks) {
       String[] args = Arrays.stream(block.command().split(" ")).skip(1).map(this::placed).toArray(String[]::new);

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
@@ -17,18 +18,21 @@ import org.junit.jupiter.api.TestFactory;
 class SimulateDocTest {
 
   private static final Path ROOT = Path.of("..");
+  /** The commands of RunDocTest, RecordDocTest and PlanWithCpSatTest, which need a cluster, a folder and OR-Tools. */
+  private static final Pattern TESTED_ELSEWHERE = Pattern.compile("^\\./berth (run|record) | --replay | --solver cpsat");
 
   record Block(String command, String output) {}
 
   @TestFactory
   List<DynamicTest> whatTheGuideShowsIsWhatTheCommandSays() throws IOException {
-    List<Block> blocks = new ArrayList<>(blocks(Files.readString(ROOT.resolve("docs/simulate.md"))));
-    blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/simulate-reference.md"))));
-    assertThat(blocks).hasSizeGreaterThanOrEqualTo(4);
-    blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/preemption.md"))));
-    blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/opsche.md"))));
-    blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/resize-offline.md"))));
-    blocks.addAll(blocks(Files.readString(ROOT.resolve("docs/queues-and-resize.md"))));
+    List<Block> blocks = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
+        blocks.addAll(blocks(Files.readString(page)));
+      }
+    }
+    blocks.removeIf(block -> TESTED_ELSEWHERE.matcher(block.command).find());
+    assertThat(blocks).hasSizeGreaterThanOrEqualTo(16);
     return blocks.stream().map(block -> DynamicTest.dynamicTest(block.command, () -> run(block))).toList();
   }
 

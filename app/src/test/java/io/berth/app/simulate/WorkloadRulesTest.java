@@ -121,7 +121,7 @@ class WorkloadRulesTest {
   @Test
   void theGuidesRuleServesSimulateAndPlan() throws IOException {
     String rules = "../examples/config/workload-rules.yaml";
-    assertThat(Files.readString(Path.of("../docs/third-party.md"))).contains(Files.readString(Path.of(rules)));
+    assertThat(Files.readString(Path.of("../docs/reference/simulation.md"))).contains(Files.readString(Path.of(rules)));
     String job = object("kubeflow.org/v1", "PyTorchJob",
         "pytorchReplicaSpecs: {Master: {template: TEMPLATE}, Worker: {replicas: 3, template: TEMPLATE}}");
     assertThat(simulate(job, "--workload-rules", rules).out()).contains("x-master-", "4 placed");

@@ -120,7 +120,7 @@ final class WebhookCommandTest {
 
   @Test
   void theCommandLinesOfTheGuideAreValid() throws IOException {
-    String guide = Files.readString(Path.of("../docs/queues-and-resize.md"));
+    String guide = Files.readString(Path.of("../docs/features/resize.md"));
 
     assertThat(Pattern.compile("`\\./berth webhook ([^`]+)`").matcher(guide).results()).isNotEmpty().allMatch(line ->
         WebhookCommand.create(console(), PluginRegistry.builtIn()).parseArgs(line.group(1).split(" ")).unmatched().isEmpty());

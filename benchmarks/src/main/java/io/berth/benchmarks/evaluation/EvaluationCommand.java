@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "benchmarks/run opsche",
     description = "Repeats the evaluation of the OPSche paper in virtual time. Prints each table beside the paper's, and writes it as "
-        + "Markdown, CSV and SVG. See docs/opsche-evaluation.md.",
+        + "Markdown, CSV and SVG. See benchmarks/opsche-evaluation/README.md.",
     sortOptions = false)
 public final class EvaluationCommand implements Callable<Integer> {
   private final PrintStream out;

@@ -71,14 +71,14 @@ class EvaluationCommandTest {
 
   @Test
   void thePublishedPageAndPlotFollowFromThePublishedRuns() throws IOException {
-    Path docs = Path.of("../docs");
-    String published = Files.readString(docs.resolve("opsche-evaluation.md"));
+    Path folder = Path.of("opsche-evaluation");
+    String published = Files.readString(folder.resolve("README.md"));
     Path page = Files.writeString(directory.resolve("page.md"), published.replaceAll("(?s)(<!-- headline -->).*?(<!-- end)", "$1$2"));
-    Files.copy(docs.resolve("opsche-evaluation/runs.csv"), directory.resolve("runs.csv"));
+    Files.copy(folder.resolve("runs.csv"), directory.resolve("runs.csv"));
     run("--headline", "--table", "1,2,3,4", "--resume", "--page", page.toString());
     assertThat(made).isEmpty();
     assertThat(Files.readString(page)).isEqualTo(published).contains(printed().lines().reduce((first, last) -> last).orElseThrow());
-    assertThat(directory.resolve("cells.svg")).hasSameBinaryContentAs(docs.resolve("opsche-evaluation/cells.svg"));
+    assertThat(directory.resolve("cells.svg")).hasSameBinaryContentAs(folder.resolve("cells.svg"));
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Runs the scheduler of docs/plugins.md on the guide's manifests, with the service account and the rights that the guide gives it.
+ * Runs the scheduler of docs/guides on the guide's manifests, with the service account and the rights that the guide gives it.
  * Needs a cluster without nodes, and deletes what it creates.
  */
 final class PluginChecks {

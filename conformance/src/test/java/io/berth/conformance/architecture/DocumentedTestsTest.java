@@ -63,7 +63,7 @@ class DocumentedTestsTest {
     for (Path page : files(ROOT.resolve("docs"), ".md")) {
       if (!page.getParent().endsWith("adr")) {
         assertThat(Files.readAllLines(page))
-            .as("%s: run scripts/move-proofs", page)
+            .as("%s: name tests in conformance/COVERAGE.md", page)
             .noneMatch(line -> line.endsWith(TEST_COLUMN) || CLASS.matcher(line).find());
       }
     }

@@ -1,4 +1,4 @@
-/** A scheduler with three plugins of its own, as built in docs/plugins.md. Its manifests are in examples/custom-scheduler. */
+/** A scheduler with three plugins of its own, as built in docs/guides. Its manifests are in examples/custom-scheduler. */
 @NullMarked
 package io.berth.examples.custom;
 

@@ -13,13 +13,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the simulations of docs/plugins.md. */
+/** Runs the simulations of the two plugin guides. */
 final class TeamSchedulerTest {
   private static final Pattern OUTPUT = Pattern.compile("^```text\n(.*?)\n```$", Pattern.MULTILINE | Pattern.DOTALL);
 
   @TempDir private Path folder;
   @AutoClose private final ApprovalService service = new ApprovalService();
-  private final String guide = Files.readString(Path.of("../docs/plugins.md"));
+  private final String guide =
+      Files.readString(Path.of("../docs/guides/first-plugin.md")) + Files.readString(Path.of("../docs/guides/plugin-recipes.md"));
   private final String config = Files.readString(Path.of("custom-scheduler/scheduler.yaml"));
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

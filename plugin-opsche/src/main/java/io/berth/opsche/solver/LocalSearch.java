@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalSearch implements Solver {
   private static final Duration DEFAULT_EFFORT = Duration.ofMillis(3);
-  /** The knee of the curve in docs/opsche-solvers.md. */
+  /** The knee of the curve in docs/reference/performance.md. */
   private static final Duration PAPER_EFFORT = Duration.ofMillis(20);
 
   private final @Nullable Duration effort;

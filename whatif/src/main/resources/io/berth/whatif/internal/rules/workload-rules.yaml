@@ -1,4 +1,4 @@
-# The pods that operators create for their custom objects. docs/third-party.md describes the format.
+# The pods that operators create for their custom objects. docs/reference/simulation.md describes the format.
 rules:
 - group: ray.io
   versions: [v1, v1alpha1]

@@ -1,0 +1,72 @@
+package io.berth.examples.alone;
+
+import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.dynamicresources.allocator.Allocated;
+import io.berth.dynamicresources.allocator.AllocationOutcome;
+import io.berth.opsche.Opsche;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.scenario.Scenario;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ModulesAloneTest {
+  @Test
+  void effectiveRequestsIncludeSidecarsAndOverhead() {
+    assertThat(Requests.milliCpu(pod("p").cpu("1").sidecarReq("cpu", "200m").overhead("cpu", "50m").obj())).isEqualTo(1250);
+  }
+
+  @Test
+  void aResizeIsAllowedUpToTheLimitOfItsQueue() {
+    List<HasMetadata> cluster = List.of(KaiQueue.of("team", "").withLimit("cpu", 4000), queued("1"));
+
+    assertThat(Resizes.decide(cluster, queued("1"), queued("4")).allowed()).isTrue();
+    assertThat(Resizes.decide(cluster, queued("1"), queued("5")).reason()).isEqualTo("OverLimit");
+  }
+
+  @Test
+  void aNodeWithOneDeviceServesAClaimForOneButNotForTwo() {
+    assertThat(allocate(1)).isInstanceOfSatisfying(Allocated.class, found ->
+        assertThat(found.results().get(0).getDevices().getResults()).map(DeviceRequestAllocationResult::getDevice).containsExactly("gpu-0"));
+    assertThat(allocate(2)).isInstanceOf(AllocationOutcome.NotPossible.class);
+  }
+
+  @Test
+  void theSolverMovesAPodToMakeRoomForALargeOne() {
+    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3"))
+        .running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").zeroTerminationGracePeriod().on("n1"))
+        .using(Opsche.NAME, OneMove.plugin())
+        .arrives(pod("large").cpu("4"))
+        .after(Duration.ofSeconds(2))
+        .then(stage -> assertThat(stage.pod("large")).isOn("n1"))
+        .run();
+  }
+
+  private static Pod queued(String cpu) {
+    return pod("p").label("kai.scheduler/queue", "team").cpu(cpu).on("n1").obj();
+  }
+
+  private static AllocationOutcome allocate(long count) {
+    var slice = new ResourceSliceBuilder().withNewMetadata().withName("n1").endMetadata()
+        .withNewSpec().withDriver("gpu.example.com").withNodeName("n1")
+        .withNewPool().withName("n1").withGeneration(1L).withResourceSliceCount(1L).endPool()
+        .addNewDevice().withName("gpu-0").endDevice().endSpec().build();
+    var gpu = new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build();
+    var claim = new ResourceClaimBuilder().withNewMetadata().withNamespace("default").withName("gpus").endMetadata()
+        .withNewSpec().withNewDevices().addNewRequest().withName("gpus")
+        .withNewExactly().withDeviceClassName("gpu").withAllocationMode("ExactCount").withCount(count).endExactly()
+        .endRequest().endDevices().endSpec().build();
+    return Devices.allocate(claim, node("n1").obj(), List.of(slice), Map.of("gpu", gpu));
+  }
+}
