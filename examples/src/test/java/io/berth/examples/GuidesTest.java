@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each block of Java in the README and the manual stands, to the letter, in a sample or in one of its tests, which are compiled and run. */
+/** Each block of Java in the README and the manual is an excerpt of a sample or of its test, which are compiled and run. */
 final class GuidesTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern BLOCK = Pattern.compile("^```java\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
