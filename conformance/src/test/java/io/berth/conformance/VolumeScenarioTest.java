@@ -163,6 +163,27 @@ class VolumeScenarioTest {
   }
 
   @Test
+  void aSecondVolumeForOneClaimBecomesAvailableAgain() {
+    controller.stop();
+    create(node("n1", "n1"), delayedClass(""), claim("x"), claim("y"));
+    String uid = Objects.requireNonNull(cluster.get(claim("x"))).getMetadata().getUid();
+    Stream.of("a", "b").forEach(name -> cluster.create(volume(name, "3Gi", "n1").edit()
+        .editMetadata().addToAnnotations("pv.kubernetes.io/bound-by-controller", "yes").endMetadata()
+        .editSpec().withNewClaimRef().withNamespace("default").withName("x").withUid(uid).endClaimRef().endSpec().build()));
+    controller.start();
+    create(pod("q", "y"));
+    assertThat(Stream.of("x", "y").map(this::volumeOf)).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void aNodeThatIsSeenAfterItsCsiNodeWakesAPodAtTheAttachLimit() {
+    create(node("n1", "n1"), limit("n1", 0), limit("n2", 1), delayedClass(DRIVER), claim("x"), pod("p", "x"));
+    assertThat(reason("p")).contains("exceed max volume count");
+    create(node("n2", "n2"));
+    assertThat(nodeOf("p")).isEqualTo("n2");
+  }
+
+  @Test
   void aPodWaitsForTheAttachmentOfADeletedPodAndIsWokenByItsEnd() {
     create(node("n1", "n1"), limit("n1", 1), delayedClass(DRIVER), claim("x"), claim("y"));
     create(pod("p", "x"));

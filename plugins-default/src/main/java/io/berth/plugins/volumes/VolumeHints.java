@@ -44,6 +44,7 @@ final class VolumeHints {
       ownClaim(ActionType.ADD, PodVolumes::persistentClaimNames));
 
   static final List<ClusterEventWithHint<?>> LIMITS = List.of(
+      ClusterEventWithHint.on(EventResource.NODE, ActionType.ADD), // unlike upstream: a node may be seen after its CSINode, or have none
       VolumeKinds.CSI_NODES.on(ActionType.ADD),
       VolumeKinds.CSI_NODES.on(ActionType.UPDATE).hint((pod, old, now) -> when(old == null || now == null || limitRaised(old, now))),
       ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE, (pod, old, none) -> when(old != null && slotFreed(old))),

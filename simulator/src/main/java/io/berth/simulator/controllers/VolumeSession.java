@@ -39,6 +39,8 @@ final class VolumeSession {
   private final Provisioner provisioner;
   private final VolumeIndex index = new VolumeIndex();
   private final Set<ObjectKey> unbound = new TreeSet<>();
+  /** The volumes that name each claim. */
+  private final Map<ObjectKey, Set<ObjectKey>> reserved = new HashMap<>();
   /** The volumes that are being given to a claim, with that claim. */
   private final Map<String, ObjectKey> taken = new HashMap<>();
   /** The UIDs of deleted claims whose volumes are not released yet. A claim that the input merely lacks releases nothing. */
@@ -61,6 +63,7 @@ final class VolumeSession {
       unbound.add(key);
     } else {
       unbound.remove(key);
+      reserved.getOrDefault(key, Set.of()).forEach(volumeQueue::add);
     }
     if (after == null && before != null && new VolumeClaimInfo(before).isBound()) {
       deletedClaims.add(before.getMetadata().getUid());
@@ -76,12 +79,22 @@ final class VolumeSession {
     provisioner.learn(now);
     taken.remove(key.name());
     volumeQueue.add(key);
-    ObjectReference claim = after == null || after.getSpec() == null ? null : after.getSpec().getClaimRef();
+    ObjectKey former = claimOf(before);
+    if (former != null) {
+      reserved.computeIfPresent(former, (unused, all) -> all.remove(key) && all.isEmpty() ? null : all);
+    }
+    ObjectKey claim = claimOf(after);
     if (claim != null) {
-      claimQueue.add(new ObjectKey(String.valueOf(claim.getNamespace()), String.valueOf(claim.getName())));
+      reserved.computeIfAbsent(claim, unused -> new TreeSet<>()).add(key);
+      claimQueue.add(claim);
     } else if (now != null) {
       unbound.forEach(claimQueue::add);
     }
+  }
+
+  private static @Nullable ObjectKey claimOf(@Nullable PersistentVolume volume) {
+    ObjectReference claim = volume == null || volume.getSpec() == null ? null : volume.getSpec().getClaimRef();
+    return claim == null ? null : new ObjectKey(String.valueOf(claim.getNamespace()), String.valueOf(claim.getName()));
   }
 
   private Next reconcileVolume(ObjectKey key) {
@@ -90,6 +103,10 @@ final class VolumeSession {
       return Next.DONE;
     }
     VolumeInfo info = new VolumeInfo(volume);
+    if (isSurplus(info)) {
+      return new Next.Answered(cluster.update(VolumeKinds.VOLUMES, volume.edit().editSpec().withClaimRef(null).endSpec()
+          .editMetadata().removeFromAnnotations(VolumeInfo.BOUND_BY_CONTROLLER).endMetadata().build()));
+    }
     boolean released = deletedClaims.contains(info.claimUid()) || (!info.claimUid().isEmpty() && info.phase().equals("Released"));
     if (deletedClaims.contains(info.claimUid()) && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())) {
       return volume.isMarkedForDeletion() ? Next.DONE : new Next.Answered(cluster.delete(ObjectRef.of(VolumeKinds.VOLUMES, volume)));
@@ -97,6 +114,15 @@ final class VolumeSession {
     String phase = released ? "Released" : info.claimUid().isEmpty() ? "Available" : "Bound";
     return phase.equals(info.phase()) || info.phase().equals("Failed") ? Next.DONE : new Next.Answered(
         cluster.updateStatus(VolumeKinds.VOLUMES, volume.edit().editOrNewStatus().withPhase(phase).endStatus().build()));
+  }
+
+  /** Returns whether a scheduler gave the volume to a claim that has another one, as it may after a lost answer or a restart. */
+  private boolean isSurplus(VolumeInfo volume) {
+    ObjectKey key = claimOf(volume.volume());
+    PersistentVolumeClaim object = key == null ? null : claims.get(key);
+    VolumeClaimInfo claim = object == null ? null : new VolumeClaimInfo(object);
+    return claim != null && claim.isBound() && volume.names(claim) && !claim.volumeName().equals(volume.name())
+        && Owned.orEmpty(volume.volume().getMetadata().getAnnotations()).containsKey(VolumeInfo.BOUND_BY_CONTROLLER);
   }
 
   private Next reconcileClaim(ObjectKey key) {
