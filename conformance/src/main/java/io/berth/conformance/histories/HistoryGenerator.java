@@ -30,6 +30,7 @@ final class HistoryGenerator {
   }
 
   private final RandomGenerator random;
+  private final RandomGenerator overlayRandom;
   private final Options options;
   private final long seed;
   private final boolean slow;
@@ -50,10 +51,11 @@ final class HistoryGenerator {
     this.options = options;
     // Twice, since the streams of seeds that follow each other are the same one, shifted.
     this.random = new SplittableRandom(new SplittableRandom(seed).nextLong());
+    this.overlayRandom = new SplittableRandom(seed).split();
     this.slow = random.nextInt(100) < 40;
     this.flushes = random.nextInt(100) < 15;
     this.specs = new RandomSpecs(random, slow, flushes);
-    options.themes().forEach(theme -> themes.add(theme.draft(random)));
+    options.themes().forEach(theme -> themes.add(theme.draft(theme.isOverlay() ? overlayRandom : random)));
     for (int i = 0; i < themes.size(); i++) {
       Theme own = options.themes().get(i);
       themes.get(i).meet(options.themes().stream().filter(theme -> theme != own).toList());
@@ -99,10 +101,21 @@ final class HistoryGenerator {
     }
     int most = podCount + others;
     for (int i = 0; i < most || podNames < podCount; i++) {
+      overlay();
       next(podCount);
     }
     add(random.nextInt(6), gap(), new Action.Rest());
     return new History(seed, slow, flushes, options.themes(), steps);
+  }
+
+  private void overlay() {
+    for (int i = 0; i < themes.size(); i++) {
+      Action action = options.themes().get(i).isOverlay() && overlayRandom.nextInt(100) < themes.get(i).share()
+          ? themes.get(i).next(there()) : null;
+      if (action != null && (options.faults() || !(action instanceof BreakRequest || action instanceof Action.BreakWatch))) {
+        add(overlayRandom.nextInt(8), Duration.ZERO, action);
+      }
+    }
   }
 
   private void next(int podCount) {
@@ -114,9 +127,9 @@ final class HistoryGenerator {
         return;
       }
     }
-    for (ThemeDraft theme : themes) {
-      if (random.nextInt(100) < theme.share()) {
-        add(events, after, theme.next(there()));
+    for (int i = 0; i < themes.size(); i++) {
+      if (!options.themes().get(i).isOverlay() && random.nextInt(100) < themes.get(i).share()) {
+        add(events, after, themes.get(i).next(there()));
         return;
       }
     }

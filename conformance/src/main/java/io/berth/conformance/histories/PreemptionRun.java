@@ -10,6 +10,7 @@ import io.berth.preemption.Candidate;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionRules;
+import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
@@ -39,9 +40,9 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   /** When a pod became one that can be preempted, or that gives back more when it is: placed, or given a claim. */
   private final Map<String, Long> placedAt = new HashMap<>();
   private long newPlaceAt;
-  /** The nodes that lacked devices for a pod in the dry runs of an attempt that is under way; of its last attempt. */
-  private final Map<String, Set<String>> lacking = new HashMap<>();
-  private final Map<String, Set<String>> lacked = new HashMap<>();
+  /** The nodes that lacked devices or volumes for a pod, with the plugin, in the dry runs of an attempt that is under way; of its last attempt. */
+  private final Map<String, Map<String, String>> lacking = new HashMap<>();
+  private final Map<String, Map<String, String>> lacked = new HashMap<>();
   private @Nullable World world;
 
   @Override
@@ -101,8 +102,8 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   @Override
   public void unfit(World here, PodInfo pod) {
     triedAt.put(pod.uid(), here.time().eventsRun());
-    Set<String> nodes = lacking.remove(pod.uid());
-    lacked.put(pod.uid(), nodes == null ? Set.of() : nodes);
+    Map<String, String> nodes = lacking.remove(pod.uid());
+    lacked.put(pod.uid(), nodes == null ? Map.of() : nodes);
   }
 
   @Override
@@ -134,7 +135,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
       rejected.keySet().forEach(node -> isRightlyRejected(here, known, preemptor, node));
     }
     if (choice == null) {
-      lacking.put(preemptor.uid(), withoutDevices(rejected));
+      lacking.put(preemptor.uid(), withoutDevicesOrVolumes(rejected));
       return;
     }
     Candidate before = chosen.put(preemptor.uid(), choice);
@@ -239,26 +240,26 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     return newPlaceAt > triedAt.getOrDefault(pod.getMetadata().getUid(), 0L) && fit.isKeptAway(here, pod);
   }
 
-  private static Set<String> withoutDevices(Map<String, Status> rejected) {
+  private static Map<String, String> withoutDevicesOrVolumes(Map<String, Status> rejected) {
     return rejected.entrySet().stream()
-        .filter(node -> DynamicResources.NAME.equals(node.getValue().plugin()))
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
+        .filter(node -> DynamicResources.NAME.equals(node.getValue().plugin())
+            || VolumePlugins.names().contains(String.valueOf(node.getValue().plugin())))
+        .collect(Collectors.toMap(Map.Entry::getKey, node -> String.valueOf(node.getValue().plugin())));
   }
 
   /**
-   * The nodes that may have devices by now without the pod being tried again. As upstream, only plugins that turned a pod down wake it,
+   * The nodes that may have devices or volumes by now without the pod being tried again. As upstream, only plugins that turned a pod down wake it,
    * and what a dry run without lower pods was turned down for does not count: a pod that every node turned down for something else before
    * devices were looked at does not hear of devices, though they were all that its dry runs lacked.
    */
   private Set<String> hearsNothingOf(World here, Pod pod) {
     Scheduler scheduler = here.scheduler();
-    boolean fellOutEarlier =
-        scheduler != null
-            && scheduler.queue().pod(pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName())
-                .filter(waiting -> !waiting.rejectedBy().contains(DynamicResources.NAME))
-                .isPresent();
-    return fellOutEarlier ? lacked.getOrDefault(pod.getMetadata().getUid(), Set.of()) : Set.of();
+    String key = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
+    return lacked.getOrDefault(pod.getMetadata().getUid(), Map.of()).entrySet().stream()
+        .filter(node -> scheduler != null
+            && scheduler.queue().pod(key).filter(waiting -> !waiting.rejectedBy().contains(node.getValue())).isPresent())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   /** Not those with rules about other pods: such rules may be about the victims. */

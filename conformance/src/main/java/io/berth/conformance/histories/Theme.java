@@ -22,6 +22,14 @@ public interface Theme {
     return false;
   }
 
+  /**
+   * Returns whether the theme draws from a random stream of its own and takes no other step's place, so that it leaves the other
+   * themes' draws unchanged.
+   */
+  default boolean isOverlay() {
+    return false;
+  }
+
   /** What it adds to one run of a history. Runs of several histories may go on at once. */
   ThemeRun run();
 }

@@ -1,6 +1,7 @@
 package io.berth.conformance.histories;
 
 import io.berth.conformance.histories.dra.DraTheme;
+import io.berth.conformance.histories.volumes.VolumesTheme;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ final class Themes {
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
     ALL.put(ProfilesTheme.NAME, ProfilesTheme::new);
     ALL.put(QueuesTheme.NAME, QueuesTheme::new);
+    ALL.put(VolumesTheme.NAME, VolumesTheme::new);
     ALL.put(WorkloadsTheme.NAME, WorkloadsTheme::new);
   }
 

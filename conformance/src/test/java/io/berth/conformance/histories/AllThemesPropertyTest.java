@@ -14,7 +14,7 @@ final class AllThemesPropertyTest {
   void everyRuleHoldsWhileTheMechanismsEvictTogether() {
     Set<String> cases = new TreeSet<>();
     for (long seed = 1; seed <= 10; seed++) {
-      HistoryRun.Result result = run(seed);
+      HistoryRun.Result result = run(seed, "all");
       assertThat(result.message()).as("conformance/histories --with all --count 1 --seed %d", seed).isEmpty();
       cases.addAll(result.counts().keySet());
     }
@@ -32,10 +32,10 @@ final class AllThemesPropertyTest {
     "388, a later preemptor does not keep a reclaim's winner waiting"
   })
   void mechanismsLeaveEachOthersRoomAlone(long seed, String rule) {
-    assertThat(run(seed).message()).as(rule).isEmpty();
+    assertThat(run(seed, "dra,opsche,preemption,profiles,queues,workloads").message()).as(rule).isEmpty();
   }
 
-  private static HistoryRun.Result run(long seed) {
-    return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named("all"))));
+  private static HistoryRun.Result run(long seed, String themes) {
+    return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named(themes))));
   }
 }
