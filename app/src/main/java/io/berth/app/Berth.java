@@ -1,6 +1,7 @@
 package io.berth.app;
 
 import io.berth.app.config.PluginRegistry;
+import io.berth.app.internal.Output;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
@@ -111,7 +112,7 @@ public final class Berth {
   }
 
   private int execute(Console console, String[] args) {
-    warnings.forEach(warning -> console.err().println("warning: " + warning));
+    warnings.forEach(warning -> Output.warning(warning, console));
     return BerthCommand.execute(console, plugins, args);
   }
 

@@ -4,6 +4,7 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
+import io.berth.app.internal.Output;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.run.LogTimes;
 import io.berth.app.run.UnusableException;
@@ -155,7 +156,7 @@ public final class RecordingCommand implements Callable<Integer> {
   }
 
   private int unwritable(String reason) {
-    console.err().println("error: " + out + ": cannot be written (" + reason + ")");
+    Output.error(out + ": cannot be written (" + reason + ")", console);
     return ExitCodes.UNUSABLE;
   }
 
@@ -176,7 +177,7 @@ public final class RecordingCommand implements Callable<Integer> {
     try {
       return new LiveRecording(console, out, options(), atMost).record(kubeconfig, toRecord(inputs.get()), this::report);
     } catch (UnusableException e) {
-      console.err().println("error: " + e.getMessage());
+      Output.error(String.valueOf(e.getMessage()), console);
       return ExitCodes.UNUSABLE;
     }
   }
@@ -200,7 +201,7 @@ public final class RecordingCommand implements Callable<Integer> {
   }
 
   private int report(ClusterRecorder recorder) {
-    recorder.problem().ifPresent(problem -> console.err().println("error: " + out + ": " + problem));
+    recorder.problem().ifPresent(problem -> Output.error(out + ": " + problem, console));
     if (recorder.problem().isPresent()) {
       return ExitCodes.FAILED;
     }

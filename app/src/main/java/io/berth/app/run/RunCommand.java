@@ -7,6 +7,7 @@ import io.berth.app.config.FeatureGatesOption;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.Output;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
 import io.berth.framework.config.GoDurations;
@@ -190,9 +191,8 @@ public final class RunCommand implements Callable<Integer> {
     }
     Problems problems = new Problems();
     SchedulerConfiguration read = SchedulerConfiguration.read(config, plugins, problems, settings -> process = settings);
-    process.warnings().forEach(warning -> console.err().println("warning: " + config + ": " + warning));
-    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
-    problems.errors().forEach(error -> console.err().println("error: " + error));
+    process.warnings().forEach(warning -> Output.warning(config + ": " + warning, console));
+    Output.printProblems(problems, console);
     return problems.hasErrors() || read == null ? null : read.withGates(featureGates.gates());
   }
 }

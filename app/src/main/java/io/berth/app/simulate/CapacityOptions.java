@@ -1,19 +1,17 @@
 package io.berth.app.simulate;
 
-import io.berth.whatif.internal.questions.CapacityQuestion;
+import io.berth.whatif.WhatIf;
 import io.berth.whatif.internal.questions.DrainQuestion;
-import io.berth.whatif.internal.questions.HeadroomQuestion;
-import io.berth.whatif.internal.questions.NodesNeededQuestion;
-import io.berth.whatif.internal.questions.ZoneLossQuestion;
+import io.berth.whatif.result.Answer;
 import java.io.File;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code berth simulate} that ask a {@link CapacityQuestion}. */
+/** The options of {@code berth simulate} that ask a capacity question. */
 final class CapacityOptions {
 
   private static final List<String> QUESTIONS = List.of("--headroom", "--nodes-needed", "--lose-zone", "--drain");
@@ -63,11 +61,20 @@ final class CapacityOptions {
     }
   }
 
-  @Nullable CapacityQuestion question() {
-    return Optional.ofNullable(headroom).<CapacityQuestion>map(HeadroomQuestion::new)
-        .or(() -> Optional.ofNullable(nodesNeeded).map(NodesNeededQuestion::new))
-        .or(() -> Optional.ofNullable(zones).map(ZoneLossQuestion::new))
-        .or(() -> Optional.ofNullable(drain).map(DrainQuestion::new))
-        .orElse(null);
+  /** Returns the answer to the question that was asked, or else the result of a run. */
+  Answer ask(WhatIf cluster) {
+    if (headroom != null) {
+      return isFile(headroom) ? cluster.headroom(Path.of(headroom)) : cluster.headroom(headroom);
+    } else if (nodesNeeded != null) {
+      return isFile(nodesNeeded) ? cluster.nodesNeeded(Path.of(nodesNeeded)) : cluster.nodesNeeded(nodesNeeded);
+    } else if (zones != null) {
+      return cluster.loseZone(zones.toArray(String[]::new));
+    }
+    return drain == null ? cluster.run() : cluster.drain(drain.toArray(String[]::new));
+  }
+
+  private static boolean isFile(String value) {
+    var file = new File(value);
+    return file.exists() && !file.isDirectory();
   }
 }

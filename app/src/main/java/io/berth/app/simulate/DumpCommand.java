@@ -1,10 +1,10 @@
 package io.berth.app.simulate;
 
 import io.berth.app.Console;
-import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.Output;
 import io.berth.app.internal.dump.ClusterDump;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
@@ -17,8 +17,8 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.whatif.internal.engine.PageOutput;
 import io.berth.whatif.internal.engine.World;
-import io.berth.whatif.internal.report.TreeWriter;
 import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TreeWriter;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -107,9 +107,7 @@ public final class DumpCommand implements Callable<Integer> {
     if (dump != null) {
       write(dump, problems);
     }
-    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
-    problems.errors().forEach(error -> console.err().println("error: " + error));
-    return problems.hasErrors() ? ExitCodes.UNUSABLE : ExitCodes.OK;
+    return Output.printProblems(problems, console);
   }
 
   private List<WatchScope<?>> scopes(Problems problems) {
@@ -117,8 +115,8 @@ public final class DumpCommand implements Callable<Integer> {
         ? SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME), plugins)
         : SchedulerConfiguration.read(config, plugins, problems);
     List<WatchScope<?>> scopes = new ArrayList<>(List.of(KaiQueue.KIND.all(), KaiPodGroup.KIND.all(), KaiConfig.KIND.all()));
-    try {
-      scopes.addAll(configuration == null ? List.of() : World.watching(configuration).watches());
+    try (World world = configuration == null ? null : World.watching(configuration)) {
+      scopes.addAll(world == null ? List.of() : world.watches());
     } catch (IllegalArgumentException e) {
       problems.error(Problem.ofFile(Objects.toString(config, "the default profile"), String.valueOf(e.getMessage()), ""));
     }

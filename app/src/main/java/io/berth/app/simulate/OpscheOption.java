@@ -15,7 +15,7 @@ final class OpscheOption {
   @Option(
       names = "--opsche",
       paramLabel = "MODE",
-      converter = WordReader.OfOpsche.class,
+      converter = WordReaders.OfOpsche.class,
       description = "Move running pods to place pending ones: scheduling-failure, periodic or stable-queue. Turns DRAPreemption on.")
   private @Nullable Mode mode;
 

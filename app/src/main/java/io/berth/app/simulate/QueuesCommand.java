@@ -1,11 +1,11 @@
 package io.berth.app.simulate;
 
 import io.berth.app.Console;
-import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.internal.Output;
 import io.berth.app.internal.TerminalProgress;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
@@ -20,6 +20,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.JobRules;
+import io.berth.whatif.internal.engine.Pace;
 import io.berth.whatif.internal.engine.Plan;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
@@ -29,7 +30,7 @@ import io.berth.whatif.internal.input.StartTime;
 import io.berth.whatif.internal.report.Report;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
-import io.berth.whatif.internal.report.TreeWriter;
+import io.berth.whatif.result.PendingPod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -43,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -75,13 +75,10 @@ import picocli.CommandLine.Spec;
 public final class QueuesCommand implements Callable<Integer> {
   private static final String KAI_SCHEDULER = "kai-scheduler";
 
-  enum Format { TABLE, JSON, YAML }
-
   @Parameters(paramLabel = "FILE|DIR|-", arity = "1..*", description = "What to read.")
   private List<String> inputs = new ArrayList<>();
 
-  @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", description = "table, json or yaml.")
-  private Format format = Format.TABLE;
+  @Mixin private Output output = new Output();
 
   @Mixin private ProfileOptions profiles = new ProfileOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -106,27 +103,22 @@ public final class QueuesCommand implements Callable<Integer> {
     if (world != null && input != null && profiles.file() == null) {
       world = besideKubeScheduler(world, input);
     }
-    Report result = world == null || input == null ? null : simulate(input, world, problems);
-    if (world != null && result != null) {
-      print(world.resizes().shares().report(), result.pending());
-      world.resizes().workloadsWithoutQueue().forEach(text -> problems.warning("no queue", new Problem(null, "", "", text, "")));
+    try (World open = world) {
+      Report result = open == null || input == null ? null : simulate(input, open, problems);
+      if (open != null && result != null) {
+        print(open.resizes().shares().report(), result.pending());
+        open.resizes().workloadsWithoutQueue().forEach(text -> problems.warning("no queue", new Problem(null, "", "", text, "")));
+      }
     }
-    console.out().flush();
-    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
-    problems.errors().forEach(error -> console.err().println("error: " + error));
-    return problems.hasErrors() ? ExitCodes.UNUSABLE : ExitCodes.OK;
+    return Output.printProblems(problems, console);
   }
 
   /** Prints the report, and the pending pods that it does not explain, such as those with a misspelled queue. */
-  private void print(ShareReport report, List<Report.PendingPod> pending) {
+  private void print(ShareReport report, List<PendingPod> pending) {
     var others = pending.stream().filter(pod -> !report.refusals().containsKey(pod.namespace() + "/" + pod.pod())).toList();
     Map<String, Object> tree = report.tree();
     tree.put("pending", ReportTree.pending(others));
-    switch (format) {
-      case TABLE -> console.out().print((report.text() + "\n" + TableReport.pending(others)).stripTrailing() + "\n");
-      case JSON -> TreeWriter.json(tree, console.out());
-      case YAML -> TreeWriter.yaml(tree, console.out());
-    }
+    output.print(() -> (report.text() + "\n" + TableReport.pending(others)).stripTrailing() + "\n", () -> tree, console);
   }
 
   private @Nullable World world(Problems problems) {
@@ -137,10 +129,11 @@ public final class QueuesCommand implements Callable<Integer> {
     }
     String file = Objects.toString(profiles.file(), "the default profile");
     try {
-      World world = World.of(profiles.file() == null ? withKaiProfile(read) : read);
+      World world = World.of(profiles.file() == null ? withKaiProfile(read) : read, Pace.FLAT_OUT);
       if (world.resizes().shares().isEnabled()) {
         return world;
       }
+      world.close();
       problems.error(Problem.ofFile(file, "disables FairShare", "enable it, or leave out --config"));
     } catch (IllegalArgumentException e) {
       problems.error(Problem.ofFile(file, String.valueOf(e.getMessage()), ""));
@@ -167,7 +160,8 @@ public final class QueuesCommand implements Callable<Integer> {
     Profile plain = SchedulerConfiguration.ofDefaults(List.of(name), plugins).profiles().get(0);
     SchedulerConfiguration both =
         world.configuration().withProfiles(Stream.concat(others.stream(), Stream.of(ProfileOptions.beside(others.get(0), plain))).toList());
-    return World.of(profiles.ignoresVolumes() ? both.without(UnsupportedVolumes.NAME) : both);
+    world.close();
+    return World.of(profiles.ignoresVolumes() ? both.without(UnsupportedVolumes.NAME) : both, Pace.FLAT_OUT);
   }
 
   private static boolean asksDefaultSchedulerForQueue(HasMetadata object) {

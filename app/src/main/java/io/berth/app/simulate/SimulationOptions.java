@@ -3,6 +3,7 @@ package io.berth.app.simulate;
 import io.berth.app.Console;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.internal.Output;
 import io.berth.app.timeline.TimeText;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.internal.engine.Pace;
@@ -29,13 +30,6 @@ import picocli.CommandLine.Spec;
  */
 public final class SimulationOptions {
 
-  /** How the result is written. */
-  enum Format {
-    TABLE,
-    JSON,
-    YAML
-  }
-
   @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
   List<String> inputs = new ArrayList<>();
 
@@ -49,8 +43,7 @@ public final class SimulationOptions {
   @Option(names = {"-n", "--namespace"}, paramLabel = "NAME", description = "The namespace of the manifests of --apply that have none.")
   String namespace = "default";
 
-  @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", converter = WordReader.OfFormat.class, description = "table, json or yaml.")
-  Format format = Format.TABLE;
+  @Mixin Output output = new Output();
 
   @Option(
       names = "--explain",
@@ -92,7 +85,7 @@ public final class SimulationOptions {
       names = "--replay-mode",
       paramLabel = "MODE",
       defaultValue = "decide",
-      converter = WordReader.OfReplay.class,
+      converter = WordReaders.OfReplay.class,
       description =
           "decide: pods go where this scheduler puts them; follow: the cluster stays as it was, and each decision is judged by itself "
               + "(default: decide).")

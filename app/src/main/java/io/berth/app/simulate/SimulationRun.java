@@ -1,43 +1,31 @@
 package io.berth.app.simulate;
 
+import io.berth.whatif.WhatIf;
 import io.berth.app.Console;
-import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
-import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.Output;
 import io.berth.app.internal.TerminalProgress;
-import io.berth.app.internal.dump.ClusterDump;
 import io.berth.app.internal.dump.ClusterOption;
-import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
-import io.berth.app.script.Script;
-import io.berth.app.script.ScriptReader;
-import io.berth.app.simulate.SimulationOptions.Format;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.RecordingPlayer;
-import io.berth.whatif.internal.engine.ClusterReasons;
+import io.berth.whatif.InvalidInputException;
+import io.berth.whatif.internal.Session;
+import io.berth.whatif.internal.Setup;
 import io.berth.whatif.internal.engine.PageOutput;
-import io.berth.whatif.internal.engine.Plan;
-import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
-import io.berth.whatif.internal.input.InputReader;
-import io.berth.whatif.internal.input.Progress;
-import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.input.Input;
 import io.berth.whatif.internal.input.StartTime;
-import io.berth.whatif.internal.questions.CapacityQuestion;
-import io.berth.whatif.internal.questions.Inquiry;
 import io.berth.whatif.internal.replay.RecordingReplay;
 import io.berth.whatif.internal.replay.ReplayReport;
 import io.berth.whatif.internal.replay.TraceReport;
 import io.berth.whatif.internal.report.Loop;
-import io.berth.whatif.internal.report.Report;
-import io.berth.whatif.internal.report.ReportTree;
-import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.internal.report.Section;
+import io.berth.whatif.result.Answer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +41,6 @@ public final class SimulationRun {
   private final ClusterOption cluster;
   private final CapacityOptions capacity;
   private final Console console;
-  private final Progress progress;
   private final PluginRegistry plugins;
   private @Nullable PluginInputs pluginInputs;
 
@@ -67,7 +54,6 @@ public final class SimulationRun {
     this.cluster = cluster;
     this.capacity = capacity;
     this.console = console;
-    progress = new TerminalProgress(console);
     this.plugins = plugins;
   }
 
@@ -81,16 +67,18 @@ public final class SimulationRun {
     var problems = new Problems();
     options.check(cluster.kubeconfig() != null);
     capacity.check(options);
-    World world = PageOutput.canBeWritten(options.html, read, problems) ? world(problems) : null;
-    boolean usable = world != null && run(world, beforeStart, problems);
-    console.out().flush();
-    print(problems);
-    return usable ? ExitCodes.OK : ExitCodes.UNUSABLE;
-  }
-
-  private void print(Problems problems) {
-    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
-    problems.errors().forEach(error -> console.err().println("error: " + error));
+    if (PageOutput.canBeWritten(options.html, read, problems)) {
+      var output = new ReportOutput(options, console, world -> {
+        pluginInputs = world.pluginInputs();
+        world.beforeStart(() -> beforeStart.accept(world.cluster(), world.time()));
+      });
+      if (options.replay == null && !options.trace.isGiven()) {
+        simulate(output, problems);
+      } else {
+        world(problems).ifPresent(world -> replay(world, output, problems));
+      }
+    }
+    return Output.printProblems(problems, console);
   }
 
   /** Returns what the enabled plugins read; empty after reporting an invalid configuration. Creates the plugins if no simulation has. */
@@ -99,88 +87,70 @@ public final class SimulationRun {
       return Optional.of(pluginInputs);
     }
     var problems = new Problems();
-    World world = world(problems);
-    print(problems);
-    return Optional.ofNullable(world).map(World::pluginInputs);
+    Optional<World> world = world(problems);
+    Output.printProblems(problems, console);
+    world.ifPresent(World::close);
+    return world.map(World::pluginInputs);
   }
 
-  private boolean run(World world, BiConsumer<InMemoryCluster, VirtualTime> beforeStart, Problems problems) {
-    pluginInputs = world.pluginInputs();
-    if (options.replay != null) {
-      return replayRecording(options.replay, world, observe(world, beforeStart), problems);
+  private void simulate(ReportOutput output, Problems problems) {
+    Setup setup = setup(problems);
+    setup.apply = options.apply.isEmpty() ? List.of() : List.of(Input.ofFiles(options.apply, console.in()));
+    setup.namespace = options.namespace;
+    setup.script = options.script;
+    setup.until = options.until(StartTime.EARLIEST);
+    setup.explain = options.explain;
+    setup.allRejections = !options.output.isTable();
+    setup.listener = output;
+    try {
+      Answer answer = capacity.ask(WhatIf.forCommand(setup));
+      output.write(answer::toString, answer::toMap, problems);
+    } catch (InvalidInputException reported) {
+      // The errors are among the problems.
     }
-    return options.trace.isGiven() ? replayTrace(world, observe(world, beforeStart), problems) : simulate(world, beforeStart, problems);
   }
 
-  private ReportOutput observe(World world, BiConsumer<InMemoryCluster, VirtualTime> beforeStart) {
-    world.beforeStart(() -> beforeStart.accept(world.cluster(), world.time()));
-    return new ReportOutput(options, world, console);
+  private void replay(World world, ReportOutput output, Problems problems) {
+    try (world) {
+      output.begins(world);
+      Section report = options.replay == null ? replayTrace(world, problems) : replayRecording(options.replay, world, problems);
+      if (report != null) {
+        output.ends();
+        output.write(report::text, report::fields, problems);
+      }
+    }
   }
 
-  private boolean simulate(World empty, BiConsumer<InMemoryCluster, VirtualTime> beforeStart, Problems problems) {
-    Script script = options.script == null ? Script.EMPTY : ScriptReader.read(options.script, StartTime.EARLIEST, empty.kinds(), problems);
-    Duration until = options.until(StartTime.EARLIEST);
-    var request = new InputReader.Request(
-        ClusterDump.of(cluster.kubeconfig()), options.inputs, options.profiles.ruleFiles(), options.apply, options.namespace, console.in());
-    SimulationInput input = InputReader.read(request, script.brings(), empty.watches(), progress, problems);
-    if (input == null) {
-      return false;
-    }
-    World world = empty.withClockFor(input);
-    ReportOutput output = observe(world, beforeStart);
-    if (!options.apply.isEmpty() && input.changes().isEmpty()) {
-      output.warnOfEmptyApply(problems);
-    }
-    CapacityQuestion question = capacity.question();
-    if (question != null) {
-      CapacityQuestion.Answer answer = new Inquiry(input, world.configuration(), progress, problems).ask(question).orElse(null);
-      return answer != null && output.write(answer::text, () -> answer.tree(problems), problems);
-    }
-    var plan = new Plan(script, until, output::step);
-    var wishes = new Simulation.Wishes(options.explain, options.profiles.ignoresVolumes(), plan, options.format != Format.TABLE);
-    Report report = Simulation.run(input, world, wishes, progress, problems);
-    if (report == null) {
-      return false;
-    }
-    ClusterReasons real = ClusterReasons.of(input);
-    return output.write(
-        () -> TableReport.of(report, real.text(report) + world.sections()),
-        () -> world.withSections(real.addTo(ReportTree.of(report), report)),
-        problems);
-  }
-
-  private boolean replayTrace(World world, ReportOutput output, Problems problems) {
+  private @Nullable Section replayTrace(World world, Problems problems) {
     if (options.inputs.size() != (options.trace.isMadeUp() ? 0 : 1) || !options.explain.isEmpty() || options.script != null) {
       String input = options.trace.isMadeUp() ? "This trace is made up: there is nothing to read, and" : "A trace is one folder, and";
       throw options.invalid(input + " neither --explain nor --script goes with it.");
     }
     TraceReport report = options.trace.replay(options.inputs, world, options.until(world.time().now()), console, problems);
-    if (report == null) {
-      return false;
-    }
-    return output.write(() -> world.sections() + report.text(), () -> world.withSections(report.tree()), problems);
+    return report == null ? null : after(world.sections(), new Section(report.text(), report.tree()));
   }
 
-  private boolean replayRecording(Path file, World world, ReportOutput output, Problems problems) {
-    ReplayReport report = RecordingReplay.run(file, options.replayMode, world, progress, problems);
-    if (report == null) {
-      return false;
-    }
-    return output.write(() -> Loop.section(world.loops()) + report.text(), () -> Loop.addTo(report.tree(), world.loops()), problems);
+  private @Nullable Section replayRecording(Path file, World world, Problems problems) {
+    ReplayReport report = RecordingReplay.run(file, options.replayMode, world, new TerminalProgress(console), problems);
+    return report == null ? null : after(Loop.section(world.loops()), new Section(report.text(), report.tree()));
   }
 
-  private @Nullable World world(Problems problems) {
-    SchedulerConfiguration configuration = options.profiles.read(options.opsche.applyTo(plugins), problems);
-    if (configuration == null) {
-      return null;
-    }
-    try {
-      boolean looksOn = options.replay != null && options.replayMode == RecordingPlayer.Mode.FOLLOW;
-      return looksOn ? World.watching(configuration) : World.of(options.opsche.applyTo(configuration, options.spec), options.pace(console));
-    } catch (IllegalArgumentException e) {
-      String file = Objects.toString(options.profiles.file(), "the default profile");
-      problems.error(Problem.ofFile(file, String.valueOf(e.getMessage()), ""));
-      return null;
-    }
+  /** A replay's summary is the end of the text and the beginning of the tree. */
+  private static Section after(Section features, Section replay) {
+    return new Section(features.and(replay).text(), replay.and(features).fields());
+  }
+
+  private Optional<World> world(Problems problems) {
+    boolean looksOn = options.replay != null && options.replayMode == RecordingPlayer.Mode.FOLLOW;
+    Setup setup = setup(problems);
+    return new Session(setup, problems)
+        .world(configuration -> looksOn ? World.watching(configuration) : World.of(configuration, setup.pace));
+  }
+
+  private Setup setup(Problems problems) {
+    Setup setup = options.profiles.setup(cluster.kubeconfig(), options.inputs, options.opsche.applyTo(plugins), console, problems);
+    setup.configuration = setup.configuration.andThen(read -> read == null ? null : options.opsche.applyTo(read, options.spec));
+    setup.pace = options.pace(console);
+    return setup;
   }
 }

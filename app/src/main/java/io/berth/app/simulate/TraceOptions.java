@@ -31,7 +31,7 @@ final class TraceOptions {
   @Option(
       names = "--trace-format",
       paramLabel = "FORMAT",
-      converter = WordReader.OfTrace.class,
+      converter = WordReaders.OfTrace.class,
       description = "Replay a workload trace in virtual time; openb: a folder with its two CSV files; opsche: one that is made up.")
   private @Nullable Format format;
 
@@ -39,7 +39,7 @@ final class TraceOptions {
       names = "--gpus",
       paramLabel = "KIND",
       defaultValue = "devices",
-      converter = WordReader.OfGpus.class,
+      converter = WordReaders.OfGpus.class,
       description =
           "What the GPUs of an openb trace are: devices that claims share, or an extended-resource of nodes in thousandths "
               + "(default: devices).")

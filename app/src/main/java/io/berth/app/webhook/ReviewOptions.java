@@ -5,6 +5,7 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.FeatureGatesOption;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.Output;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
@@ -81,8 +82,7 @@ final class ReviewOptions {
     var problems = new Problems();
     ResizePolicy policy = policyOptions.policy(problems);
     SchedulerConfiguration scheduler = config == null ? null : SchedulerConfiguration.read(config, plugins, problems);
-    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
-    problems.errors().forEach(error -> console.err().println("error: " + error));
+    Output.printProblems(problems, console);
     if (problems.hasErrors()) {
       return null;
     }

@@ -1,8 +1,11 @@
 package io.berth.app.config.internal;
 
+import io.berth.app.Console;
 import io.berth.app.config.FeatureGatesOption;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.TerminalProgress;
+import io.berth.app.internal.dump.ClusterDump;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
@@ -11,12 +14,15 @@ import io.berth.framework.QueuedPodInfo;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.resize.plugins.FairShare;
+import io.berth.whatif.internal.Setup;
+import io.berth.whatif.internal.input.Input;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -131,5 +137,19 @@ public final class ProfileOptions {
     public boolean less(QueuedPodInfo a, QueuedPodInfo b) {
       throw new IllegalStateException("the first profile sorts the scheduling queue");
     }
+  }
+
+  /** Returns the settings for a {@code WhatIf} with this scheduler, which reads these files and reports to {@code problems}. */
+  public Setup setup(@Nullable Path kubeconfig, List<String> files, PluginRegistry plugins, Console console, Problems problems) {
+    var setup = new Setup();
+    setup.cluster = ClusterDump.of(kubeconfig);
+    setup.input = List.of(Input.ofFiles(files, console.in()));
+    setup.ruleFiles = ruleFiles;
+    setup.configuration = found -> read(plugins, found);
+    setup.configurationName = Objects.toString(config, setup.configurationName);
+    setup.ignoreVolumes = ignoreVolumes;
+    setup.progress = new TerminalProgress(console);
+    setup.problems = () -> problems;
+    return setup;
   }
 }

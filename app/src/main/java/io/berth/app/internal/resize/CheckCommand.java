@@ -4,6 +4,7 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.Output;
 import io.berth.app.internal.resize.ProposalOptions.Proposal;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
@@ -24,7 +25,6 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.simulator.InMemoryCluster;
-import io.berth.whatif.internal.report.TreeWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,12 +60,6 @@ import picocli.CommandLine.Parameters;
 final class CheckCommand implements Callable<Integer> {
   private static final int REFUSED = 4;
 
-  private enum Format {
-    TABLE,
-    JSON,
-    YAML
-  }
-
   @Parameters(paramLabel = "FILE|DIR|-", arity = "1..*", description = "What to read.")
   private List<String> inputs = new ArrayList<>();
 
@@ -79,8 +73,7 @@ final class CheckCommand implements Callable<Integer> {
 
   @Mixin private ResizePolicyOptions policyOptions = new ResizePolicyOptions();
 
-  @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", description = "table, json or yaml.")
-  private Format format = Format.TABLE;
+  @Mixin private Output output = new Output();
 
   @Option(names = "--html", paramLabel = "FILE", description = "Write a page that draws quota, use and limit of each queue.")
   private @Nullable Path html;
@@ -100,9 +93,7 @@ final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     int status = check();
-    console.out().flush();
-    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
-    problems.errors().forEach(error -> console.err().println("error: " + error));
+    Output.printProblems(problems, console);
     return problems.hasErrors() ? ExitCodes.UNUSABLE : status;
   }
 
@@ -161,11 +152,8 @@ final class CheckCommand implements Callable<Integer> {
   }
 
   private void print(QueueReport queues, @Nullable Verdict verdict) {
-    switch (format) {
-      case TABLE -> console.out().print(queues.table() + (verdict == null ? "" : "\n" + Printable.line(verdict.message()) + "\n"));
-      case JSON -> TreeWriter.json(tree(queues, verdict), console.out());
-      case YAML -> TreeWriter.yaml(tree(queues, verdict), console.out());
-    }
+    String message = verdict == null ? "" : "\n" + Printable.line(verdict.message()) + "\n";
+    output.print(() -> queues.table() + message, () -> tree(queues, verdict), console);
   }
 
   private Map<String, Object> tree(QueueReport queues, @Nullable Verdict verdict) {

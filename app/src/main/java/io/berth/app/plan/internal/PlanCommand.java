@@ -4,28 +4,24 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
-import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.config.internal.ProfileOptions;
-import io.berth.app.internal.TerminalProgress;
-import io.berth.app.internal.dump.ClusterDump;
+import io.berth.app.internal.Output;
 import io.berth.app.internal.dump.ClusterOption;
 import io.berth.app.manifest.IoReason;
-import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
-import io.berth.opsche.solver.Planner;
-import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.InvalidInputException;
+import io.berth.whatif.PlanRequest;
+import io.berth.whatif.WhatIf;
+import io.berth.whatif.internal.plan.PlanAnswer;
 import io.berth.whatif.internal.plan.PlanPage;
 import io.berth.whatif.internal.plan.PlanReport;
-import io.berth.whatif.internal.plan.PlanText;
-import io.berth.whatif.internal.plan.PlanTree;
-import io.berth.whatif.internal.plan.Question;
-import io.berth.whatif.internal.report.TreeWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +58,6 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     usageHelpAutoWidth = true)
 public final class PlanCommand implements Callable<Integer> {
-  enum Format { TABLE, JSON, YAML }
-
   @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
   private List<String> inputs = new ArrayList<>();
 
@@ -71,8 +65,7 @@ public final class PlanCommand implements Callable<Integer> {
 
   @Mixin private QuestionOptions question = new QuestionOptions();
 
-  @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", description = "table, json or yaml.")
-  private Format format = Format.TABLE;
+  @Mixin private Output output = new Output();
 
   @Option(names = "--html", paramLabel = "FILE", description = "Write a page that shows the nodes before and after the plan.")
   private @Nullable Path html;
@@ -97,40 +90,29 @@ public final class PlanCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "Missing required parameter: 'FILE|DIR|-'");
     }
     var problems = new Problems();
-    PlanReport report = plan(problems);
-    if (report != null && report.isAnswered()) {
-      print(report);
-      writePage(report, problems);
+    PlanAnswer answer = plan(problems);
+    Optional<String> failure = Optional.ofNullable(answer).flatMap(PlanAnswer::failure);
+    if (answer != null && failure.isEmpty()) {
+      output.print(answer::toString, answer::toMap, console);
+      writePage(answer.report(), problems);
     }
-    console.out().flush();
-    problems.warnings().forEach(warning -> console.err().println("warning: " + warning));
-    problems.errors().forEach(error -> console.err().println("error: " + error));
-    if (report != null && !report.isAnswered()) {
-      String prefix = report.result().kind() == Planner.Kind.REJECTED ? "the solver's plan was rejected by " : "";
-      console.err().println("error: " + prefix + Printable.line(report.result().reason()));
-      return ExitCodes.FAILED;
-    }
-    return problems.hasErrors() ? ExitCodes.UNUSABLE : ExitCodes.OK;
+    int status = Output.printProblems(problems, console);
+    failure.ifPresent(reason -> Output.error(reason, console));
+    return failure.isPresent() ? ExitCodes.FAILED : status;
   }
 
-  private @Nullable PlanReport plan(Problems problems) {
-    Question asked = question.read(profiles.ignoresVolumes(), console);
+  private @Nullable PlanAnswer plan(Problems problems) {
+    PlanRequest request = question.read(console);
     List<String> read = Stream.concat(inputs.stream(), Stream.ofNullable(profiles.file()).map(Path::toString)).toList();
     String unwritable = html == null ? null : IoReason.againstWriting(html, cluster.and(read));
     if (unwritable != null) {
       reportUnwritable(unwritable, problems);
       return null;
     }
-    SchedulerConfiguration configuration = profiles.read(plugins, problems);
-    var request = new InputReader.Request(ClusterDump.of(cluster.kubeconfig()), inputs, profiles.ruleFiles(), console.in());
-    return configuration == null ? null : asked.answer(request, configuration, new TerminalProgress(console), problems);
-  }
-
-  private void print(PlanReport report) {
-    switch (format) {
-      case TABLE -> console.out().print(PlanText.of(report));
-      case JSON -> TreeWriter.json(PlanTree.of(report), console.out());
-      case YAML -> TreeWriter.yaml(PlanTree.of(report), console.out());
+    try {
+      return (PlanAnswer) WhatIf.forCommand(profiles.setup(cluster.kubeconfig(), inputs, plugins, console, problems)).plan(request);
+    } catch (InvalidInputException reported) {
+      return null;
     }
   }
 

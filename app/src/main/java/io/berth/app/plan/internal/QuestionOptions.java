@@ -5,11 +5,10 @@ import io.berth.app.manifest.Printable;
 import io.berth.app.timeline.TimeText;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.snapshot.Pin;
-import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.ProcessSolver;
 import io.berth.opsche.solver.Solver;
-import io.berth.whatif.internal.plan.Question;
+import io.berth.whatif.PlanRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,14 +56,15 @@ final class QuestionOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
 
-  Question read(boolean ignoreVolumes, Console console) {
+  PlanRequest read(Console console) {
     if (maxMoves < 0) {
       throw invalid("--max-moves " + maxMoves + " is negative; give 0 or more.");
     }
     Duration limit = TimeText.parse(timeLimit, Instant.MAX)
         .filter(time -> !time.isZero())
         .orElseThrow(() -> invalid("--time-limit " + timeLimit + " is not a positive duration; write it like 500ms, 2s or 1m."));
-    return new Question(goal(), solver(limit, console), limit, maxMoves, lifted(ignoreVolumes));
+    PlanRequest request = PlanRequest.of(goal()).withTimeLimit(limit).withMaxMoves(maxMoves).alsoMoving(lifted());
+    return solver.equals("local") ? request : request.withSolver(solver(console));
   }
 
   private Goal goal() {
@@ -80,10 +80,7 @@ final class QuestionOptions {
     return Goal.empty(empty.stream().map(name -> name.strip().replaceFirst("^node/", "")).toList());
   }
 
-  private Solver solver(Duration limit, Console console) {
-    if (solver.equals("local")) {
-      return new LocalSearch().withEffort(limit.dividedBy(20)); // a person can wait longer than a scheduling cycle
-    }
+  private Solver solver(Console console) {
     if (solver.equals("cpsat")) {
       try {
         return OptionalSolver.cpSat();
@@ -100,8 +97,8 @@ final class QuestionOptions {
     return new ProcessSolver(command, line -> console.err().println("solver: " + line));
   }
 
-  private Set<Pin> lifted(boolean ignoreVolumes) {
-    Set<Pin> lifted = new HashSet<>(ignoreVolumes ? Set.of(Pin.VOLUME_CLAIM) : Set.of());
+  private Set<Pin> lifted() {
+    Set<Pin> lifted = new HashSet<>();
     try {
       alsoMove.forEach(name -> lifted.add(Pin.liftable(name)));
     } catch (IllegalArgumentException e) {

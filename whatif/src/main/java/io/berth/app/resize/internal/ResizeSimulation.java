@@ -218,9 +218,9 @@ public final class ResizeSimulation {
     return queuesEnabled && accounting.rules().reads(pod) ? accounting.job(QueuePod.of(pod, rule)).describe() : Map.of();
   }
 
-  /** Returns the report's tree with the same sections added. */
-  public Map<String, Object> addTo(Map<String, Object> report) {
-    Map<String, Object> tree = new LinkedHashMap<>(report);
+  /** Returns the same sections as fields of the report's tree. */
+  public Map<String, Object> fields() {
+    Map<String, Object> tree = new LinkedHashMap<>();
     if (!attempts.isEmpty()) {
       tree.put("resizes", attempts.stream().map(this::entry).toList());
     }

@@ -33,7 +33,7 @@ public final class Fields {
         }
       };
 
-  /** Loaded only for custom resources. */
+  /** Loaded only for custom resources and for objects that a program passes in. */
   private static final class Jackson {
     static final JsonMapper MAPPER =
         JsonMapper.builder().changeDefaultPropertyInclusion(inclusion -> inclusion.withValueInclusion(Include.NON_NULL)).build();
@@ -95,6 +95,11 @@ public final class Fields {
     tree.put("kind", object.getKind());
     tree.putAll(isBuiltIn(object) ? fieldsOf(object) : (Map<?, ?>) Jackson.MAPPER.convertValue(object, Map.class));
     return tree;
+  }
+
+  /** Returns a value with model objects in it as JSON. */
+  public static byte[] json(Object value) {
+    return Jackson.MAPPER.writeValueAsBytes(value);
   }
 
   private static Map<Object, Object> fieldsOf(Object bean) {

@@ -5,6 +5,7 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.report.Report;
 import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.report.TableReport;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -28,27 +29,26 @@ public record ClusterReasons(Map<String, String> messages) {
   }
 
   /** Returns the section that compares them with the simulated results. Pods with the same pair of results are listed together. */
-  public String text(Report report) {
+  public Section section(Report report) {
+    return messages.isEmpty() ? Section.EMPTY : new Section(text(report), Map.of("pendingOnCluster", entries(report)));
+  }
+
+  private String text(Report report) {
     Map<String, List<String>> groups = new LinkedHashMap<>();
     results(report).forEach((pod, result) -> {
       String real = messages.getOrDefault(pod, "");
       String lines = "  cluster: " + Printable.line(real) + "\n  Berth:   " + (result.equals(real) ? "the same" : Printable.line(result));
       groups.computeIfAbsent(lines, unused -> new ArrayList<>()).add(pod);
     });
-    return groups.isEmpty() ? "" : groups.entrySet().stream()
+    return groups.entrySet().stream()
         .map(group -> TableReport.names(group.getValue()) + "\n" + group.getKey())
         .collect(Collectors.joining("\n", "Pending on the cluster\n", "\n\n"));
   }
 
-  /** Returns the tree of the report with the same comparison. */
-  public Map<String, Object> addTo(Map<String, Object> tree, Report report) {
-    Map<String, Object> all = new LinkedHashMap<>(tree);
-    if (!messages.isEmpty()) {
-      all.put("pendingOnCluster", results(report).entrySet().stream()
-          .map(e -> ReportTree.map("pod", e.getKey(), "clusterMessage", messages.getOrDefault(e.getKey(), ""), "simulated", e.getValue()))
-          .toList());
-    }
-    return all;
+  private List<Map<String, Object>> entries(Report report) {
+    return results(report).entrySet().stream()
+        .map(e -> ReportTree.map("pod", e.getKey(), "clusterMessage", messages.getOrDefault(e.getKey(), ""), "simulated", e.getValue()))
+        .toList();
   }
 
   private Map<String, String> results(Report report) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * one of another replica's first pods since the user's last step. So a rollout that preempts the same replica at each of its
  * steps is no loop.
  */
-public final class EvictionLoops {
+final class EvictionLoops {
   private static final int PODS_THAT_ARE_PROGRESS = 3;
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
@@ -58,7 +58,7 @@ public final class EvictionLoops {
     }
   }
 
-  public EvictionLoops(Loops loops) {
+  EvictionLoops(Loops loops) {
     this.loops = loops;
   }
 

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.app.timeline.Recorder;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.framework.FeatureGates;
@@ -10,12 +11,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Knows what a scheduler holds for nominated pods, once its plugins are made. */
-final class HeldDevices {
+final class HeldDevices implements SimulationFeature {
 
   private @Nullable DeviceHolds view;
 
   /** The profile; when its plugins are made, the view is there, if devices can be held at all. */
-  Profile watched(Profile profile) {
+  @Override
+  public Profile adapt(Profile profile) {
     Profile.Builder builder = profile.toBuilder();
     for (Profile.EnabledPlugin plugin : profile.plugins()) {
       if (plugin.name().equals(DynamicResources.NAME)) {
@@ -44,10 +46,10 @@ final class HeldDevices {
     return view == null ? List.of() : view.all();
   }
 
-  /** Tells the listener of each hold from now on. */
-  void listen(DeviceHolds.Listener listener) {
+  @Override
+  public void record(Recorder recorder) {
     if (view != null) {
-      view.addListener(listener);
+      view.addListener(recorder);
     }
   }
 }

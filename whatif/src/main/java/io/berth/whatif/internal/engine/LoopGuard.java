@@ -9,16 +9,17 @@ import io.berth.framework.ReservePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.model.PodInfo;
-import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Loop;
+import io.berth.whatif.result.Rejection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * without time passing. A cycle takes no virtual time, so the latter would stop the clock and starve other pods. A plugin that is added to
  * each profile therefore holds them for a while, or until the next change.
  */
-final class LoopGuard {
+final class LoopGuard implements SimulationFeature {
   private static final String NAME = "LoopGuard";
   private static final int ATTEMPTS_AT_ONE_INSTANT = 100;
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
   private static final int MAX_DOUBLINGS = 5;
 
   private final Loops loops;
-  private final VirtualTime time;
+  private final Assembly assembly;
 
   /** The pods that have failed since the last change, by UID. */
   private Map<String, Failures> failures = new HashMap<>();
@@ -58,46 +59,58 @@ final class LoopGuard {
     int pauses;
   }
 
-  LoopGuard(Loops loops, VirtualTime time) {
+  LoopGuard(Loops loops, Assembly assembly) {
     this.loops = loops;
-    this.time = time;
+    this.assembly = assembly;
     loops.onChange(this::changed);
   }
 
   /** Returns the profile with the plugin. */
-  Profile guarded(Profile profile) {
+  @Override
+  public Profile adapt(Profile profile) {
     return profile.toBuilder().enable(NAME, created -> {
       handle = created;
       return new Gate();
     }).build();
   }
 
-  boolean hasPausedPods() {
+  @Override
+  public boolean isBusy() {
     return !paused.isEmpty();
   }
 
-  void cycleBegins(PodInfo pod) {
+  @Override
+  public void cycleBegins(PodInfo pod, int attempt) {
     givenBack.remove(pod.key());
   }
 
-  /** Returns the node that the pod had reserved when its last attempt failed. */
-  Optional<String> nodeGivenBack(String key) {
-    return Optional.ofNullable(givenBack.get(key));
+  /** Returns the rejections by Reserve, Permit and PreBind plugins in the pod's last attempt. An explanation does not ask those. */
+  List<Rejection> lateRejections(String key) {
+    List<String> reasons = List.of("rejected after the node was reserved");
+    return Stream.ofNullable(givenBack.get(key))
+        .flatMap(node -> rejectedBy(key).stream().map(plugin -> new Rejection(plugin, "Unschedulable", reasons, List.of(node))))
+        .toList();
   }
 
-  void attemptFailed(PodInfo pod, Set<String> rejectedBy, String message) {
+  private Set<String> rejectedBy(String key) {
+    return assembly.scheduler().queue().pod(key).map(pod -> pod.rejectedBy()).orElse(Set.of());
+  }
+
+  @Override
+  public void attemptFailed(PodInfo pod, boolean unschedulable, String schedulerMessage) {
+    String message = Caveats.withoutNotFound(schedulerMessage);
     Failures failed = failuresOf(pod);
     failed.atLastInstant = failed.last.equals(loops.now()) ? failed.atLastInstant + 1 : 1;
     failed.last = loops.now();
     failed.series.pods.add(pod.key());
-    rejectedBy.stream().filter(plugin -> !plugin.equals(NAME)).forEach(failed.series.plugins::add);
+    rejectedBy(pod.key()).stream().filter(plugin -> !plugin.equals(NAME)).forEach(failed.series.plugins::add);
     boolean stopsTheClock = failed.atLastInstant >= (known.contains(pod.uid()) ? Loop.ROUNDS : ATTEMPTS_AT_ONE_INSTANT);
     loops.round(failed.series, message, stopsTheClock || failed.unreserved >= Loop.ROUNDS);
     if (stopsTheClock && !paused.containsKey(pod.uid())) {
       var pause = new Pause(pod, Status.unschedulable("it is retried in a loop; the last attempt: " + message));
       known.add(pod.uid());
       paused.put(pod.uid(), pause);
-      time.schedule(FIRST_PAUSE.multipliedBy(1L << Math.min(failed.pauses++, MAX_DOUBLINGS)), () -> {
+      assembly.time().schedule(FIRST_PAUSE.multipliedBy(1L << Math.min(failed.pauses++, MAX_DOUBLINGS)), () -> {
         if (paused.remove(pod.uid(), pause)) {
           activate(pause);
         }

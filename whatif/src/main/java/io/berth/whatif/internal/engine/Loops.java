@@ -1,8 +1,10 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.internal.Note;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.report.Loop;
+import io.berth.whatif.internal.report.Section;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -14,7 +16,7 @@ import java.util.function.Consumer;
  * The loops that a simulation has found, and the last change outside them. A change is a pod that is created, bound or deleted and is not
  * part of a loop, a node's taints, or a step of the user. The number of changes is finite, so a run that waits only for them ends.
  */
-public final class Loops {
+final class Loops implements SimulationFeature {
   private static final String TOPIC = "Loops";
 
   private final VirtualTime time;
@@ -26,19 +28,20 @@ public final class Loops {
   private long lastChange;
   private boolean active;
 
-  public Loops(VirtualTime time) {
+  Loops(VirtualTime time) {
     this.time = time;
   }
 
-  public void record(Consumer<Note> sink) {
-    notes = sink;
+  @Override
+  public void record(Recorder recorder) {
+    notes = recorder::note;
   }
 
   void onChange(Runnable listener) {
     onChange = listener;
   }
 
-  public Duration now() {
+  Duration now() {
     return Duration.ofNanos(time.nanoTime());
   }
 
@@ -75,5 +78,10 @@ public final class Loops {
   /** Returns the loops so far, in the order in which they were found. */
   List<Loop> all() {
     return Loop.merged(found);
+  }
+
+  @Override
+  public Section section() {
+    return Loop.section(all());
   }
 }

@@ -16,6 +16,11 @@ public interface Pace {
   /** Lets time pass until the instant, and does everything that is due. */
   void pass(VirtualTime time, Instant instant);
 
+  /** Runs one event that is due now; returns false if there is none. */
+  default boolean step(VirtualTime time) {
+    return time.step();
+  }
+
   /**
    * So many times as fast as a clock. Late work is caught up with.
    *

@@ -8,10 +8,12 @@ import io.berth.app.page.HtmlPage;
 import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimelineText;
+import io.berth.app.timeline.internal.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The page of a run: explains cycles as they come, and is written at the end. */
@@ -22,6 +24,7 @@ public final class PageOutput {
   private final TimelineText text;
   private final Explanations explanations;
   private final WaitNotes waits;
+  private @Nullable Timeline timeline;
 
   public PageOutput(Path file, World world, Recorder recorder) {
     this.file = file;
@@ -57,15 +60,18 @@ public final class PageOutput {
     explanations.hear(moment, moment.node() < 0 ? "" : text.node(moment.node()));
   }
 
-  /** Writes it when the run is over; false when it cannot be written, which is told. */
-  public boolean write(String title, Problems problems) {
+  /** Explains the pods that still wait. Call it at the end of the run, before the scheduler is closed. */
+  public void end() {
     explanations.end();
+    timeline = waits.addTo(recorder.timeline());
+  }
+
+  /** Writes the page after {@link #end}; reports if it cannot be written. */
+  public void write(String title, Problems problems) {
     try {
-      Files.writeString(file, HtmlPage.of(title, waits.addTo(recorder.timeline()), explanations));
-      return true;
+      Files.writeString(file, HtmlPage.of(title, Objects.requireNonNull(timeline), explanations));
     } catch (IOException e) {
       problems.error(unwritable(file, IoReason.ofWriting(file, e)));
-      return false;
     }
   }
 }

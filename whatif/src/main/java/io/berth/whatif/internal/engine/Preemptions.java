@@ -6,7 +6,7 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RecordedEvent;
-import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.result.Preemption;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Collects who was evicted for whom, when, and why, from the events that the scheduler reports. */
-final class Preemptions implements EventSink<Pod> {
+final class Preemptions implements SimulationFeature, EventSink<Pod> {
 
   private static final String PREEMPTED = "Preempted";
   private static final String ON_NODE = " on node ";
@@ -27,7 +27,7 @@ final class Preemptions implements EventSink<Pod> {
   private final InMemoryCluster cluster;
   private final Timers timers;
   private final Instant start;
-  private final List<Report.Preempted> all = new ArrayList<>();
+  private final List<Preemption> all = new ArrayList<>();
 
   /** Of victims that went at once: the event comes later. */
   private final Map<String, Integer> gone = new HashMap<>();
@@ -40,25 +40,26 @@ final class Preemptions implements EventSink<Pod> {
     start = timers.now();
   }
 
-  /** From now on the recorder is told of each. */
-  void record(Recorder recorder) {
+  @Override
+  public void record(Recorder recorder) {
     this.recorder = recorder;
   }
 
   /** All of them, in order. */
-  List<Report.Preempted> all() {
+  List<Preemption> all() {
     return all;
   }
 
-  /** An event of the cluster, of whatever kind. */
-  void told(RecordedEvent event) {
+  @Override
+  public void eventRecorded(RecordedEvent event) {
     if (!event.reason().equals(PREEMPTED)) {
       return;
     }
     String at = event.note().substring(event.note().indexOf(ON_NODE) + ON_NODE.length());
     String node = at.indexOf(' ') < 0 ? at : at.substring(0, at.indexOf(' '));
     String why = why(event);
-    all.add(Report.Preempted.of(event.regarding(), node, Duration.between(start, timers.now()), event.related(), why));
+    String[] victim = event.regarding().split("/", 2);
+    all.add(new Preemption(victim[0], victim[1], node, Duration.between(start, timers.now()), event.related(), why));
     if (recorder != null) {
       recorder.preempted(event.regardingUid(), node, event.related(), why);
     }

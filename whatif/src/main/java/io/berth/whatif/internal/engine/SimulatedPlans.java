@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.app.manifest.Printable;
+import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.internal.Card;
 import io.berth.app.timeline.internal.Note;
@@ -14,6 +15,7 @@ import io.berth.opsche.plan.Step;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.report.Loop;
+import io.berth.whatif.internal.report.Section;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -27,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** OPSche's plans in a simulation: their lives for the timeline, the page and the report. Does nothing if no profile has the plugin. */
-final class SimulatedPlans {
+final class SimulatedPlans implements SimulationFeature {
   private static final String TOPIC = "Plans";
 
   private final VirtualTime time;
@@ -38,6 +40,7 @@ final class SimulatedPlans {
   private @Nullable Opsche plugin;
 
   private final Loops loops;
+  private final Controllers controllers;
 
   /** The plans that have failed, and the number of all runs, since {@link Loops#changes} had the value {@code changes}. */
   private Loop series;
@@ -60,7 +63,8 @@ final class SimulatedPlans {
     }
   }
 
-  SimulatedPlans(InMemoryCluster cluster, VirtualTime time, Loops loops) {
+  SimulatedPlans(InMemoryCluster cluster, VirtualTime time, Loops loops, Controllers controllers) {
+    this.controllers = controllers;
     this.time = time;
     this.loops = loops;
     this.series = new Loop(Loop.Kind.PLANS, loops.now());
@@ -69,7 +73,8 @@ final class SimulatedPlans {
   }
 
   /** Returns a profile whose OPSche plugin, if it has one, becomes known here when it is created. */
-  Profile watched(Profile profile) {
+  @Override
+  public Profile adapt(Profile profile) {
     Profile.Builder builder = profile.toBuilder();
     profile.plugins().stream()
         .filter(enabled -> enabled.name().equals(Opsche.NAME))
@@ -89,23 +94,22 @@ final class SimulatedPlans {
   }
 
   /** Returns whether a plan is under way or about to be sought. Runs that keep changing nothing do not count. */
-  boolean isDue() {
+  @Override
+  public boolean isAwaited() {
     return plugin != null && plugin.isPlanDue() && (changes != loops.changes() || runs < Loop.ROUNDS);
   }
 
-  void record(Consumer<Note> sink) {
-    notes = sink;
+  @Override
+  public void record(Recorder recorder) {
+    notes = recorder::note;
   }
 
-  /**
-   * Starts to observe.
-   *
-   * @param replaceVictims whether evicted pods are created again here, because no controller runs
-   */
-  void start(boolean replaceVictims) {
+  /** Starts to observe. Evicted pods are created again here if no controller runs. */
+  @Override
+  public void start() {
     if (plugin != null) {
       plugin.addObserver(this::changed);
-      if (replaceVictims) {
+      if (!controllers.replacePods()) {
         replacements.start();
       }
     }
@@ -162,26 +166,19 @@ final class SimulatedPlans {
     };
   }
 
-  /** Returns the report's section; empty without the plugin. */
-  String text() {
-    if (plugin == null) {
-      return "";
-    }
+  @Override
+  public Section section() {
+    List<Map<String, Object>> entries = lives.values().stream().map(SimulatedPlans::entry).toList();
+    return plugin == null ? Section.EMPTY : new Section(text(), Map.of("plans", entries));
+  }
+
+  private String text() {
     var text = new StringBuilder(lives.isEmpty() ? "Plans\nnone\n" : "Plans\n");
     lives.forEach((run, life) -> {
       text.append(Printable.line("plan " + run + ", " + life.span() + ": " + life.status())).append('\n');
       life.steps().forEach(step -> text.append("  ").append(step).append('\n'));
     });
     return text + "\n";
-  }
-
-  /** Returns the report's tree with the plans added. */
-  Map<String, Object> addTo(Map<String, Object> report) {
-    Map<String, Object> tree = new LinkedHashMap<>(report);
-    if (plugin != null) {
-      tree.put("plans", lives.values().stream().map(SimulatedPlans::entry).toList());
-    }
-    return tree;
   }
 
   private static Map<String, Object> entry(Life life) {

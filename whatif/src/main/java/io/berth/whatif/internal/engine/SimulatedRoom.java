@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.app.manifest.Printable;
+import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.internal.Card;
 import io.berth.app.timeline.internal.Note;
@@ -9,8 +10,10 @@ import io.berth.framework.Timers;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.scheduler.Scheduler;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.RoomTrees;
+import io.berth.whatif.internal.report.Section;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The requests for room of preemptions, reclaims and plans, and the brakes on them, for the timeline, the page and the report. */
-public final class SimulatedRoom implements RoomListener {
+final class SimulatedRoom implements SimulationFeature, RoomListener {
   private static final String TOPIC = "Evictions";
 
   private final Timers time;
@@ -35,14 +38,20 @@ public final class SimulatedRoom implements RoomListener {
   /** A line of the report's table, and the same for JSON. */
   private record Entry(String line, Map<String, Object> tree) {}
 
-  public SimulatedRoom(Timers time, EvictionLoops loops) {
+  SimulatedRoom(Timers time, EvictionLoops loops) {
     this.time = time;
     this.start = time.now();
     this.loops = loops;
   }
 
-  public void record(Consumer<Note> sink) {
-    notes = sink;
+  @Override
+  public void schedulerBuilt(Scheduler scheduler) {
+    scheduler.room().addListener(this);
+  }
+
+  @Override
+  public void record(Recorder recorder) {
+    notes = recorder::note;
   }
 
   @Override
@@ -95,8 +104,9 @@ public final class SimulatedRoom implements RoomListener {
   }
 
   /** Returns the report's sections. Requests that were carried out are in those of their features. */
-  public String text() {
-    return section("Only reported", reported) + section("Brakes", brakes);
+  @Override
+  public Section section() {
+    return new Section(section("Only reported", reported) + section("Brakes", brakes), fields());
   }
 
   private static String section(String title, List<Entry> entries) {
@@ -105,16 +115,14 @@ public final class SimulatedRoom implements RoomListener {
         : entries.stream().map(entry -> Printable.line(entry.line)).collect(Collectors.joining("\n", title + "\n", "\n\n"));
   }
 
-  /** Returns the report's tree with the lists that are not empty. */
-  public Map<String, Object> addTo(Map<String, Object> report) {
+  /** Returns the lists that are not empty. */
+  private Map<String, Object> fields() {
     Map<String, List<?>> lists = new LinkedHashMap<>();
     lists.put("requests", reservations.stream().map(this::entry).toList());
     lists.put("reportedOnly", reported.stream().map(Entry::tree).toList());
     lists.put("brakes", brakes.stream().map(Entry::tree).toList());
     lists.values().removeIf(List::isEmpty);
-    Map<String, Object> tree = new LinkedHashMap<>(report);
-    tree.putAll(lists);
-    return tree;
+    return new LinkedHashMap<>(lists);
   }
 
   private Map<String, Object> entry(Reservation reservation) {

@@ -26,11 +26,10 @@ public final class InputReader {
 
   private InputReader() {}
 
-  /** The cluster and the files that a command names: its input, workload rules, and the manifests to apply with their default namespace. */
-  public record Request(
-      @Nullable LiveCluster cluster, List<String> files, List<Path> ruleFiles, List<String> apply, String namespace, InputStream in) {
+  /** The cluster and the manifests to read: the input, workload rules, and the manifests to apply with their default namespace. */
+  public record Request(@Nullable LiveCluster cluster, List<Input> input, List<Path> ruleFiles, List<Input> apply, String namespace) {
     public Request(@Nullable LiveCluster cluster, List<String> files, List<Path> ruleFiles, InputStream in) {
-      this(cluster, files, ruleFiles, List.of(), "default", in);
+      this(cluster, List.of(Input.ofFiles(files, in)), ruleFiles, List.of(), "default");
     }
   }
 
@@ -60,12 +59,16 @@ public final class InputReader {
 
   private static List<Source> sources(Request request, WorkloadRules rules, List<WatchScope<?>> watches, Problems problems) {
     LiveCluster cluster = request.cluster();
-    List<Source> sources = new ArrayList<>(Sources.of(request.files(), request.in(), problems));
+    List<Source> sources = new ArrayList<>(sources(request.input(), problems));
     Source dump = cluster == null || problems.hasErrors() ? null : cluster.read(watches, rules, problems);
     if (dump != null) {
       sources.add(0, dump);
     }
     return sources;
+  }
+
+  private static List<Source> sources(List<Input> inputs, Problems problems) {
+    return inputs.stream().flatMap(input -> input.sources(problems).stream()).toList();
   }
 
   private static Inventory readCluster(
@@ -88,7 +91,7 @@ public final class InputReader {
   private static List<Manifest> readApplied(Request request, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
     var inventory = new Inventory(problems);
     if (!request.apply().isEmpty()) {
-      readInto(inventory, Sources.of(request.apply(), request.in(), problems), request.namespace(), kinds, progress, problems);
+      readInto(inventory, sources(request.apply(), problems), request.namespace(), kinds, progress, problems);
     }
     for (Manifest manifest : inventory.withGeneratedNames()) {
       String what = "kubectl apply would fail for an object without a name";

@@ -19,6 +19,7 @@ import io.berth.whatif.internal.questions.DrainQuestion;
 import io.berth.whatif.internal.questions.Inquiry;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Devices;
+import io.berth.whatif.result.Answer;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The input of a command as a cluster whose scheduler knows everything and places nothing. */
-public final class FrozenCluster {
+public final class FrozenCluster implements AutoCloseable {
   private final SimulationInput input;
   private final World world;
   private final Progress progress;
@@ -50,6 +51,18 @@ public final class FrozenCluster {
       problems.error(Problem.ofFile("the scheduler configuration", String.valueOf(e.getMessage()), ""));
       return null;
     }
+    FrozenCluster frozen = null;
+    try {
+      frozen = load(request, world, progress, problems);
+      return frozen;
+    } finally {
+      if (frozen == null) {
+        world.close();
+      }
+    }
+  }
+
+  private static @Nullable FrozenCluster load(InputReader.Request request, World world, Progress progress, Problems problems) {
     SimulationInput input = InputReader.read(request, List.of(), world.watches(), progress, problems);
     if (input == null) {
       return null;
@@ -96,8 +109,12 @@ public final class FrozenCluster {
 
   /** Returns what {@code berth simulate --drain} answers for the same input, as its JSON tree; empty if there is no answer. */
   public Map<String, Object> drain(List<String> nodes, SchedulerConfiguration configuration) {
-    var problems = new Problems();
-    var inquiry = new Inquiry(input, configuration, progress, problems);
-    return inquiry.ask(new DrainQuestion(nodes)).map(answer -> answer.tree(problems)).orElse(Map.of());
+    return Inquiry.ask(new DrainQuestion(nodes), input, configuration, progress, new Problems()).map(Answer::toMap).orElse(Map.of());
+  }
+
+  /** Closes the scheduler and its plugins. */
+  @Override
+  public void close() {
+    world.close();
   }
 }

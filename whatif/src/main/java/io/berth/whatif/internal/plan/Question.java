@@ -66,6 +66,12 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     if (cluster == null) {
       return null;
     }
+    try (cluster) {
+      return answer(cluster, probes, configuration, problems);
+    }
+  }
+
+  private @Nullable PlanReport answer(FrozenCluster cluster, List<Probe> probes, SchedulerConfiguration configuration, Problems problems) {
     VirtualTime time = cluster.time();
     Executor schedulerThread = probes.get(0).handle().schedulingExecutor();
     CompletableFuture<Void> bound = CompletableFuture.runAsync(() -> ProtectedPods.bind(probes.get(0).handle(), goal), schedulerThread);

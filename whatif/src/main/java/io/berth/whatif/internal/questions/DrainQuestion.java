@@ -9,11 +9,15 @@ import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.VolumeTies;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.ControllerReport;
-import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.result.DrainResult;
+import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.PodChange;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * node that fails is moved to the front once; if it fails again, it stays in service. Each attempt is a new simulation, at most two for
  * each node, and the last one proves the order. {@code berth plan --empty} asks this question as well.
  */
-public record DrainQuestion(List<String> nodes) implements CapacityQuestion {
+public record DrainQuestion(List<String> nodes) implements CapacityQuestion<DrainResult> {
 
   public DrainQuestion {
     nodes = nodes.stream().map(DrainQuestion::nodeName).distinct().toList();
@@ -39,7 +43,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion {
   }
 
   @Override
-  public Answer answer(Inquiry inquiry) {
+  public DrainResult answer(Inquiry inquiry) {
     List<String> order = new ArrayList<>(nodes);
     Set<String> promoted = new HashSet<>();
     List<Drain> blocked = new ArrayList<>();
@@ -60,7 +64,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion {
     }
     Caveats.warnOfRunOncePods(runOnce, inquiry.problems());
     simulation.warnOfGaps(true, inquiry.problems());
-    return describe(order, new ControllerReport(order.isEmpty() ? null : simulation.differences(), blocked, List.of()));
+    return describe(inquiry, order, new ControllerReport(order.isEmpty() ? null : simulation.differences(), blocked, List.of()));
   }
 
   /** Cordons the nodes and drains them in their order. Returns the first drain that fails, if any. */
@@ -88,7 +92,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion {
     simulation.settle();
     Drain drain = operations.drains().stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
     Map<String, List<String>> pods = new LinkedHashMap<>();
-    for (Report.PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {
+    for (PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {
       String why = "would be pending: " + pod.message().replaceFirst("\\. preemption: .*", "");
       pods.computeIfAbsent(why, unused -> new ArrayList<>()).add(pod.namespace() + "/" + pod.pod());
     }
@@ -113,11 +117,22 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion {
         .map(each -> " (" + each.sentence() + ")").orElse("");
   }
 
-  private Answer describe(List<String> order, ControllerReport report) {
+  private DrainResult describe(Inquiry inquiry, List<String> order, ControllerReport report) {
     Map<String, Object> fields = ReportTree.map("drainable", order.size() == nodes.size(), "order", order);
     fields.putAll(report.tree());
     String which = order.isEmpty() ? "" : (order.size() == 1 ? ": " : ", in this order: ") + String.join(", ", order);
     String headline = order.size() + " of " + TableReport.count(nodes.size(), "node") + " can be drained" + which + ".";
-    return new Answer(headline, report.text(), fields);
+    Map<String, List<String>> blocked = new LinkedHashMap<>();
+    report.drains().forEach(drain -> blocked.put(drain.node(), drain.obstacles()));
+    Rendering rendering = inquiry.render(headline, report.text(), fields);
+    return new Result(List.copyOf(order), Collections.unmodifiableMap(blocked), report.changes(), rendering);
+  }
+
+  private record Result(List<String> order, Map<String, List<String>> blocked, List<PodChange> changes, Rendering rendering)
+      implements DrainResult, Rendering.Rendered {
+    @Override
+    public String toString() {
+      return rendering.toString();
+    }
   }
 }

@@ -15,10 +15,12 @@ import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.PodTemplates;
 import io.berth.whatif.internal.input.WorkloadNames;
+import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.berth.whatif.internal.rules.WorkloadRules;
+import io.berth.whatif.result.Headroom;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -41,18 +43,19 @@ import java.util.stream.Stream;
  * How many more replicas of a pod or workload fit. As cluster-capacity does, it adds copies until one is pending or refused. No pod is
  * evicted.
  */
-public record HeadroomQuestion(String name) implements CapacityQuestion {
+public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroom> {
 
   private static final int MAX_REPLICAS = 150_000;
   private static final int MAX_BATCH = 512;
 
   @Override
-  public Answer answer(Inquiry inquiry) {
+  public Headroom answer(Inquiry inquiry) {
     Simulation simulation = inquiry.withoutEvictions().start();
     InMemoryCluster cluster = simulation.world().cluster();
     List<Manifest> file = read(inquiry, simulation.world().kinds());
     List<HasMetadata> candidates =
-        file.isEmpty() ? WorkloadNames.find(name, cluster) : file.stream().map(Manifest::object).filter(HeadroomQuestion::hasPods).toList();
+        !name.isFile() ? WorkloadNames.find(name.name(), cluster)
+            : file.stream().map(Manifest::object).filter(HeadroomQuestion::hasPods).toList();
     HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
     refuseFixedPlacement(subject, inquiry);
     boolean hasCurrentPods = file.isEmpty() && simulation.controlPlane().shortfalls().stream()
@@ -69,7 +72,7 @@ public record HeadroomQuestion(String name) implements CapacityQuestion {
     List<Pod> pending = results.stream().filter(pod -> !PodStates.isBound(pod)).toList();
     Optional<String> limit = pending.stream().findFirst().map(pod -> inquiry.reasons(simulation, List.of(pod)).get(0).message());
     simulation.warnOfGaps(false, inquiry.problems());
-    return describe(Workloads.subject(subject), results, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
+    return describe(inquiry, Workloads.subject(subject), results, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
   }
 
   private List<Manifest> read(Inquiry inquiry, List<ResourceKind<?>> watched) {
@@ -145,13 +148,22 @@ public record HeadroomQuestion(String name) implements CapacityQuestion {
     return Optional.empty();
   }
 
-  private static Answer describe(String subject, List<Pod> copies, String limit) {
+  private static Headroom describe(Inquiry inquiry, String subject, List<Pod> copies, String limit) {
     List<String> nodes = copies.stream().filter(PodStates::isBound).map(PodStates::node).toList();
-    Map<String, Long> perNode = nodes.stream().collect(Collectors.groupingBy(node -> node, TreeMap::new, Collectors.counting()));
+    Map<String, Integer> perNode = nodes.stream().collect(Collectors.toMap(node -> node, node -> 1, Integer::sum, TreeMap::new));
     List<String> shares = perNode.entrySet().stream().map(share -> share.getKey() + " (" + share.getValue() + ")").toList();
-    return new Answer(
+    Rendering rendering = inquiry.render(
         "There is room for " + TableReport.count(nodes.size(), "more replica") + " of " + subject + ".",
         (shares.isEmpty() ? "" : "Nodes: " + TableReport.names(shares) + "\n") + "Limit: " + Printable.line(limit),
         ReportTree.map("workload", subject, "replicas", nodes.size(), "nodes", perNode, "limit", limit));
+    return new Result(subject, nodes.size(), Collections.unmodifiableMap(perNode), limit, rendering);
+  }
+
+  private record Result(String workload, int replicas, Map<String, Integer> replicasByNode, String limit, Rendering rendering)
+      implements Headroom, Rendering.Rendered {
+    @Override
+    public String toString() {
+      return rendering.toString();
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.berth.whatif.internal.questions;
 
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
@@ -19,11 +20,14 @@ import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.input.WorkloadNames;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Loop;
-import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.Rendering;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.result.Answer;
+import io.berth.whatif.result.PendingPod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import java.io.File;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,30 +38,60 @@ import java.util.Optional;
  * The input of a {@link CapacityQuestion}, from which any number of independent simulations can be started.
  *
  * @param loops the loops of all these simulations by subject, each as the latest simulation that had it has seen it
+ * @param worlds the worlds that are still to be closed
  */
-public record Inquiry(SimulationInput input, SchedulerConfiguration configuration, Progress progress, Problems problems, Map<String, Loop> loops) {
-
-  public Inquiry(SimulationInput input, SchedulerConfiguration configuration, Progress progress, Problems problems) {
-    this(input, configuration, progress, problems, new LinkedHashMap<>());
-  }
-
+public record Inquiry(
+    SimulationInput input,
+    SchedulerConfiguration configuration,
+    Progress progress,
+    Problems problems,
+    Map<String, Loop> loops,
+    List<World> worlds) {
   /** Ends a question whose errors have been reported. */
   private static final class UnanswerableException extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
 
-  /** Returns the answer; empty after reporting errors. */
-  public Optional<CapacityQuestion.Answer> ask(CapacityQuestion question) {
+  /** Returns the answer to a question about this input; empty after reporting errors. */
+  public static <A extends Answer> Optional<A> ask(
+      CapacityQuestion<A> question, SimulationInput input, SchedulerConfiguration configuration, Progress progress, Problems problems) {
+    var inquiry = new Inquiry(input, configuration, progress, problems, new LinkedHashMap<>(), new ArrayList<>());
     try {
-      return Optional.of(question.answer(this).with(List.copyOf(loops.values()))).filter(answer -> !problems.hasErrors());
+      return Optional.of(question.answer(inquiry)).filter(answer -> !problems.hasErrors());
     } catch (UnanswerableException reported) {
       return Optional.empty();
+    } finally {
+      inquiry.closeWorlds();
     }
+  }
+
+  private void closeWorlds() {
+    worlds.forEach(World::close);
+    worlds.clear();
+  }
+
+  /**
+   * Returns the forms of the answer, with the loops and warnings so far.
+   *
+   * @param headline one sentence that answers the question
+   * @param details the sections that follow it, each ending with an empty line
+   * @param fields the same facts for programs
+   */
+  Rendering render(String headline, String details, Map<String, Object> fields) {
+    Section ofLoops = Loop.section(List.copyOf(loops.values()));
+    String text = (Printable.line(headline) + "\n\n" + ofLoops.text() + details).stripTrailing() + "\n";
+    Map<String, Object> tree = ReportTree.map("answer", headline);
+    tree.putAll(fields);
+    tree.putAll(ofLoops.fields());
+    tree.put("warnings", problems.warnings());
+    return new Rendering(() -> text, () -> tree, problems.warnings());
   }
 
   /** Returns a simulation in which the input's changes are applied and its pending pods have been tried. That state is marked. */
   public Simulation start() {
-    Simulation simulation = Simulation.load(input, World.of(configuration, input), progress, problems);
+    World world = World.of(configuration, input);
+    worlds.add(world);
+    Simulation simulation = Simulation.load(input, world, progress, problems);
     if (simulation != null) {
       simulation.afterSettling(() -> simulation.world().loops().forEach(loop -> loops.put(loop.subject(), loop)));
       simulation.start();
@@ -71,9 +105,10 @@ public record Inquiry(SimulationInput input, SchedulerConfiguration configuratio
     return simulation;
   }
 
-  /** Starts another simulation, without repeating the warnings of the first. */
+  /** Closes the earlier simulations and starts another, without repeating the warnings of the first. */
   Simulation restart() {
-    return new Inquiry(input, configuration, progress, new Problems(), loops).start();
+    closeWorlds();
+    return new Inquiry(input, configuration, progress, new Problems(), loops, worlds).start();
   }
 
   /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
@@ -83,7 +118,7 @@ public record Inquiry(SimulationInput input, SchedulerConfiguration configuratio
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
         .map(Profile.Builder::build)
         .toList();
-    return new Inquiry(input, base.withProfiles(profiles), progress, problems, loops);
+    return new Inquiry(input, base.withProfiles(profiles), progress, problems, loops, worlds);
   }
 
   /** Warns if the applied manifests have left workloads short of pods, which an answer about running pods would hide. */
@@ -100,10 +135,9 @@ public record Inquiry(SimulationInput input, SchedulerConfiguration configuratio
     }
   }
 
-  /** Returns the manifests of the file that an option's value names; empty if the value is not a file's name. */
-  public List<Manifest> read(String value, List<ResourceKind<?>> kinds) {
-    var file = new File(value);
-    List<Manifest> manifests = file.exists() && !file.isDirectory() ? InputReader.readFile(value, kinds, progress, problems) : List.of();
+  /** Returns the manifests of the subject's file; empty if it is an object of the input. */
+  List<Manifest> read(Subject subject, List<ResourceKind<?>> kinds) {
+    List<Manifest> manifests = subject.isFile() ? InputReader.readFile(subject.name(), kinds, progress, problems) : List.of();
     if (problems.hasErrors()) {
       throw new UnanswerableException();
     }
@@ -128,8 +162,8 @@ public record Inquiry(SimulationInput input, SchedulerConfiguration configuratio
   }
 
   /** Returns why these pods are pending. */
-  List<Report.PendingPod> reasons(Simulation simulation, List<Pod> pods) {
-    List<Report.PendingPod> reasons = new PendingReasons(simulation.world(), progress).of(pods, false);
+  List<PendingPod> reasons(Simulation simulation, List<Pod> pods) {
+    List<PendingPod> reasons = new PendingReasons(simulation.world(), progress).of(pods, false);
     progress.clear();
     Caveats.tellVolumes(reasons, problems);
     return reasons;

@@ -12,9 +12,12 @@ import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.NodeTemplate;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.ControllerReport;
-import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.result.NodesNeeded;
+import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.Rejection;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -29,10 +32,10 @@ import java.util.stream.Stream;
  * How many nodes of a kind the pending pods need. Nodes join one at a time, each getting its DaemonSet pods first, until no pod is pending
  * or a new node takes none.
  */
-public record NodesNeededQuestion(String name) implements CapacityQuestion {
+public record NodesNeededQuestion(Subject name) implements CapacityQuestion<NodesNeeded> {
 
   @Override
-  public Answer answer(Inquiry inquiry) {
+  public NodesNeeded answer(Inquiry inquiry) {
     Simulation simulation = inquiry.start();
     NodeTemplate template = template(inquiry, simulation);
     String kind = template.node().getMetadata().getName();
@@ -50,35 +53,44 @@ public record NodesNeededQuestion(String name) implements CapacityQuestion {
       placed = placed(simulation);
       nodes++;
     }
-    List<Report.PendingPod> pending = withCurrentMessages(inquiry.reasons(simulation, simulation.pending()), simulation.world());
+    List<PendingPod> pending = withCurrentMessages(inquiry.reasons(simulation, simulation.pending()), simulation.world());
     simulation.warnOfGaps(false, inquiry.problems());
     var shortfalls = new ControllerReport(null, List.of(), simulation.controlPlane().shortfalls());
     Map<String, Object> fields =
         ReportTree.map("like", kind, "nodes", nodes, "placed", placed - placedBefore, "pending", ReportTree.pending(pending));
     fields.putAll(shortfalls.tree());
     String headline = headline(kind, nodes, placed - placedBefore, pending.size());
-    return new Answer(headline, shortfalls.text() + TableReport.pending(pending), fields);
+    Rendering rendering = inquiry.render(headline, shortfalls.text() + TableReport.pending(pending), fields);
+    return new Result(nodes, placed - placedBefore, pending, shortfalls.incomplete(), rendering);
+  }
+
+  private record Result(int nodes, int placed, List<PendingPod> pending, Map<String, String> incomplete, Rendering rendering)
+      implements NodesNeeded, Rendering.Rendered {
+    @Override
+    public String toString() {
+      return rendering.toString();
+    }
   }
 
   /** The scheduler does not retry a pod for a node that cannot help it, so the pod's message may be older than the new nodes. */
-  private static List<Report.PendingPod> withCurrentMessages(List<Report.PendingPod> pods, World world) {
+  private static List<PendingPod> withCurrentMessages(List<PendingPod> pods, World world) {
     String current = "0/" + world.cluster().list(ResourceKind.NODES).size() + " nodes";
-    Map<List<Report.Rejection>, Optional<String>> messages = new HashMap<>();
+    Map<List<Rejection>, Optional<String>> messages = new HashMap<>();
     return pods.stream().map(pod -> {
       if (pod.rejections().isEmpty() || pod.message().startsWith(current)) {
         return pod;
       }
       String key = pod.namespace() + "/" + pod.pod();
       Optional<String> message = messages.computeIfAbsent(pod.rejections(), unused -> world.explain(key).map(Explanation::message));
-      return new Report.PendingPod(pod.namespace(), pod.pod(), Caveats.withoutNotFound(message.orElse(pod.message())), pod.rejections());
+      return new PendingPod(pod.namespace(), pod.pod(), Caveats.withoutNotFound(message.orElse(pod.message())), pod.rejections());
     }).toList();
   }
 
   private NodeTemplate template(Inquiry inquiry, Simulation simulation) {
     List<HasMetadata> file = inquiry.read(name, simulation.world().kinds()).stream().map(Manifest::object).toList();
     InMemoryCluster cluster = simulation.world().cluster();
-    Stream<Node> nodes = file.isEmpty()
-        ? Stream.ofNullable(cluster.node(DrainQuestion.nodeName(name)))
+    Stream<Node> nodes = !name.isFile()
+        ? Stream.ofNullable(cluster.node(DrainQuestion.nodeName(name.name())))
         : file.stream().filter(Node.class::isInstance).map(Node.class::cast);
     Stream<HasMetadata> existing =
         Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, ResourceKind.PODS)

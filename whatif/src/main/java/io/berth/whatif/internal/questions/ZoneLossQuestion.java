@@ -8,11 +8,15 @@ import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.VolumeTies;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.ControllerReport;
-import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.PodChange;
+import io.berth.whatif.result.ZoneLoss;
 import io.fabric8.kubernetes.api.model.Node;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Simulates the loss of all nodes of some zones, or of all nodes with a label. */
-public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
+public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<ZoneLoss> {
 
   private static final String ZONE = "topology.kubernetes.io/zone";
 
@@ -33,7 +37,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
   }
 
   @Override
-  public Answer answer(Inquiry inquiry) {
+  public ZoneLoss answer(Inquiry inquiry) {
     Simulation simulation = inquiry.start();
     inquiry.warnOfUnfinishedChanges(simulation);
     ControlPlane plane = simulation.controlPlane();
@@ -48,7 +52,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
       simulation.world().goTo(simulation.world().time().now().plus(QUOTA_RELEASE));
       simulation.settle();
     }
-    List<Report.PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
+    List<PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
     List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
     Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), inquiry.problems());
     simulation.warnOfGaps(false, inquiry.problems());
@@ -66,7 +70,17 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion {
     String headline = "Without " + String.join(", ", zones) + " (" + TableReport.count(lost.size(), "node") + "): "
         + TableReport.count(displaced.moved(), "pod") + " moved, " + pending.size() + " pending, " + notReplaced.size() + " not replaced.";
     String gone = notReplaced.isEmpty() ? "" : "Not replaced\n" + TableReport.names(notReplaced) + "\n\n";
-    return new Answer(headline, changes.text() + data + gone + TableReport.pending(pending), fields);
+    Rendering rendering = inquiry.render(headline, changes.text() + data + gone + TableReport.pending(pending), fields);
+    return new Result(List.copyOf(lost), displaced.moved(), List.copyOf(pending), notReplaced, Collections.unmodifiableMap(lostVolumes),
+        changes.changes(), rendering);
+  }
+
+  private record Result(List<String> nodes, int moved, List<PendingPod> pending, List<String> notReplaced,
+      Map<String, List<String>> lostVolumes, List<PodChange> changes, Rendering rendering) implements ZoneLoss, Rendering.Rendered {
+    @Override
+    public String toString() {
+      return rendering.toString();
+    }
   }
 
   private static Set<String> nodes(String zone, Inquiry inquiry, List<Node> all) {

@@ -7,6 +7,7 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.simulator.RecordedEvent;
 import io.berth.whatif.internal.input.NodeTemplate;
+import io.berth.whatif.result.PendingPod;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ public final class Caveats {
   }
 
   /** Pods that stay pending only because volumes are not simulated can be placed without them. */
-  public static void tellVolumes(List<Report.PendingPod> pending, Problems problems) {
+  public static void tellVolumes(List<PendingPod> pending, Problems problems) {
     long held =
         pending.stream()
             .filter(pod -> pod.rejections().stream().anyMatch(rejection -> VolumePlugins.GUARD.equals(rejection.plugin())))

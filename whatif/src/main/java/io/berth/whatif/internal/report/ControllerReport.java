@@ -3,6 +3,8 @@ package io.berth.whatif.internal.report;
 import io.berth.app.manifest.Printable;
 import io.berth.app.workload.internal.Drain;
 import io.berth.app.workload.internal.Shortfall;
+import io.berth.whatif.result.PodChange;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,18 @@ import org.jspecify.annotations.Nullable;
 public record ControllerReport(@Nullable Differences differences, List<Drain> drains, List<Shortfall> shortfalls) {
 
   public static final ControllerReport EMPTY = new ControllerReport(null, List.of(), List.of());
+
+  /** Returns the effects of the changes on pods. */
+  public List<PodChange> changes() {
+    return differences == null ? List.of() : differences.entries();
+  }
+
+  /** Returns the reason of each shortfall, by workload. */
+  public Map<String, String> incomplete() {
+    Map<String, String> reasons = new LinkedHashMap<>();
+    shortfalls.forEach(shortfall -> reasons.put(shortfall.workload(), shortfall.reason()));
+    return Collections.unmodifiableMap(reasons);
+  }
 
   public String text() {
     return (differences == null ? "" : differences.text())

@@ -4,6 +4,8 @@ import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.whatif.result.PodChange;
+import io.berth.whatif.result.PodChange.Kind;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,37 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param objects the effect of each applied manifest, by its subject
  */
-public record Differences(Map<String, Applier.Result> objects, List<Entry> entries) {
+public record Differences(Map<String, Applier.Result> objects, List<PodChange> entries) {
 
   private static final int MOST_ROWS_OF_A_KIND = 25;
-
-  /** The kinds of difference, most serious first. */
-  enum Change {
-    NO_LONGER_FITS("no longer fits", "noLongerFits"),
-    DOES_NOT_FIT("does not fit", "doesNotFit"),
-    ADDED("added", "added"),
-    REMOVED("removed", "removed"),
-    MOVED("moved", "moved"),
-    REPLACED("replaced", "replaced"),
-    NOW_FITS("now fits", "nowFits");
-
-    private final String text;
-    private final String key;
-
-    Change(String text, String key) {
-      this.text = text;
-      this.key = key;
-    }
-  }
-
-  /**
-   * The difference for one pod. Fields that do not apply are empty.
-   *
-   * @param replacement the name of the pod that took its place
-   * @param from its node before
-   * @param to its node, or its replacement's, now
-   */
-  record Entry(Change change, String namespace, String pod, String replacement, String from, String to) {}
+  private static final Pattern WORD_START = Pattern.compile(" (.)");
 
   /** Returns the pods that are running or pending. */
   public static Map<Replica, Pod> snapshot(ControlPlane plane) {
@@ -60,10 +36,10 @@ public record Differences(Map<String, Applier.Result> objects, List<Entry> entri
   }
 
   public static Differences since(Map<Replica, Pod> baseline, Map<String, Applier.Result> applied, ControlPlane plane) {
-    List<Entry> entries =
+    List<PodChange> entries =
         plane.history().all().stream()
             .flatMap(replica -> Stream.ofNullable(entry(baseline.get(replica), isPresent(replica) ? replica.pod() : null)))
-            .sorted(Comparator.comparing(Entry::change).thenComparing(Entry::namespace).thenComparing(Entry::pod))
+            .sorted(Comparator.comparing(PodChange::kind).thenComparing(PodChange::namespace).thenComparing(PodChange::pod))
             .toList();
     return new Differences(new LinkedHashMap<>(applied), entries);
   }
@@ -72,27 +48,27 @@ public record Differences(Map<String, Applier.Result> objects, List<Entry> entri
     return !replica.isGone() && PodStates.isActive(replica.pod());
   }
 
-  private static @Nullable Entry entry(@Nullable Pod before, @Nullable Pod after) {
+  private static @Nullable PodChange entry(@Nullable Pod before, @Nullable Pod after) {
     Pod pod = before == null ? after : before;
-    Change change = change(before, after);
+    Kind change = change(before, after);
     if (pod == null || change == null) {
       return null;
     }
     String replacement = after == null || isSame(pod, after) ? "" : after.getMetadata().getName();
-    return new Entry(change, pod.getMetadata().getNamespace(), pod.getMetadata().getName(), replacement, node(before), node(after));
+    return new PodChange(change, pod.getMetadata().getNamespace(), pod.getMetadata().getName(), replacement, node(before), node(after));
   }
 
-  private static @Nullable Change change(@Nullable Pod before, @Nullable Pod after) {
+  private static @Nullable Kind change(@Nullable Pod before, @Nullable Pod after) {
     if (after == null) {
-      return Change.REMOVED;
+      return Kind.REMOVED;
     } else if (before == null) {
-      return PodStates.isBound(after) ? Change.ADDED : Change.DOES_NOT_FIT;
+      return PodStates.isBound(after) ? Kind.ADDED : Kind.DOES_NOT_FIT;
     } else if (node(before).equals(node(after))) {
-      return isSame(before, after) ? null : PodStates.isBound(after) ? Change.REPLACED : Change.DOES_NOT_FIT;
+      return isSame(before, after) ? null : PodStates.isBound(after) ? Kind.REPLACED : Kind.DOES_NOT_FIT;
     } else if (!PodStates.isBound(after)) {
-      return Change.NO_LONGER_FITS;
+      return Kind.NO_LONGER_FITS;
     }
-    return PodStates.isBound(before) ? Change.MOVED : Change.NOW_FITS;
+    return PodStates.isBound(before) ? Kind.MOVED : Kind.NOW_FITS;
   }
 
   private static boolean isSame(Pod one, Pod other) {
@@ -117,15 +93,15 @@ public record Differences(Map<String, Applier.Result> objects, List<Entry> entri
 
   private String table() {
     var table = new TextTable("CHANGE", "NAMESPACE", "POD", "NODE");
-    Map<Change, Integer> counts = new EnumMap<>(Change.class);
-    for (Entry entry : entries) {
-      if (counts.merge(entry.change, 1, Integer::sum) <= MOST_ROWS_OF_A_KIND) {
-        String to = entry.to.isEmpty() && entry.change != Change.REMOVED ? "(pending)" : entry.to;
-        table.row(entry.change.text, entry.namespace, arrow(entry.pod, entry.replacement), arrow(entry.from, to));
+    Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+    for (PodChange entry : entries) {
+      if (counts.merge(entry.kind(), 1, Integer::sum) <= MOST_ROWS_OF_A_KIND) {
+        String to = entry.to().isEmpty() && entry.kind() != Kind.REMOVED ? "(pending)" : entry.to();
+        table.row(word(entry.kind()), entry.namespace(), arrow(entry.pod(), entry.replacement()), arrow(entry.from(), to));
       }
     }
     var totals = new StringJoiner(", ");
-    counts.forEach((change, count) -> totals.add(count + " " + (count == 1 ? change.text : plural(change.text))));
+    counts.forEach((change, count) -> totals.add(count + " " + (count == 1 ? word(change) : plural(word(change)))));
     return table + "Pods: " + totals + (Collections.max(counts.values()) > MOST_ROWS_OF_A_KIND ? "; -o json lists them all\n" : "\n");
   }
 
@@ -137,8 +113,13 @@ public record Differences(Map<String, Applier.Result> objects, List<Entry> entri
     return Stream.of(from, to).filter(name -> !name.isEmpty()).distinct().collect(Collectors.joining(" -> "));
   }
 
-  private static String word(Applier.Result result) {
-    return result.name().toLowerCase(Locale.ROOT);
+  private static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  /** Returns {@code noLongerFits} for {@code NO_LONGER_FITS}. */
+  private static String key(Kind kind) {
+    return WORD_START.matcher(word(kind)).replaceAll(match -> match.group(1).toUpperCase(Locale.ROOT));
   }
 
   Map<String, Object> tree() {
@@ -147,8 +128,9 @@ public record Differences(Map<String, Applier.Result> objects, List<Entry> entri
         "pods", entries.stream().map(Differences::tree).toList());
   }
 
-  private static Map<String, Object> tree(Entry e) {
+  private static Map<String, Object> tree(PodChange e) {
     return ReportTree.map(
-        "change", e.change.key, "namespace", e.namespace, "pod", e.pod, "replacement", e.replacement, "from", e.from, "to", e.to);
+        "change", key(e.kind()), "namespace", e.namespace(), "pod", e.pod(), "replacement", e.replacement(),
+        "from", e.from(), "to", e.to());
   }
 }

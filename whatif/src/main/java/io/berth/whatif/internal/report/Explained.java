@@ -1,6 +1,8 @@
 package io.berth.whatif.internal.report;
 
+import io.berth.app.manifest.Printable;
 import io.berth.scheduler.Explanation;
+import io.berth.whatif.result.PodExplanation;
 import java.util.List;
 import java.util.Map;
 
@@ -11,9 +13,15 @@ import java.util.Map;
  * @param clusterMessage why the pod is pending on the cluster that was dumped; empty if it is not
  * @param job the queue, priority, preemptibility, group and role with their origins; empty without queues
  */
-public record Explained(Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job) {
+public record Explained(Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job)
+    implements PodExplanation {
 
   List<String> causesOn(Explanation.NodeExplanation node) {
     return causes.getOrDefault(node.nodeName(), List.of());
+  }
+
+  @Override
+  public String toString() {
+    return Printable.lines(ExplanationText.of(this));
   }
 }

@@ -92,8 +92,9 @@ public final class Loop {
   }
 
   /** Returns the report's section; empty if there is no loop. */
-  public static String section(List<Loop> loops) {
-    return loops.isEmpty() ? "" : loops.stream().map(Loop::text).collect(Collectors.joining("", "Loops\n", "\n"));
+  public static Section section(List<Loop> loops) {
+    String text = loops.stream().map(Loop::text).collect(Collectors.joining("", "Loops\n", "\n"));
+    return loops.isEmpty() ? Section.EMPTY : new Section(text, Map.of("loops", loops.stream().map(Loop::entry).toList()));
   }
 
   private String text() {
@@ -103,15 +104,6 @@ public final class Loop {
       case PLANS -> rounds + " plans; the last: " + detail;
     };
     return Printable.line(TimeText.of(from) + " to " + TimeText.of(to) + ": " + sentence()) + "\n  " + Printable.line(figures) + "\n";
-  }
-
-  /** Returns the report's tree with the field {@code loops}, if there is a loop. */
-  public static Map<String, Object> addTo(Map<String, Object> report, List<Loop> loops) {
-    Map<String, Object> tree = new LinkedHashMap<>(report);
-    if (!loops.isEmpty()) {
-      tree.put("loops", loops.stream().map(Loop::entry).toList());
-    }
-    return tree;
   }
 
   private Map<String, Object> entry() {

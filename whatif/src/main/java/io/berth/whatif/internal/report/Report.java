@@ -1,6 +1,8 @@
 package io.berth.whatif.internal.report;
 
-import java.time.Duration;
+import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.Placement;
+import io.berth.whatif.result.Preemption;
 import java.util.List;
 
 /**
@@ -24,7 +26,7 @@ public record Report(
     List<Placement> placements,
     List<PendingPod> pending,
     List<Placement> leftOut,
-    List<Preempted> preempted,
+    List<Preemption> preempted,
     Utilisation before,
     Utilisation after,
     Devices devicesBefore,
@@ -55,47 +57,4 @@ public record Report(
    * @param gone how many of those were deleted again
    */
   public record Counts(int nodes, int running, int finished, int unknownNode, int fromWorkloads, int volumesIgnored, int toPlace, int gone) {}
-
-  /** A pod and the node that it is on. */
-  public record Placement(String namespace, String pod, String node) {}
-
-  /**
-   * A pod that was evicted.
-   *
-   * @param at when, since the start
-   * @param preemptor {@code namespace/name} of the pod that got its room
-   * @param why why it may be evicted for that pod; empty when that is not known
-   */
-  public record Preempted(String namespace, String pod, String node, Duration at, String preemptor, String why) {
-    /** As above, with the pod's {@code namespace/name}. */
-    public static Preempted of(String key, String node, Duration at, String preemptor, String why) {
-      int slash = key.indexOf('/');
-      return new Preempted(key.substring(0, slash), key.substring(slash + 1), node, at, preemptor, why);
-    }
-  }
-
-  /**
-   * A pod that was not placed.
-   *
-   * @param message the scheduler's own message
-   * @param rejections why each node was turned down; empty when the pod was stopped before any node was looked at
-   */
-  public record PendingPod(String namespace, String pod, String message, List<Rejection> rejections) {
-    public PendingPod {
-      rejections = List.copyOf(rejections);
-    }
-  }
-
-  /**
-   * Nodes that were turned down for the same reasons.
-   *
-   * @param plugin the plugin that did; empty when it is not known
-   * @param code upstream's name of the status code
-   */
-  public record Rejection(String plugin, String code, List<String> reasons, List<String> nodes) {
-    public Rejection {
-      reasons = List.copyOf(reasons);
-      nodes = List.copyOf(nodes);
-    }
-  }
 }

@@ -3,6 +3,9 @@ package io.berth.whatif.internal.report;
 import io.berth.app.timeline.AmountText;
 import io.berth.framework.resource.ResourceName;
 import io.berth.scheduler.Explanation;
+import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.Placement;
+import io.berth.whatif.result.Preemption;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +37,7 @@ public final class ReportTree {
     return tree;
   }
 
-  private static List<Map<String, Object>> placements(List<Report.Placement> placements) {
+  private static List<Map<String, Object>> placements(List<Placement> placements) {
     return placements.stream().map(p -> map("namespace", p.namespace(), "pod", p.pod(), "node", p.node())).toList();
   }
 
@@ -53,7 +56,7 @@ public final class ReportTree {
         "deleted", counts.gone());
   }
 
-  private static Map<String, Object> preempted(Report.Preempted pod) {
+  private static Map<String, Object> preempted(Preemption pod) {
     return map(
         "namespace", pod.namespace(),
         "pod", pod.pod(),
@@ -63,11 +66,11 @@ public final class ReportTree {
         "why", pod.why());
   }
 
-  public static List<Map<String, Object>> pending(List<Report.PendingPod> pods) {
+  public static List<Map<String, Object>> pending(List<PendingPod> pods) {
     return pods.stream().map(ReportTree::pending).toList();
   }
 
-  private static Map<String, Object> pending(Report.PendingPod pod) {
+  private static Map<String, Object> pending(PendingPod pod) {
     return map(
         "namespace", pod.namespace(),
         "pod", pod.pod(),

@@ -8,6 +8,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.simulator.ClaimedResources;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.result.NodeUsage;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.math.BigInteger;
@@ -36,7 +37,7 @@ public record Utilisation(List<NodeUse> nodes) {
    * @param pods how many pods are on it
    * @param allowedPods how many it takes
    */
-  public record NodeUse(String node, Resources allocatable, Resources requested, long pods, long allowedPods) {
+  public record NodeUse(String node, Resources allocatable, Resources requested, long pods, long allowedPods) implements NodeUsage {
 
     /** Adds what the pod requests of the node; what claims give it is reported with the devices. */
     private NodeUse plus(Resources requests) {

@@ -1,0 +1,63 @@
+package io.berth.app.internal;
+
+import io.berth.app.Console;
+import io.berth.app.ExitCodes;
+import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.Problems;
+import io.berth.whatif.internal.report.TreeWriter;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine.Option;
+
+/** The option {@code -o} as a picocli mixin, and the one way in which commands print reports, warnings and errors. */
+public final class Output {
+  enum Format {
+    TABLE,
+    JSON,
+    YAML
+  }
+
+  @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", converter = FormatReader.class, description = "table, json or yaml.")
+  private Format format = Format.TABLE;
+
+  /** Creates the option with its default. */
+  public Output() {}
+
+  /** Returns whether the report is for people rather than programs. */
+  public boolean isTable() {
+    return format == Format.TABLE;
+  }
+
+  /** Prints a report in the chosen form, and computes only that one. Control characters in the text are escaped. */
+  public void print(Supplier<String> text, Supplier<Map<String, Object>> tree, Console console) {
+    switch (format) {
+      case TABLE -> console.out().print(Printable.lines(text.get()));
+      case JSON -> TreeWriter.json(tree.get(), console.out());
+      case YAML -> TreeWriter.yaml(tree.get(), console.out());
+    }
+  }
+
+  /** Prints the warnings and then the errors on standard error, after the report. Returns the exit status that follows from them. */
+  public static int printProblems(Problems problems, Console console) {
+    console.out().flush();
+    problems.warnings().forEach(warning -> warning(warning, console));
+    problems.errors().forEach(error -> error(error, console));
+    return problems.hasErrors() ? ExitCodes.UNUSABLE : ExitCodes.OK;
+  }
+
+  /** Prints a warning as one line. */
+  public static void warning(String text, Console console) {
+    console.err().println("warning: " + Printable.line(text));
+  }
+
+  /** Prints an error as one line. */
+  public static void error(String text, Console console) {
+    console.err().println("error: " + Printable.line(text));
+  }
+
+  static final class FormatReader extends WordReader<Format> {
+    FormatReader() {
+      super(Format.class);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.berth.whatif.internal;
+
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.whatif.internal.engine.World;
+
+/** The callbacks by which a command records a run. */
+public interface RunListener {
+  /** The cause and the way out if nothing was applied. */
+  String NOTHING_APPLIED = "the manifests of --apply have no object that a simulation uses; check their kind and apiVersion";
+
+  /** Called with the empty world in which the run takes place. */
+  default void begins(World world) {}
+
+  /** Called if the manifests to apply have no object. */
+  default void nothingApplied(Problems problems) {
+    problems.warning("nothing applied", new Problem(null, "", "", "nothing was applied: " + NOTHING_APPLIED, ""));
+  }
+
+  /** Called before each step of the script. */
+  default void step(String text) {}
+
+  /** Called at the end of a run without errors, while the scheduler can still be asked. */
+  default void ends() {}
+}

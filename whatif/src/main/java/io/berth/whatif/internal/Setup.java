@@ -1,0 +1,66 @@
+package io.berth.whatif.internal;
+
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.manifest.Problems;
+import io.berth.framework.Profile;
+import io.berth.whatif.internal.engine.Pace;
+import io.berth.whatif.internal.input.Input;
+import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.internal.input.LiveCluster;
+import io.berth.whatif.internal.input.Progress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of a {@code WhatIf}, including those that only Berth's commands make. A {@code WhatIf} keeps a copy and never changes it. */
+public final class Setup implements Cloneable {
+  public @Nullable LiveCluster cluster;
+  public List<Input> input = List.of();
+  public List<Input> apply = List.of();
+
+  /** The namespace of the applied manifests that have none. */
+  public String namespace = "default";
+
+  public List<Path> ruleFiles = List.of();
+
+  /** Returns the scheduler's configuration, or null after reporting errors. */
+  public Function<Problems, @Nullable SchedulerConfiguration> configuration =
+      unused -> SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME));
+
+  /** The configuration's name in messages. */
+  public String configurationName = "the default profile";
+
+  public List<Consumer<Profile.Builder>> profileChanges = List.of();
+  public boolean ignoreVolumes;
+
+  public @Nullable Path script;
+  public @Nullable Duration until;
+  public List<String> explain = List.of();
+
+  /** Whether the rejections of all pending pods are determined, or only of as many as a table shows. */
+  public boolean allRejections = true;
+
+  public Pace pace = Pace.FLAT_OUT;
+  public Progress progress = Progress.NONE;
+  public RunListener listener = new RunListener() {};
+
+  /** Gives each question the collector of its errors and warnings. */
+  public Supplier<Problems> problems = Problems::new;
+
+  /** Returns a copy. */
+  public Setup copy() {
+    try {
+      return (Setup) super.clone();
+    } catch (CloneNotSupportedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  InputReader.Request request() {
+    return new InputReader.Request(cluster, input, ruleFiles, apply, namespace);
+  }
+}

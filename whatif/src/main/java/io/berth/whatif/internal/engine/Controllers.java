@@ -1,0 +1,92 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.Departures;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.simulator.Controller;
+import io.berth.simulator.DeviceReadiness;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.VirtualTime;
+import io.berth.simulator.controllers.OwnerGarbageCollector;
+import io.berth.simulator.controllers.ResourceClaimController;
+import io.berth.whatif.internal.input.SimulationInput;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The controllers of a simulation's workloads and devices, and the ending of deleted pods. */
+final class Controllers implements SimulationFeature {
+  private final Assembly assembly;
+  private final Loops loops;
+  private final EvictionLoops evictionLoops;
+  private final Departures departures;
+  private final List<Controller> ofDevices;
+
+  /** Absent in replays of traces and recordings, which create their pods themselves. */
+  private @Nullable ControlPlane plane;
+
+  Controllers(Assembly assembly, Loops loops, EvictionLoops evictionLoops) {
+    this.assembly = assembly;
+    this.loops = loops;
+    this.evictionLoops = evictionLoops;
+    VirtualTime time = assembly.time();
+    InMemoryCluster cluster = assembly.cluster();
+    departures = new Departures(cluster, time);
+    List<ResourceKind<?>> owned = List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS);
+    ofDevices = List.of(
+        ResourceClaimController.on(time, cluster),
+        new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned),
+        DeviceReadiness.on(time, cluster, Duration.ofSeconds(1)));
+  }
+
+  /** Lets deleted pods end after their grace period. */
+  void runDepartures() {
+    departures.start(assembly.cluster());
+  }
+
+  /** Lets claims be created, released and deleted, and devices become ready a second after their allocation. */
+  void runDevices() {
+    ofDevices.forEach(Controller::start);
+  }
+
+  /** Stores the input and starts the controllers of its workloads. */
+  ControlPlane load(SimulationInput input, List<ResourceKind<?>> watched, Problems problems) {
+    plane = new ControlPlane(assembly.cluster(), assembly.time(), departures, watched, problems);
+    plane.load(input.toStore(), input.omitted());
+    if (watched.contains(KaiQueue.KIND)) {
+      storeCustomOwners(input, watched);
+    }
+    return plane;
+  }
+
+  /** Stores the custom workloads of the input, whose labels give the queue of the pods that they own. */
+  private void storeCustomOwners(SimulationInput input, List<ResourceKind<?>> watched) {
+    for (ResourceKind<?> kind : input.rules().kindsAnd(List.of())) {
+      List<HasMetadata> owners = input.manifests().stream().map(Manifest::object).filter(kind::describes).toList();
+      if (!owners.isEmpty() && watched.stream().noneMatch(each -> each.describes(owners.get(0)))) {
+        assembly.cluster().register(kind);
+        assembly.cluster().createAll(owners);
+      }
+    }
+  }
+
+  /** Returns whether controllers replace evicted pods. */
+  boolean replacePods() {
+    return plane != null;
+  }
+
+  @Override
+  public void start() {
+    evictionLoops.start(assembly.cluster(), plane);
+  }
+
+  @Override
+  public boolean isAwaited() {
+    return departures.isUnderWayExcept(evictionLoops::contains)
+        || (plane != null && plane.isWaitingSince(loops.isActive() ? loops.lastChange() : Long.MAX_VALUE));
+  }
+}

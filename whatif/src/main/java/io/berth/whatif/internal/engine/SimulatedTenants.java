@@ -1,0 +1,38 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.app.resize.internal.ResizeSimulation;
+import io.berth.app.timeline.Recorder;
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.whatif.internal.report.Section;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Joins tenant queues, fair share and resizes to a simulation. */
+record SimulatedTenants(ResizeSimulation resizes, List<Profile> profiles, Supplier<List<ResourceKind<?>>> watched)
+    implements SimulationFeature {
+  @Override
+  public Profile adapt(Profile profile) {
+    return resizes.shares().watched(profile);
+  }
+
+  @Override
+  public void record(Recorder recorder) {
+    resizes.record(recorder::note);
+  }
+
+  @Override
+  public void start() {
+    resizes.watch(watched.get(), profiles);
+  }
+
+  @Override
+  public boolean isBusy() {
+    return resizes.shares().isRoundDue();
+  }
+
+  @Override
+  public Section section() {
+    return new Section(resizes.text(), resizes.fields());
+  }
+}

@@ -1,0 +1,31 @@
+package io.berth.whatif.internal.plan;
+
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.solver.Planner;
+import io.berth.whatif.internal.report.Rendering;
+import io.berth.whatif.result.PlanResult;
+import java.util.List;
+import java.util.Optional;
+
+/** A report on a plan as the result of {@code WhatIf.plan}. */
+public record PlanAnswer(PlanReport report, Rendering rendering) implements PlanResult, Rendering.Rendered {
+  public static PlanAnswer of(PlanReport report, List<String> warnings) {
+    return new PlanAnswer(report, new Rendering(() -> PlanText.of(report), () -> PlanTree.of(report), warnings));
+  }
+
+  @Override
+  public Plan plan() {
+    return report.plan();
+  }
+
+  @Override
+  public Optional<String> failure() {
+    String prefix = report.result().kind() == Planner.Kind.REJECTED ? "the solver's plan was rejected by " : "";
+    return report.isAnswered() ? Optional.empty() : Optional.of(prefix + report.result().reason());
+  }
+
+  @Override
+  public String toString() {
+    return failure().orElseGet(rendering::toString);
+  }
+}

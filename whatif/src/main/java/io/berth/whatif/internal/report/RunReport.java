@@ -1,0 +1,56 @@
+package io.berth.whatif.internal.report;
+
+import io.berth.whatif.result.NodeUsage;
+import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.Placement;
+import io.berth.whatif.result.PodChange;
+import io.berth.whatif.result.Preemption;
+import io.berth.whatif.result.SimulationResult;
+import java.util.List;
+import java.util.Map;
+
+/** A report with the sections of the features, as the result of a run. */
+public record RunReport(Report report, Rendering rendering) implements SimulationResult, Rendering.Rendered {
+  /** Returns the result whose sections follow those on pods. */
+  public static RunReport of(Report report, Section sections) {
+    return new RunReport(report, new Rendering(
+        () -> TableReport.of(report, sections.text()),
+        () -> new Section("", ReportTree.of(report)).and(sections).fields(),
+        report.warnings()));
+  }
+
+  @Override
+  public List<Placement> placements() {
+    return report.placements();
+  }
+
+  @Override
+  public List<PendingPod> pending() {
+    return report.pending();
+  }
+
+  @Override
+  public List<Preemption> preemptions() {
+    return report.preempted();
+  }
+
+  @Override
+  public List<PodChange> changes() {
+    return report.controllers().changes();
+  }
+
+  @Override
+  public Map<String, String> incomplete() {
+    return report.controllers().incomplete();
+  }
+
+  @Override
+  public List<NodeUsage> nodes() {
+    return List.copyOf(report.after().nodes());
+  }
+
+  @Override
+  public String toString() {
+    return rendering.toString();
+  }
+}

@@ -1,0 +1,5 @@
+/** The results of {@code WhatIf}. They are immutable. Only Berth implements the interfaces, and later versions may add methods to them. */
+@NullMarked
+package io.berth.whatif.result;
+
+import org.jspecify.annotations.NullMarked;
