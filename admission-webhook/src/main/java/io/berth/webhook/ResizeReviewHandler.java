@@ -44,6 +44,7 @@ public final class ResizeReviewHandler {
     this.scope = scope;
     this.failurePolicy = failurePolicy;
     this.reviews = metrics.counter("berth_webhook_reviews_total", "Admission reviews by result and reason.", "result", "reason");
+    reviews.add(0, failurePolicy == FailurePolicy.FAIL ? "denied" : "allowed", "Error"); // alerts need the first increase
   }
 
   /** Returns the answered review, or status 400 if the body is not a review that can be answered. */

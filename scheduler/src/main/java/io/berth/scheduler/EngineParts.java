@@ -77,7 +77,8 @@ record EngineParts(
                 : builder.schedulingExecutor);
     Executor work =
         builder.workExecutor == null ? Objects.requireNonNull(own).workExecutor() : builder.workExecutor;
-    SchedulerCache cache = new SchedulerCache();
+    SchedulerMetrics metrics = builder.metrics.forNewScheduler();
+    SchedulerCache cache = new SchedulerCache(metrics);
     PodStore pods = new PodStore();
     NodeChanges nodeChanges = new NodeChanges();
     Map<String, Handle> roomHandles = new LinkedHashMap<>();
@@ -90,7 +91,7 @@ record EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,
         builder.requests(),
-        builder.metrics.forNewScheduler(),
+        metrics,
         builder.observer,
         timers,
         thread,

@@ -1,19 +1,45 @@
 package io.berth.app.run;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.berth.app.run.RunCommand.Endpoint;
+import io.berth.webhook.http.CertificateFiles;
 import io.berth.webhook.http.Reply;
+import io.berth.webhook.http.Request;
+import io.berth.webhook.http.ServingCertificate;
 import io.berth.webhook.http.WebServer;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Answers {@code /healthz}, {@code /livez}, {@code /readyz}, {@code /waiting} and {@code /metrics} over plain HTTP. */
+/** Answers {@code /healthz}, {@code /livez}, {@code /readyz}, {@code /waiting} and {@code /metrics} over HTTP, HTTPS or both. */
 final class Endpoints implements AutoCloseable {
-  private final WebServer server;
+  private static final Logger LOG = LoggerFactory.getLogger(Endpoints.class);
 
-  private Endpoints(WebServer server) {
-    this.server = server;
+  private final InetAddress address;
+  private final Answers answers;
+  private final List<WebServer> servers = new ArrayList<>();
+  private final List<String> urls = new ArrayList<>();
+  private final ScheduledExecutorService reloads = Executors.newSingleThreadScheduledExecutor(task -> {
+    var thread = new Thread(task, "berth-certificate");
+    thread.setDaemon(true);
+    return thread;
+  });
+  private String reloadFailure = "";
+
+  private Endpoints(InetAddress address, Answers answers) {
+    this.address = address;
+    this.answers = answers;
   }
 
   /**
@@ -30,29 +56,83 @@ final class Endpoints implements AutoCloseable {
       Supplier<String> metrics,
       Function<String, Reply> waitingPods) {}
 
+  /** An HTTPS port. Without files, its certificate is self-signed. */
+  record SecurePort(int port, @Nullable Path certificateFile, @Nullable Path keyFile) {}
+
   /**
    * Begins to listen.
    *
-   * @param address of one of this machine's interfaces
-   * @param port 0 for any free one
+   * @param guard returns the refusal of a request to the secure port, if any; probes are always answered
    */
-  static Endpoints listen(InetAddress address, int port, Answers answers) throws IOException {
-    return new Endpoints(
-        WebServer.on(address, port)
-            .get("/healthz", request -> Reply.probe(answers.problem().get()))
-            .get("/livez", request -> Reply.probe(answers.problem().get()))
-            .get("/readyz", request -> Reply.probe(answers.problem().get().or(answers.waitsFor())))
-            .get("/metrics", request -> Reply.metrics(answers.metrics().get()))
-            .get(WaitingPodsEndpoint.PATH, request -> answers.waitingPods().apply(request.path()))
-            .start());
+  static Endpoints listen(Endpoint endpoint, Answers answers, Function<Request, Optional<Reply>> guard) throws UnusableException {
+    var endpoints = new Endpoints(endpoint.address(), answers);
+    try {
+      if (endpoint.port() >= 0) {
+        endpoints.serve(endpoint.port(), null, request -> Optional.empty());
+      }
+      if (endpoint.secure() != null) {
+        endpoints.serveSecurely(endpoint.secure(), guard);
+      }
+      return endpoints;
+    } catch (IOException | UnusableException e) {
+      endpoints.close();
+      throw new UnusableException(String.valueOf(e.getMessage()));
+    }
   }
 
-  int port() {
-    return server.port();
+  private void serveSecurely(SecurePort secure, Function<Request, Optional<Reply>> guard) throws IOException, UnusableException {
+    if (secure.certificateFile() == null || secure.keyFile() == null) {
+      serve(secure.port(), ServingCertificate.selfSigned(List.of("localhost", "127.0.0.1")), guard);
+      return;
+    }
+    var files = new CertificateFiles(secure.certificateFile(), secure.keyFile());
+    WebServer server = serve(secure.port(), files.current(), guard);
+    var unused = reloads.scheduleWithFixedDelay(() -> reload(files, server), 1, 1, SECONDS);
+  }
+
+  private WebServer serve(int port, @Nullable ServingCertificate certificate, Function<Request, Optional<Reply>> guard)
+      throws UnusableException {
+    WebServer.Builder builder = WebServer.on(address, port)
+        .get("/healthz", request -> Reply.probe(answers.problem().get()))
+        .get("/livez", request -> Reply.probe(answers.problem().get()))
+        .get("/readyz", request -> Reply.probe(answers.problem().get().or(answers.waitsFor())))
+        .get("/metrics", request -> guard.apply(request).orElseGet(() -> Reply.metrics(answers.metrics().get())))
+        .get(WaitingPodsEndpoint.PATH, request -> guard.apply(request).orElseGet(() -> answers.waitingPods().apply(request.path())));
+    String host = address.getHostAddress();
+    try {
+      WebServer server = (certificate == null ? builder : builder.tls(certificate)).start();
+      servers.add(server);
+      urls.add((certificate == null ? "http://" : "https://") + (host.contains(":") ? "[" + host + "]" : host) + ":" + server.port());
+      return server;
+    } catch (IOException e) {
+      throw new UnusableException("cannot serve on " + host + ", port " + port + ": " + e.getMessage() + "; choose another with "
+          + (certificate == null ? "--port" : "--secure-port"));
+    }
+  }
+
+  private void reload(CertificateFiles files, WebServer server) {
+    try {
+      if (files.reload()) {
+        server.replaceCertificate(files.current());
+        LOG.info("reloaded the certificate");
+      }
+      reloadFailure = "";
+    } catch (IOException e) {
+      if (!reloadFailure.equals(e.toString())) {
+        LOG.warn("{}; the previous certificate stays in use", e.getMessage());
+      }
+      reloadFailure = e.toString();
+    }
+  }
+
+  /** Returns scheme, host and port of each listener. */
+  List<String> urls() {
+    return List.copyOf(urls);
   }
 
   @Override
   public void close() {
-    server.close();
+    reloads.shutdownNow();
+    servers.forEach(WebServer::close);
   }
 }

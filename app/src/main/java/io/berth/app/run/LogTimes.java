@@ -1,7 +1,7 @@
 package io.berth.app.run;
 
 /**
- * Lets log lines begin with the time of day, for commands that follow a real cluster.
+ * Lets log lines begin with date and time, for commands that follow a real cluster.
  *
  * @hidden not API
  */
@@ -15,7 +15,7 @@ public final class LogTimes {
 
   /** To be called before anything is logged; what the user has set stays. */
   public static void show() {
-    System.getProperties().putIfAbsent(FORMAT, "HH:mm:ss");
+    System.getProperties().putIfAbsent(FORMAT, "yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
     System.getProperties().putIfAbsent(UNQUEUED, "warn");
   }
 }

@@ -8,11 +8,11 @@ import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.Output;
+import io.berth.app.internal.server.LogOptions;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
 import io.berth.framework.config.GoDurations;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,20 +76,8 @@ public final class RunCommand implements Callable<Integer> {
 
   @Mixin private FeatureGatesOption featureGates = new FeatureGatesOption();
 
-  @Option(
-      names = "--address",
-      paramLabel = "ADDRESS",
-      defaultValue = "127.0.0.1",
-      description = "Where to serve /healthz, /livez, /readyz, /waiting and /metrics (default: ${DEFAULT-VALUE}; "
-          + "0.0.0.0 for a pod's probes).")
-  private String address = "127.0.0.1";
-
-  @Option(
-      names = "--port",
-      paramLabel = "PORT",
-      defaultValue = "10251",
-      description = "On which port; 0 takes any free one, -1 serves nothing (default: ${DEFAULT-VALUE}).")
-  private int port;
+  @Mixin private ServingOptions serving = new ServingOptions();
+  @Mixin private LogOptions log = new LogOptions();
 
   @Option(
       names = "--prebind-timeout",
@@ -99,7 +87,7 @@ public final class RunCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  private final Console console;
+  private Console console;
   private final PluginRegistry plugins;
   private ProcessSettings process = ProcessSettings.DEFAULT;
 
@@ -116,9 +104,7 @@ public final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    LogTimes.show();
-    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log.io.berth.scheduler.HeldPods", "info");
-    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log.io.berth.opsche", "info");
+    console = log.start(spec, console);
     OptionChecks.refuseEmpty(spec);
     SchedulerConfiguration configuration = configuration();
     if (configuration == null) {
@@ -133,7 +119,7 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private int run(SchedulerConfiguration configuration, Termination termination) throws InterruptedException {
-    try (RunningScheduler running = RunningScheduler.start(configuration, preBindTimeout(), kubeconfig, process, endpoint())) {
+    try (RunningScheduler running = RunningScheduler.start(configuration, preBindTimeout(), kubeconfig, process, serving.endpoint(spec))) {
       say("serving pods that ask for " + names(configuration) + " on " + running.describe());
       while (!termination.awaitRequest(BETWEEN_LOOKS)) {
         String problem = running.end().orElse(null);
@@ -157,19 +143,12 @@ public final class RunCommand implements Callable<Integer> {
         .orElseThrow(() -> new ParameterException(spec.commandLine(), invalid));
   }
 
-  private @Nullable Endpoint endpoint() {
-    if (port < -1 || port > 65_535) {
-      throw new ParameterException(spec.commandLine(), "--port " + port + " is no port; 0 to 65535, or -1 for none.");
-    }
-    try {
-      return port < 0 ? null : new Endpoint(InetAddress.getByName(address), port);
-    } catch (UnknownHostException e) {
-      throw new ParameterException(spec.commandLine(), "--address " + address + " is no address of this machine.");
+  /** Where to listen; a negative port means no plain HTTP. */
+  record Endpoint(InetAddress address, int port, Endpoints.@Nullable SecurePort secure) {
+    Endpoint(InetAddress address, int port) {
+      this(address, port, null);
     }
   }
-
-  /** Where to listen. */
-  record Endpoint(InetAddress address, int port) {}
 
   private static String names(SchedulerConfiguration configuration) {
     return String.join(", ", configuration.profiles().stream().map(Profile::schedulerName).toList());

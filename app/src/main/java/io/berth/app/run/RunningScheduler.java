@@ -2,17 +2,16 @@ package io.berth.app.run;
 
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.server.ProcessMetrics;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.app.run.RunCommand.Endpoint;
 import io.berth.cluster.Fabric8Cluster;
+import io.berth.framework.Profile;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,12 +41,12 @@ final class RunningScheduler implements AutoCloseable {
       SchedulerConfiguration configuration, Duration preBindTimeout, KubernetesClient client, @Nullable Endpoint endpoint)
       throws UnusableException {
     closing.push(client::close);
-    bindMachineMetrics();
+    closing.push(new ProcessMetrics(registry)::close);
     this.scheduler = scheduler(configuration, preBindTimeout, Fabric8Cluster.of(client));
     closing.push(this::closeScheduler);
     WatchMetrics.register(scheduler, registry);
     String server = client.getMasterUrl().toString();
-    this.where = endpoint == null ? server : server + "; " + listen(endpoint) + "/metrics";
+    this.where = endpoint == null ? server : server + "; " + listen(endpoint, client);
   }
 
   /** Connects, and starts a scheduler when the cluster answers. */
@@ -72,6 +71,7 @@ final class RunningScheduler implements AutoCloseable {
   private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Fabric8Cluster cluster)
       throws UnusableException {
     var metrics = new MicrometerSchedulerMetrics(registry);
+    metrics.startAtZero(configuration.profiles().stream().map(Profile::schedulerName).toList());
     metrics.gauge("berth_effective_requests_rule", "The rule by which pod requests are counted.", "rule")
         .set(1, configuration.requestRule().toString()); // berth webhook compares its own rule with this one
     var builder =
@@ -89,31 +89,28 @@ final class RunningScheduler implements AutoCloseable {
                     .build());
     try {
       configuration.profiles().forEach(builder::profile);
-      return builder.build();
+      Scheduler built = builder.build();
+      built.room().addListener(new EvictionReport(metrics));
+      return built;
     } catch (IllegalArgumentException e) {
       close();
       throw new UnusableException("the profiles cannot be used: " + e.getMessage());
     }
   }
 
-  private String listen(Endpoint endpoint) throws UnusableException {
-    String host = endpoint.address().getHostAddress();
+  private String listen(Endpoint endpoint, KubernetesClient client) throws UnusableException {
+    var waiting = new WaitingPodsEndpoint(scheduler);
+    var answers = new Endpoints.Answers(this::problem, scheduler::notReadyReason, registry::scrape, waiting::answer);
+    var authorization = DelegatedAuthorization.of(client);
     try {
-      var waiting = new WaitingPodsEndpoint(scheduler);
-      var answers = new Endpoints.Answers(this::problem, scheduler::notReadyReason, registry::scrape, waiting::answer);
-      Endpoints endpoints = Endpoints.listen(endpoint.address(), endpoint.port(), answers);
+      Endpoints endpoints =
+          Endpoints.listen(endpoint, answers, request -> authorization.refusal(request.header("Authorization").orElse(""), request.path()));
       closing.push(endpoints::close);
-      return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + endpoints.port();
-    } catch (IOException e) {
+      return String.join("/metrics and ", endpoints.urls()) + "/metrics";
+    } catch (UnusableException e) {
       close();
-      throw new UnusableException(
-          "cannot serve on " + host + ", port " + endpoint.port() + ": " + e.getMessage() + "; choose another with --port");
+      throw e;
     }
-  }
-
-  private void bindMachineMetrics() {
-    new JvmMemoryMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
   }
 
   /** The API server, and where the metrics are. */

@@ -1,5 +1,6 @@
 package io.berth.app.webhook;
 
+import io.berth.app.internal.server.ProcessMetrics;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.app.run.UnusableException;
 import io.berth.framework.cluster.ClusterEvents;
@@ -13,8 +14,6 @@ import io.berth.webhook.http.CertificateFiles;
 import io.berth.webhook.http.Reply;
 import io.berth.webhook.http.ServingCertificate;
 import io.berth.webhook.http.WebServer;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -40,6 +39,7 @@ final class RunningWebhook implements AutoCloseable {
   private final SchedulerMetrics metrics = new MicrometerSchedulerMetrics(registry);
   private final Gauge reservations = metrics.gauge("berth_webhook_ledger_reservations", "Pods with admitted growth not yet observed.");
   private final Gauge expiry = metrics.gauge("berth_webhook_certificate_expiry_timestamp_seconds", "When the certificate expires.");
+  private final ProcessMetrics process = new ProcessMetrics(registry);
   private final List<WebServer> servers = new ArrayList<>();
   private final WebhookSettings settings;
   private final @Nullable CertificateFiles certificateFiles;
@@ -66,8 +66,6 @@ final class RunningWebhook implements AutoCloseable {
     this.informers = new ResizeInformers(admission, metrics, warning -> log.accept("warning: " + warning));
     this.queueProblems = new QueueProblems(admission, metrics, log);
     this.rules = new RuleComparison(settings.requests().name(), metrics, changes);
-    new JvmMemoryMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
   }
 
   void start(ClusterEvents cluster, ServerOptions options, ServingCertificate certificate) throws UnusableException {
@@ -108,6 +106,7 @@ final class RunningWebhook implements AutoCloseable {
     stopping = true;
     servers.forEach(server -> server.stop(STOP_GRACE));
     informers.close();
+    process.close();
   }
 
   private Function<byte[], Reply> timedHandler() {

@@ -3,9 +3,9 @@ package io.berth.app.webhook;
 import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
+import io.berth.app.internal.server.LogOptions;
 import io.berth.app.manifest.Printable;
 import io.berth.app.run.ClusterAccess;
-import io.berth.app.run.LogTimes;
 import io.berth.app.run.Termination;
 import io.berth.app.run.UnusableException;
 import io.berth.cluster.Fabric8Cluster;
@@ -59,10 +59,11 @@ public final class WebhookCommand implements Callable<Integer> {
 
   @Mixin private ReviewOptions reviewOptions = new ReviewOptions();
   @Mixin private ServerOptions serverOptions = new ServerOptions();
+  @Mixin private LogOptions logOptions = new LogOptions();
   @SuppressWarnings("NullAway.Init") // set by picocli
   @Spec private CommandSpec spec;
 
-  private final Console console;
+  private Console console;
   private final PluginRegistry plugins;
 
   private WebhookCommand(Console console, PluginRegistry plugins) {
@@ -77,7 +78,7 @@ public final class WebhookCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    LogTimes.show();
+    console = logOptions.start(spec, console);
     serverOptions.check(spec);
     WebhookSettings settings = reviewOptions.settings(spec, plugins, console);
     if (settings == null) {

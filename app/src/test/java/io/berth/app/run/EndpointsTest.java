@@ -23,12 +23,12 @@ final class EndpointsTest {
   private Endpoints endpoints;
 
   @BeforeEach
-  void listen() throws IOException {
+  void listen() throws UnusableException {
     endpoints =
         Endpoints.listen(
-            InetAddress.getLoopbackAddress(),
-            0,
-            new Endpoints.Answers(() -> problem, () -> waitsFor, () -> "pods 3\n", path -> Reply.text(200, path)));
+            new RunCommand.Endpoint(InetAddress.getLoopbackAddress(), 0),
+            new Endpoints.Answers(() -> problem, () -> waitsFor, () -> "pods 3\n", path -> Reply.text(200, path)),
+            request -> Optional.empty());
   }
 
   @AfterEach
@@ -63,7 +63,7 @@ final class EndpointsTest {
 
   @Test
   void aHalfSentRequestDoesNotBlockTheProbes() throws Exception {
-    try (var slow = new Socket(InetAddress.getLoopbackAddress(), endpoints.port())) {
+    try (var slow = new Socket(InetAddress.getLoopbackAddress(), URI.create(endpoints.urls().get(0)).getPort())) {
       slow.getOutputStream().write("GET /metrics HTTP/1.1\r\nHo".getBytes(StandardCharsets.US_ASCII));
 
       assertThat(get("/healthz")).isEqualTo("200 ok");
@@ -71,7 +71,7 @@ final class EndpointsTest {
   }
 
   private String get(String path) throws IOException, InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + endpoints.port() + path);
+    URI uri = URI.create(endpoints.urls().get(0) + path);
     var answer = HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofString());
     return answer.statusCode() + " " + answer.body();
   }

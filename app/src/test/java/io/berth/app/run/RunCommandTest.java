@@ -60,6 +60,13 @@ final class RunCommandTest {
     assertThat(err.toString()).startsWith("--port 70000 is no port");
   }
 
+  @Test
+  void aCertificateNeedsTheSecurePortAndItsKey() {
+    assertThat(berth("run", "--kubeconfig=/does/not/exist", "--tls-cert-file=a")).isEqualTo(2);
+    assertThat(berth("run", "--kubeconfig=/does/not/exist", "--tls-cert-file=a", "--secure-port=0")).isEqualTo(2);
+    assertThat(err.toString()).contains("--tls-cert-file has no effect without --secure-port", "Give both");
+  }
+
   private int berth(String... args) {
     var console =
         new Console(InputStream.nullInputStream(), new PrintWriter(new StringWriter()), new PrintWriter(err), false, System::nanoTime);

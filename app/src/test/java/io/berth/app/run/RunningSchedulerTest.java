@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.run.RunCommand.Endpoint;
+import io.berth.webhook.http.ServingCertificate;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
@@ -20,6 +21,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,46 @@ final class RunningSchedulerTest {
         assertThat(get(base + "/metrics")).startsWith("200 ").contains("scheduler_pending_pods", "jvm_memory_used_bytes");
         assertThat(running.end()).isEmpty();
       }
+    }
+  }
+
+  @Test
+  void anIdleSchedulerHasCurrentGaugesAndSeriesAtZero() throws Exception {
+    try (MockApiServer server = new MockApiServer()) {
+      server.serve("/api/v1/nodes", node("n1").capacity("pods", "10").obj());
+      server.serve("/api/v1/pods", pod("running").node("n1").obj(), pod("ours").schedulerName("berth").obj());
+      Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
+
+      try (RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+        server.nextWrite("/binding");
+
+        assertThat(get(running.describe().replaceFirst(".*; ", "")))
+            .contains("scheduler_cache_size{type=\"pods\"} 2.0", "scheduler_cache_size{type=\"assumed_pods\"} 1.0")
+            .contains("scheduler_preemption_victims_count 0", "scheduler_pod_scheduled_after_flush_total 0", "scheduler_inflight_events ")
+            .contains("scheduler_schedule_attempts_total{profile=\"berth\",result=\"error\"} 0")
+            .contains("berth_evictions_total{cause=\"reclaim\"} 0", "berth_eviction_braked_workloads 0")
+            .contains("\nprocess_cpu_seconds_total ", "\nprocess_start_time_seconds ", "berth_build_info{", "jvm_threads_live_threads");
+      }
+    }
+  }
+
+  @Test
+  void theSecurePortAnswersProbesAndAsksTheApiServerBeforeMetrics() throws Exception {
+    var certificate = ServingCertificate.selfSigned(List.of("127.0.0.1"));
+    var secure = new Endpoints.SecurePort(0, Files.writeString(folder.resolve("tls.crt"), certificate.certificatePem()),
+        Files.writeString(folder.resolve("tls.key"), certificate.keyPem()));
+    Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), -1, secure);
+    HttpClient https = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
+
+    try (MockApiServer server = new MockApiServer();
+        RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+      URI base = URI.create(running.describe().replaceFirst(".*; ", ""));
+
+      assertThat(https.send(HttpRequest.newBuilder(base.resolve("/livez")).build(), BodyHandlers.ofString()).body()).isEqualTo("ok");
+      assertThat(https.send(HttpRequest.newBuilder(base.resolve("/waiting")).build(), BodyHandlers.ofString()).statusCode()).isEqualTo(403);
+      assertThat(server.nextWrite("/subjectaccessreviews").getUtf8Body()).contains("system:anonymous", "/waiting");
+      assertThat(https.send(HttpRequest.newBuilder(base).header("authorization", "Bearer t").build(), BodyHandlers.ofString()).statusCode())
+          .isEqualTo(401);
     }
   }
 

@@ -46,6 +46,11 @@ final class Histograms {
 
   /** Records a duration under up to three labels, given as names and values in turn. */
   void time(String name, Buckets buckets, long nanos, String... labels) {
+    timer(name, buckets, labels).record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns a timer, and registers it on first use. */
+  Timer timer(String name, Buckets buckets, String... labels) {
     Key key = key(name, labels);
     Timer timer = timers.get(key);
     if (timer == null) {
@@ -58,11 +63,16 @@ final class Histograms {
                       .serviceLevelObjectives(buckets.durations())
                       .register(registry));
     }
-    timer.record(nanos, TimeUnit.NANOSECONDS);
+    return timer;
   }
 
   /** Records a plain number. */
   void record(String name, Buckets buckets, double value) {
+    summary(name, buckets).record(value);
+  }
+
+  /** Returns a histogram of plain numbers, and registers it on first use. */
+  DistributionSummary summary(String name, Buckets buckets) {
     Key key = key(name);
     DistributionSummary summary = summaries.get(key);
     if (summary == null) {
@@ -70,7 +80,7 @@ final class Histograms {
           summaries.computeIfAbsent(
               key, k -> DistributionSummary.builder(name).serviceLevelObjectives(buckets.values()).register(registry));
     }
-    summary.record(value);
+    return summary;
   }
 
   private static Key key(String name, String... labels) {

@@ -6,6 +6,7 @@ import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.Histogram;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -20,6 +21,7 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
   private static final Buckets DEVICES = new Buckets(0.1, 2, 14);
   private static final Buckets PREEMPTION = new Buckets(0.001, 2, 16);
   private static final Buckets VICTIMS = new Buckets(1, 2, 7);
+  private static final Buckets ATTEMPTS = new Buckets(1, 2, 5);
   private static final int MOST_ATTEMPTS_LABELLED = 15;
 
   private final MeterRegistry registry;
@@ -39,6 +41,35 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
     this.gauges = new GaugeOwner(registry);
     this.counters = new Counters(registry, gauges);
     this.plugins = new PluginMeters(registry, gauges);
+  }
+
+  /**
+   * Registers the series whose labels are known in advance, so that Prometheus sees their first increase. Call it before the first
+   * scheduler is built.
+   *
+   * @param profiles the scheduler names of the profiles
+   */
+  public void startAtZero(Collection<String> profiles) {
+    for (String profile : profiles) {
+      for (String result : List.of("scheduled", "unschedulable", "error")) {
+        counters.increase("scheduler.schedule.attempts", 0, "result", result, "profile", profile);
+        histograms.timer("scheduler.scheduling.attempt.duration", ATTEMPT, "result", result, "profile", profile);
+      }
+    }
+    for (String name : List.of("pod.scheduled.after.flush", "preemption.attempts", "resize.preemption.attempts")) {
+      counters.increase("scheduler." + name, 0);
+    }
+    pendingPods(0, 0, 0, 0);
+    cacheSize(0, 0, 0);
+    inFlightEvents(0);
+    preemptionPdbViolations(false, 0);
+    preemptionPdbViolations(true, 0);
+    histograms.timer("scheduler.scheduling.algorithm.duration", ATTEMPT);
+    histograms.timer("scheduler.resize.scheduling.algorithm.duration", ATTEMPT);
+    histograms.timer("scheduler.pod.scheduling.sli.duration", SLI, "attempts", "1");
+    histograms.summary("scheduler.pod.scheduling.attempts", ATTEMPTS);
+    histograms.summary("scheduler.preemption.victims", VICTIMS);
+    histograms.summary("scheduler.resize.preemption.victims", VICTIMS);
   }
 
   /** Counters and histograms continue across schedulers. A gauge shows the scheduler that was the last to begin reporting it. */
@@ -69,7 +100,7 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
   public void podScheduled(int attempts, long nanos) {
     String label = attempts >= MOST_ATTEMPTS_LABELLED ? MOST_ATTEMPTS_LABELLED + "+" : Integer.toString(attempts);
     histograms.time("scheduler.pod.scheduling.sli.duration", SLI, nanos, "attempts", label);
-    histograms.record("scheduler.pod.scheduling.attempts", new Buckets(1, 2, 5), attempts);
+    histograms.record("scheduler.pod.scheduling.attempts", ATTEMPTS, attempts);
   }
 
   @Override

@@ -34,6 +34,7 @@ final class PluginMeters {
     var family =
         new Family<>(
             name, labels, tags -> io.micrometer.core.instrument.Counter.builder(name).description(help).tags(tags).register(registry));
+    family.registerIfUnlabelled();
     return (amount, values) -> family.get(values).increment(amount);
   }
 
@@ -44,6 +45,7 @@ final class PluginMeters {
             name,
             labels,
             tags -> DistributionSummary.builder(name).description(help).tags(tags).serviceLevelObjectives(buckets).register(registry));
+    family.registerIfUnlabelled();
     return (value, values) -> family.get(values).record(value);
   }
 
@@ -99,6 +101,12 @@ final class PluginMeters {
   private record Family<M>(String name, List<String> labels, Function<Tags, M> register, Map<List<String>, M> series) {
     Family(String name, List<String> labels, Function<Tags, M> register) {
       this(name, labels, register, new ConcurrentHashMap<>());
+    }
+
+    void registerIfUnlabelled() {
+      if (labels.isEmpty()) {
+        get();
+      }
     }
 
     M get(String... values) {

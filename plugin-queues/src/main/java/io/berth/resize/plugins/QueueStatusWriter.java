@@ -71,8 +71,10 @@ final class QueueStatusWriter {
     retries.add(name);
     if (!failing && !(outcome instanceof WriteOutcome.Conflict)) {
       failing = true;
-      LOG.warn("cannot write the status of queue {}, retrying: {}. The scheduler needs get on queues and update on queues/status;"
-          + " or turn writeQueueStatus off", name, outcome.describe());
+      String advice = outcome.describe().contains("forbidden")
+          ? ". The scheduler needs get on queues and update on queues/status; or turn writeQueueStatus off"
+          : "";
+      LOG.warn("cannot write the status of queue {}, retrying: {}{}", name, outcome.describe(), advice);
     }
   }
 

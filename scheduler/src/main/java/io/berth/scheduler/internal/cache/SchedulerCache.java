@@ -2,6 +2,7 @@ package io.berth.scheduler.internal.cache;
 
 import io.berth.framework.SnapshotDelta;
 import io.berth.framework.Status;
+import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ContainerImage;
@@ -44,6 +45,21 @@ public final class SchedulerCache {
   private final Map<String, PodInfo> assumed = new LinkedHashMap<>();
   private final SnapshotBuilder snapshots = new SnapshotBuilder();
   private Consumer<PodInfo> podChanged = pod -> {};
+  private final SchedulerMetrics metrics;
+
+  /** Creates an empty cache, which publishes its size after each change. */
+  public SchedulerCache(SchedulerMetrics metrics) {
+    this.metrics = metrics;
+  }
+
+  private void changed(PodInfo pod) {
+    measure();
+    podChanged.accept(pod);
+  }
+
+  private void measure() {
+    metrics.cacheSize(nodeCount(), podCount(), assumed.size());
+  }
 
   /** Sets the callback that runs after a pod is put on a node, changed there or taken off. */
   public void onPodChange(Consumer<PodInfo> callback) {
@@ -73,7 +89,7 @@ public final class SchedulerCache {
     }
     put(pod);
     assumed.put(pod.uid(), pod);
-    podChanged.accept(pod);
+    changed(pod);
     return Status.SUCCESS;
   }
 
@@ -96,7 +112,7 @@ public final class SchedulerCache {
           "pod " + pod.uid() + "(" + pod.key() + ") is not assumed, so it cannot be removed or forgotten");
     }
     take(known);
-    podChanged.accept(known);
+    changed(known);
     return Status.SUCCESS;
   }
 
@@ -110,7 +126,7 @@ public final class SchedulerCache {
       take(known);
     }
     put(pod);
-    podChanged.accept(pod);
+    changed(pod);
   }
 
   /** The pod is gone, assumed or not. */
@@ -118,7 +134,7 @@ public final class SchedulerCache {
     PodInfo known = pods.get(pod.uid());
     if (known != null) {
       take(known);
-      podChanged.accept(known);
+      changed(known);
     }
   }
 
@@ -162,6 +178,7 @@ public final class SchedulerCache {
       tree.add(entry, zone);
       entry.zone = zone;
       snapshots.orderChanged();
+      measure();
     }
   }
 
@@ -178,6 +195,7 @@ public final class SchedulerCache {
     entry.info = entry.info.withoutNode();
     snapshots.orderChanged();
     touch(entry);
+    measure();
   }
 
   /** The node with its pods as the cache has it, without a node object if only pods are known; {@code null} if neither is. */

@@ -9,7 +9,6 @@ import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
-import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.queue.QueuedPod;
 import io.berth.scheduler.internal.runtime.CancellationSource;
 import io.berth.scheduler.internal.runtime.FailedSearch;
@@ -101,7 +100,6 @@ public final class SchedulingCycle {
       context.queue().done(queued.uid());
       return;
     }
-    measureCache();
     if (skip(pod, profile)) {
       context.queue().done(queued.uid());
       return;
@@ -211,11 +209,6 @@ public final class SchedulingCycle {
     } else {
       failures.failed(attempt, failure, nominating);
     }
-  }
-
-  private void measureCache() {
-    SchedulerCache cache = context.cache();
-    context.metrics().cacheSize(cache.nodeCount(), cache.podCount(), cache.assumedPods().size());
   }
 
   private void measureAlgorithm(Attempt attempt) {

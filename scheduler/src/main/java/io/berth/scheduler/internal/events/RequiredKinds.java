@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Holds the pods of one profile while a kind that the profile requires is unavailable, so that other profiles can go on. It is among the
@@ -53,9 +54,12 @@ public final class RequiredKinds implements PreEnqueuePlugin, RelevancePlugin {
 
   /** Called when no watch is pending any more, and after each change from then on. */
   void update(List<WatchState> watches) {
-    String[] reasons =
-        watches.stream()
-            .filter(watch -> watch.isSkipped() && requires(watch.scope))
+    List<WatchState> missing = watches.stream().filter(watch -> watch.isSkipped() && requires(watch.scope)).toList();
+    // The API server's refusals are long and alike; the log and /readyz have each of them.
+    String[] reasons = missing.size() > 1
+        ? new String[] {missing.stream().map(watch -> watch.scope.toString()).collect(Collectors.joining(", "))
+            + " cannot be listed; install their CustomResourceDefinitions if they have any, and grant list and watch"}
+        : missing.stream()
             .map(watch -> watch.problem().map(WatchFailure::message).orElse("waiting for the first list of " + watch.scope))
             .toArray(String[]::new);
     status = reasons.length == 0 ? Status.SUCCESS : Status.unresolvable(reasons).withPlugin(name());

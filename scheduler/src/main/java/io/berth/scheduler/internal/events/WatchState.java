@@ -66,7 +66,7 @@ final class WatchState {
     failure = null;
     if (warned) {
       warned = false;
-      LOG.warn("{} can be watched now", scope); // at the level of the failure, so that a log shows both or neither
+      LOG.info("{} can be watched now", scope);
     }
   }
 

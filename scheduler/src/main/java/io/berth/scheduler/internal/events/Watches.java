@@ -161,7 +161,8 @@ public final class Watches {
     Optional<WatchFailure> unreachable = unreachable();
     if (outage != unreachable.isPresent()) {
       outage = unreachable.isPresent();
-      LOG.warn("{}", unreachable.map(failure -> failure.message() + "; retrying").orElse("the API server is reachable again"));
+      unreachable.ifPresentOrElse(
+          failure -> LOG.warn("{}; retrying", failure.message()), () -> LOG.info("the API server is reachable again"));
     }
     boolean wasSettled = settled;
     settled = opened && states.stream().noneMatch(this::isAwaited) && extras.stream().noneMatch(ExtraWatch::isAwaited);

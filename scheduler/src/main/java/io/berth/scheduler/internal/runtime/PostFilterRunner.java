@@ -97,6 +97,9 @@ final class PostFilterRunner {
         if (answer.nominating().mode() != NominatingInfo.Mode.NOOP) {
           nominating = answer.nominating();
         }
+        if (!status.reasons().isEmpty()) { // a comma follows the earlier reasons
+          reasons.replaceAll(reason -> reason.endsWith(".") ? reason.substring(0, reason.length() - 1) : reason);
+        }
         reasons.addAll(status.reasons());
         waitsFor.addAll(answer.waitsFor());
         rejector = rejector == null ? names[i] : rejector;

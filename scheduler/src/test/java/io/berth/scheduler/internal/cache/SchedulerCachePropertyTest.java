@@ -5,6 +5,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.SnapshotDelta;
+import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SchedulerCachePropertyTest {
   private static final int STEPS = 400;
 
-  private final SchedulerCache cache = new SchedulerCache();
+  private final SchedulerCache cache = new SchedulerCache(SchedulerMetrics.NONE);
   private final Map<String, String> zoneOfNode = new LinkedHashMap<>();
   private final Map<String, String> nodeOfPod = new LinkedHashMap<>();
   private final TreeSet<String> assumed = new TreeSet<>();

@@ -5,6 +5,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.SnapshotDelta;
+import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SchedulerCacheTest {
-  private final SchedulerCache cache = new SchedulerCache();
+  private final SchedulerCache cache = new SchedulerCache(SchedulerMetrics.NONE);
 
   @AfterEach
   void theCacheAgreesWithItself() {

@@ -1,0 +1,55 @@
+package io.berth.app.run;
+
+import static java.util.stream.Collectors.joining;
+
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.metrics.Counter;
+import io.berth.framework.metrics.Gauge;
+import io.berth.framework.metrics.SchedulerMetrics;
+import java.time.Instant;
+import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs and counts every eviction, whatever its cause, and publishes the number of workloads under the eviction brake. */
+final class EvictionReport implements RoomListener {
+  /** Users configure this logger by name. */
+  private static final Logger LOG = LoggerFactory.getLogger("io.berth.scheduler.Evictions");
+
+  private final Counter evictions;
+  private final Gauge brakes;
+  private int braked;
+
+  EvictionReport(SchedulerMetrics metrics) {
+    evictions = metrics.counter("berth_evictions_total", "Pods that the scheduler has evicted.", "cause");
+    brakes = metrics.gauge("berth_eviction_braked_workloads", "Workloads that reclaims and plans leave alone after futile evictions.");
+    brakes.set(0);
+    for (EvictionCause cause : EvictionCause.values()) {
+      evictions.add(0, label(cause));
+    }
+  }
+
+  @Override
+  public void evicted(Reservation reservation, RoomRequest.Victim victim) {
+    evictions.increment(label(victim.cause()));
+    LOG.info("evicted pod {} from node {} by {} for {}", victim.pod().key(), victim.pod().nodeName(), victim.cause(),
+        reservation.request().placements().stream().map(RoomRequest.Placement::toString).collect(joining(", ")));
+  }
+
+  @Override
+  public void brakeApplied(String workload, Instant until) {
+    brakes.set(++braked);
+  }
+
+  @Override
+  public void brakeReleased(String workload) {
+    brakes.set(--braked);
+  }
+
+  private static String label(EvictionCause cause) {
+    return cause.name().toLowerCase(Locale.ROOT);
+  }
+}
