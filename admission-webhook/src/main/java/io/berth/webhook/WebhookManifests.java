@@ -43,7 +43,7 @@ public final class WebhookManifests {
   private @Nullable String policyLabel;
   private @Nullable URI url;
 
-  /** A word of this class that YAML reads as a string without quotes. Every other value is written as JSON. */
+  /** Text of this class that is inserted without quotes. Every other value is written as JSON. */
   private record Keyword(String text) {}
 
   /**
@@ -129,6 +129,16 @@ public final class WebhookManifests {
     return renderAll(caBundlePem, "");
   }
 
+  /** Returns the manifests with the objects by which cert-manager issues and renews the certificate, and injects its authority. */
+  public String renderForCertManager() {
+    return renderAll("", fill("cert-manager.yaml", Map.of("namespace", namespace, "host", serviceHost())));
+  }
+
+  /** Returns only the definitions of Queue and PodGroup. */
+  public static String renderCrds() {
+    return fill("crds.yaml", Map.of());
+  }
+
   /** Returns the manifests with a Secret that holds a self-signed certificate and its private key. */
   public String render(ServingCertificate selfSigned) {
     return renderAll(selfSigned.certificatePem(), fill("secret.yaml",
@@ -136,8 +146,8 @@ public final class WebhookManifests {
   }
 
   private String renderAll(String caBundlePem, String secret) {
-    return (crds ? fill("crds.yaml", Map.of()) : "") + fill("rbac.yaml", Map.of("namespace", namespace)) + secret
-        + (url == null ? workload() : "") + configuration(caBundlePem) + policies();
+    return (crds ? renderCrds() : "") + fill("rbac.yaml", Map.of("namespace", namespace)) + secret
+        + (url == null ? workload(caBundlePem) : "") + configuration(caBundlePem) + policies();
   }
 
   private String policies() {
@@ -161,11 +171,12 @@ public final class WebhookManifests {
     return match;
   }
 
-  private String workload() {
+  /** A new bundle replaces the pods, because their mounted certificate would follow only a minute or so later. */
+  private String workload(String caBundlePem) {
     return fill("workload.yaml", Map.of(
         "namespace", namespace,
         "files", files,
-        "checksum", UUID.nameUUIDFromBytes(json(files).getBytes(UTF_8)),
+        "checksum", UUID.nameUUIDFromBytes((json(files) + caBundlePem).getBytes(UTF_8)),
         "replicas", ledger ? 1 : 2,
         "strategy", new Keyword(ledger ? "Recreate" : "RollingUpdate"),
         "image", image,
@@ -182,7 +193,8 @@ public final class WebhookManifests {
         "namespaceMatch", namespaceMatch(),
         "targetKind", new Keyword(url == null ? "service" : "url"),
         "target", url == null ? service : url,
-        "certificate", base64(caBundlePem)));
+        "annotations", caBundlePem.isEmpty() ? Map.of("cert-manager.io/inject-ca-from", namespace + "/berth-webhook-tls") : Map.of(),
+        "bundle", new Keyword(caBundlePem.isEmpty() ? "# cert-manager injects the authority" : "caBundle: " + json(base64(caBundlePem)))));
   }
 
   private static LabelSelectorRequirement namespaceName(String operator, List<String> names) {

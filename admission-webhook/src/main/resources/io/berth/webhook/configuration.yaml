@@ -3,6 +3,7 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
   name: berth-webhook
+  annotations: ${annotations}
 webhooks:
 - name: ${webhookName}
   admissionReviewVersions: [v1]
@@ -18,4 +19,4 @@ webhooks:
     matchExpressions: ${namespaceMatch}
   clientConfig:
     ${targetKind}: ${target}
-    caBundle: ${certificate}
+    ${bundle}

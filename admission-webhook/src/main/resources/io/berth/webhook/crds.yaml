@@ -1,5 +1,5 @@
 ---
-# KAI-Scheduler brings its own definitions of Queue and PodGroup. Where it is installed, leave these two out (--no-crds).
+# Deleting these two definitions deletes every Queue and PodGroup. Where KAI-Scheduler is installed, leave them out: it has its own.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -17,6 +17,23 @@ spec:
   - {name: https, port: 443, targetPort: https}
   - {name: metrics, port: 8081, targetPort: probes}
 ---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: berth-webhook
+value: 1000000000
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: berth-webhook
+  namespace: ${namespace}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: {app.kubernetes.io/name: berth-webhook}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -34,6 +51,14 @@ spec:
       annotations: {checksum/config: ${checksum}}
     spec:
       serviceAccountName: berth-webhook
+      priorityClassName: berth-webhook
+      topologySpreadConstraints:
+      - topologyKey: kubernetes.io/hostname
+        maxSkew: 1
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels: {app.kubernetes.io/name: berth-webhook}
+        matchLabelKeys: [pod-template-hash]
       securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
       containers:
       - name: webhook

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
@@ -20,11 +21,11 @@ final class Keytool {
 
   private Keytool() {}
 
-  static ServingCertificate selfSigned(List<String> hosts) throws IOException {
+  static ServingCertificate selfSigned(List<String> hosts, String... keyOptions) throws IOException {
     Path folder = Files.createTempDirectory("berth-certificate");
     Path file = folder.resolve("store.p12");
     try {
-      generate(hosts, file);
+      generate(hosts, keyOptions, file);
       KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
       return ServingCertificate.fromPem(
           pem("CERTIFICATE", store.getCertificate(ALIAS).getEncoded()),
@@ -37,15 +38,15 @@ final class Keytool {
     }
   }
 
-  private static void generate(List<String> hosts, Path file) throws IOException {
+  private static void generate(List<String> hosts, String[] keyOptions, Path file) throws IOException {
     String names = hosts.stream().map(host -> (host.matches("[0-9.]+|.*:.*") ? "ip:" : "dns:") + host).collect(joining(","));
-    Process keytool = new ProcessBuilder(
+    List<String> command = new ArrayList<>(List.of(
             Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-J-XX:TieredStopAtLevel=1",
-            "-genkeypair", "-alias", ALIAS, "-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=berth-webhook",
+            "-genkeypair", "-alias", ALIAS, "-dname", "CN=berth-webhook",
             "-startdate", "-1H", "-validity", "365", "-ext", "san=" + names, "-ext", "eku=serverAuth",
-            "-storetype", "PKCS12", "-keystore", file.toString(), "-storepass", PASSWORD)
-        .redirectErrorStream(true)
-        .start();
+            "-storetype", "PKCS12", "-keystore", file.toString(), "-storepass", PASSWORD));
+    command.addAll(List.of(keyOptions));
+    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
     keytool.getOutputStream().close();
     String output = new String(keytool.getInputStream().readAllBytes(), UTF_8);
     if (keytool.onExit().join().exitValue() != 0) {

@@ -3,6 +3,7 @@ package io.berth.webhook.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +34,9 @@ final class WebServerTest {
     for (Socket socket : sockets) {
       socket.close();
     }
-    server.close();
+    if (server != null) {
+      server.close();
+    }
   }
 
   @Test
@@ -154,6 +157,35 @@ final class WebServerTest {
     server.replaceCertificate(files.current());
     assertThat(callTrusting(second)).startsWith("200");
     assertThatIOException().isThrownBy(() -> callTrusting(first));
+  }
+
+  @Test
+  void servesWithAnEd25519Key() throws IOException {
+    var certificate = Keytool.selfSigned(List.of("localhost"), "-keyalg", "Ed25519");
+    server = builder.tls(certificate).start();
+
+    assertThat(callTrusting(certificate)).startsWith("200");
+  }
+
+  @Test
+  void aCertificateWithoutAnIssuerNameIsRefusedWithAdvice() throws IOException {
+    String nameless = """
+        -----BEGIN CERTIFICATE-----
+        MIIBbDCCARKgAwIBAgIUReLkVaeVo5SMTMN/xEeikn6yIh0wCgYIKoZIzj0EAwIw
+        ADAeFw0yNjEyMjYwMjQ2NDlaFw0yNzAxMjUwMjQ2NDlaMAAwWTATBgcqhkjOPQIB
+        BggqhkjOPQMBBwNCAAT6x257s7sTfM8j5L43cUryuueCeUsu/yPMNH22DetjHFTQ
+        kPQ9ZOVE0C8/CJiO6+ODe6Qq6Vum9CgMHKHbYPdCo2owaDAdBgNVHQ4EFgQUhXsF
+        Ic7agl0xZrGT+GCNOHSwGccwHwYDVR0jBBgwFoAUhXsFIc7agl0xZrGT+GCNOHSw
+        GccwDwYDVR0TAQH/BAUwAwEB/zAVBgNVHREBAf8ECzAJggd3ZWJob29rMAoGCCqG
+        SM49BAMCA0gAMEUCIQDVhro4pcrdtLPV4o5YfTXwK0iYsekuMrCFUdJnvwUCKAIg
+        JXW5bTnUr7cLaKXk2ie68kcI6HHi080Q++YJksSak/U=
+        -----END CERTIFICATE-----
+        """;
+
+    for (String algorithm : List.of("EC", "Ed25519")) {
+      String key = Keytool.selfSigned(List.of("localhost"), "-keyalg", algorithm).keyPem();
+      assertThatIllegalArgumentException().isThrownBy(() -> ServingCertificate.fromPem(nameless, key)).withMessageContaining("commonName");
+    }
   }
 
   private String callTrusting(ServingCertificate certificate) throws IOException {

@@ -63,8 +63,16 @@ final class ManifestsCommand implements Callable<Integer> {
       description = "https://HOST:PORT of a webhook outside of the cluster; leaves out Service and Deployment. Needs --ca-bundle.")
   private @Nullable URI url;
 
-  @Option(names = "--no-crds", description = "Leave out the CRDs. Use this where KAI-Scheduler is installed, to keep its definitions.")
+  @Option(names = "--cert-manager", description = "Let cert-manager issue and renew the certificate, and inject its authority.")
+  private boolean certManager;
+
+  @Option(
+      names = "--no-crds",
+      description = "Leave out the CRDs, so that deleting the output keeps the Queues. Needed where KAI-Scheduler is installed.")
   private boolean noCrds;
+
+  @Option(names = "--crds-only", description = "Print only the CRDs of Queue and PodGroup.")
+  private boolean crdsOnly;
 
   @Option(names = "--queue-policy", description = "Add a ValidatingAdmissionPolicy that keeps the queue of a bound pod from being changed.")
   private boolean queuePolicy;
@@ -93,6 +101,16 @@ final class ManifestsCommand implements Callable<Integer> {
   public Integer call() {
     if (!spec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
       throw new ParameterException(spec.commandLine(), "Put all options after the word manifests.");
+    }
+    if (crdsOnly) {
+      if (spec.commandLine().getParseResult().matchedOptions().size() > 1) {
+        throw new ParameterException(spec.commandLine(), "--crds-only takes no other option.");
+      }
+      console.out().print(WebhookManifests.renderCrds());
+      return ExitCodes.OK;
+    }
+    if (certManager && caBundle != null) {
+      throw new ParameterException(spec.commandLine(), "Give either --cert-manager or --ca-bundle.");
     }
     OptionChecks.refuseUnless(caBundle != null, "--ca-bundle", spec, List.of("--url"));
     WebhookSettings settings = reviewOptions.settings(spec, plugins, console);
@@ -142,8 +160,14 @@ final class ManifestsCommand implements Callable<Integer> {
   }
 
   private String render(WebhookManifests manifests) throws IOException {
+    if (!noCrds) {
+      console.err().println("note: deleting this output deletes every Queue and PodGroup with their CRDs; see --crds-only and --no-crds");
+    }
+    if (certManager) {
+      return manifests.renderForCertManager();
+    }
     if (caBundle == null) {
-      console.err().println("note: the output has a private key and a self-signed certificate for one year; see --ca-bundle");
+      console.err().println("note: the output has a private key and a self-signed certificate for one year; see --cert-manager");
       return manifests.render(ServingCertificate.selfSigned(List.of(manifests.serviceHost())));
     }
     String pem = read(caBundle);

@@ -37,8 +37,8 @@ final class WebhookCommandTest {
     List<HasMetadata> objects = manifests();
 
     assertThat(objects).extracting(HasMetadata::getKind).containsExactly("CustomResourceDefinition", "CustomResourceDefinition",
-        "Namespace", "ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Secret", "ConfigMap", "Service", "Deployment",
-        "ValidatingWebhookConfiguration");
+        "Namespace", "ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Secret", "ConfigMap", "Service", "PriorityClass",
+        "PodDisruptionBudget", "Deployment", "ValidatingWebhookConfiguration");
     ValidatingWebhook webhook = only(objects, ValidatingWebhookConfiguration.class).getWebhooks().get(0);
     assertThat(webhook.getRules().get(0).getResources()).containsExactly("pods/resize");
     assertThat(webhook.getRules().get(0).getOperations()).containsExactly("UPDATE");
@@ -47,6 +47,33 @@ final class WebhookCommandTest {
     assertThat(webhook.getClientConfig().getService().getPath()).isEqualTo("/validate--v1-pod-resize");
     assertThat(webhook.getClientConfig().getCaBundle()).isEqualTo(only(objects, Secret.class).getData().get("tls.crt"));
     assertThat(out.toString()).contains("failurePolicy: Ignore\n", "sideEffects: None\n", "replicas: 2\n");
+  }
+
+  @Test
+  void theCrdsArePrintedAlone() {
+    assertThat(manifests("--crds-only")).extracting(object -> object.getMetadata().getName())
+        .containsExactly("queues.scheduling.run.ai", "podgroups.scheduling.run.ai");
+    assertThat(refusal("manifests", "--crds-only", "--no-crds")).contains("takes no other option");
+  }
+
+  @Test
+  void certManagerGetsANamedAuthorityAndInjectsTheBundle() {
+    List<HasMetadata> objects = manifests("--cert-manager", "--namespace=ops");
+
+    var configuration = only(objects, ValidatingWebhookConfiguration.class);
+    assertThat(configuration.getMetadata().getAnnotations()).containsEntry("cert-manager.io/inject-ca-from", "ops/berth-webhook-tls");
+    assertThat(configuration.getWebhooks().get(0).getClientConfig().getCaBundle()).isNull();
+    assertThat(out.toString()).contains("commonName: berth-webhook-ca", "dnsNames: [\"berth-webhook.ops.svc\"]").doesNotContain("kind: Secret");
+    assertThat(err.toString()).contains("deletes every Queue");
+  }
+
+  @Test
+  void aNewBundleReplacesThePods() throws IOException {
+    var first = only(manifests("--ca-bundle", file("-----BEGIN CERTIFICATE-----a")), Deployment.class);
+    out.getBuffer().setLength(0);
+    var second = only(manifests("--ca-bundle", file("-----BEGIN CERTIFICATE-----b")), Deployment.class);
+
+    assertThat(first.getSpec().getTemplate()).isNotEqualTo(second.getSpec().getTemplate());
   }
 
   @Test
