@@ -38,6 +38,18 @@
       <artifactId>berth-default-profile</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-manifests</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-whatif</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
     </dependency>
@@ -77,6 +89,9 @@
                     <include>io.berth:berth-simulator</include>
                     <include>io.berth:berth-plugins-default</include>
                     <include>io.berth:berth-default-profile</include>
+                    <include>io.berth:berth-manifests</include>
+                    <include>io.berth:berth-config</include>
+                    <include>io.berth:berth-whatif</include>
                     <include>io.fabric8:kubernetes-model-*</include>
                     <include>org.jspecify:jspecify</include>
                     <include>org.slf4j:slf4j-api</include>

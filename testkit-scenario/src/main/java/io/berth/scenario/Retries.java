@@ -2,7 +2,6 @@ package io.berth.scenario;
 
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.PendingPod;
-import io.berth.scheduler.SchedulingObserver;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The last failed attempt of each pod, for assertions on held pods and for the message of a scenario that does not end. */
-final class Retries implements SchedulingObserver {
+final class Retries {
   private static final int MAX_NAMED = 10;
 
   private final SchedulerProcess process;
@@ -29,8 +28,7 @@ final class Retries implements SchedulingObserver {
     this.process = process;
   }
 
-  @Override
-  public void attemptFailed(PodInfo pod, boolean unschedulable, String message) {
+  void attemptFailed(PodInfo pod, String message) {
     Failure last = failures.get(pod.uid());
     Set<String> plugins = process.scheduler.queue().pod(pod.key()).map(PendingPod::rejectedBy).orElse(Set.of());
     failures.put(pod.uid(), new Failure(pod.key(), last == null ? 1 : last.attempts + 1, plugins, message));

@@ -12,11 +12,13 @@ import io.berth.testkit.SeededCases;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A story about a scheduler: a cluster, what happens to it, and what must come of it.
@@ -56,6 +58,7 @@ public final class Scenario {
   private final List<Consumer<Stage>> steps = new ArrayList<>();
   private WorldSettings settings = WorldSettings.defaults().withSeed(Long.getLong(SeededCases.SEED_PROPERTY, 1));
   private boolean shuffled = true;
+  private List<Path> manifests = List.of();
 
   private Scenario() {}
 
@@ -68,7 +71,23 @@ public final class Scenario {
     return scenario;
   }
 
-  /** Other objects that are there from the start: namespaces, services. */
+  /**
+   * Returns a scenario that begins where {@code berth simulate} ends for these files and directories. Objects get the defaults and the
+   * admission of an API server, workloads have their controllers, and time has passed until nothing changed any more.
+   *
+   * <p>It is run once, in the order of the manifests, and breaks ties between nodes as the command does. Pods are ready as soon as they are
+   * bound, and take their whole grace period to end. The files are read when the scenario runs, which throws an
+   * {@link IllegalArgumentException} if they cannot be used. Plugin factories are called once more, to learn which kinds to read.
+   *
+   * <p>A pod that has a UID, as each fixture does, counts as admitted already. It gets no defaults, and no priority from its class.
+   */
+  public static Scenario fromManifests(Path first, Path... more) {
+    Scenario scenario = new Scenario().inThisOrderOnly();
+    scenario.manifests = Stream.concat(Stream.of(first), Stream.of(more)).toList();
+    return scenario;
+  }
+
+  /** Other objects that are there from the start: namespaces, services. Workloads get pods only in a scenario {@link #fromManifests}. */
   public Scenario with(HasMetadata... more) {
     objects.addAll(List.of(more));
     return this;
@@ -125,8 +144,11 @@ public final class Scenario {
     return this;
   }
 
-  /** Changes how kubelets behave. */
+  /** Changes how kubelets behave; not in a scenario {@link #fromManifests}. */
   public Scenario kubelets(UnaryOperator<KubeletOptions> change) {
+    if (!manifests.isEmpty()) {
+      throw new IllegalStateException("a scenario from manifests has the kubelets of berth simulate, which have no options");
+    }
     settings = settings.withKubelets(change.apply(settings.kubelets()));
     return this;
   }
@@ -194,9 +216,7 @@ public final class Scenario {
   /** The story from its start to its end, in each order. */
   public void run() {
     for (Order order : Order.all(shuffled ? SHUFFLES : 0)) {
-      try (World world = world(order)) {
-        play(order, world);
-      }
+      play(order, stage -> {});
     }
   }
 
@@ -206,30 +226,35 @@ public final class Scenario {
     String key = KnownCluster.key(object);
     List<Sight> sights = new ArrayList<>();
     for (Order order : Order.all(shuffled ? SHUFFLES : 0)) {
-      try (World world = world(order)) {
-        Stage stage = play(order, world);
+      play(order, stage -> {
         stage.create(object);
-        world.advance(Duration.ZERO);
-        sights.add(Sight.of(world, order, key));
-      }
+        stage.world().advance(Duration.ZERO);
+        sights.add(Sight.of(stage.world(), order, key));
+      });
     }
     return new Outcome(key, sights);
   }
 
-  private World world(Order order) {
-    World world = new World(settings);
-    ScenarioExtension.opened(world, order.toString());
-    return world;
+  private void play(Order order, Consumer<Stage> end) {
+    ManifestCluster input = manifests.isEmpty() ? null : ManifestCluster.read(manifests, settings);
+    try (World world = input == null ? new World(settings) : World.forManifests(settings, input)) {
+      ScenarioExtension.opened(world, order.toString());
+      if (input == null) {
+        createObjects(order, world);
+        world.startScheduler();
+        world.advance(Duration.ZERO);
+      } else {
+        input.simulate(world, () -> createObjects(order, world));
+      }
+      Stage stage = new Stage(world, order);
+      steps.forEach(step -> step.accept(stage));
+      end.accept(stage);
+    }
   }
 
-  private Stage play(Order order, World world) {
-    Stage stage = new Stage(world, order);
+  private void createObjects(Order order, World world) {
     objects.forEach(world.cluster()::create);
     order.of(nodes, settings.seed()).forEach(world.cluster()::create);
     order.of(running, settings.seed()).forEach(world.cluster()::create);
-    world.startScheduler();
-    world.advance(Duration.ZERO);
-    steps.forEach(step -> step.accept(stage));
-    return stage;
   }
 }

@@ -1,9 +1,11 @@
 package io.berth.scenario;
 
 import io.berth.framework.Handle;
+import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.scheduler.Scheduler;
+import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,20 +35,14 @@ final class SchedulerProcess implements Executor, Timers {
     this.time = world.time();
     this.known = new KnownCluster(world.time(), world.borrowed());
     this.executor = world.time().executor();
-    var builder = Scheduler.builder();
-    world.profiles().forEach(profile -> builder.profile(profile.toBuilder().enable(Witness.NAME, this::witness).build()));
-    this.scheduler =
-        builder
-            .cluster(new ObservedCluster(this, world.cluster()))
-            .timers(this)
-            .schedulingExecutor(this)
-            .workExecutor(this)
-            .observer(retries)
-            .strict()
-            .random(chance)
-            .options(settings.options())
-            .featureGates(settings.gates())
-            .build();
+    List<Profile> profiles = world.profiles().stream().map(each -> each.toBuilder().enable(Witness.NAME, this::witness).build()).toList();
+    this.scheduler = world.assembly().buildScheduler(profiles, builder -> builder
+        .cluster(new ObservedCluster(this, world.cluster()))
+        .singleThreaded(this, this)
+        .strict()
+        .random(chance)
+        .options(settings.options())
+        .featureGates(settings.gates()));
   }
 
   private Witness witness(Handle handle) {

@@ -6,6 +6,7 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.faults.Faults;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import io.berth.whatif.internal.input.WorkloadNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
@@ -133,6 +134,20 @@ public final class Stage {
   public Outcome pod(String name) {
     String key = name.contains("/") ? name : "default/" + name;
     return new Outcome(key, List.of(Sight.of(world, order, key)));
+  }
+
+  /**
+   * Returns the running and pending pods of a workload, whose names are generated.
+   *
+   * @param workload {@code [KIND/][NAMESPACE/]NAME}, with the kind written as for kubectl
+   * @throws IllegalArgumentException if there is neither such a workload nor a pod of it
+   */
+  public List<Outcome> podsOf(String workload) {
+    List<Pod> pods = WorkloadNames.pods(workload, cluster());
+    if (pods.isEmpty() && WorkloadNames.find(workload, cluster()).isEmpty()) {
+      throw new IllegalArgumentException("there is no workload " + workload);
+    }
+    return pods.stream().map(KnownCluster::key).map(this::pod).toList();
   }
 
   private <T extends HasMetadata> T find(String name, ResourceKind<T> kind, String namespace) {

@@ -14,7 +14,10 @@ import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.WatchInterceptor.WatchedChange;
 import io.berth.simulator.faults.Faults;
+import io.berth.simulator.record.RecordingPlayer;
 import io.berth.testkit.BorrowedObjects;
+import io.berth.whatif.internal.engine.Assembly;
+import io.berth.whatif.internal.engine.SimulationFeature;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -42,14 +46,17 @@ import org.jspecify.annotations.Nullable;
 public final class World implements AutoCloseable {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
   private static final long MOST_EVENTS_AT_ONCE = 100_000;
+  private static final long MOST_EVENTS_AT_ONCE_WITH_WORKLOADS = 2_000_000;
   private static final Duration NOTICED_AFTER = Duration.ofSeconds(1);
 
   private final WorldSettings settings;
   private final LongFunction<RandomGenerator> chance;
-  private final VirtualTime time = VirtualTime.startingAt(START, MOST_EVENTS_AT_ONCE);
-  private final Story story = new Story(time);
-  private final FaultLog faultLog = new FaultLog(time, story);
-  private final Faults faults = new Faults(faultLog);
+  private final VirtualTime time;
+  private final Story story;
+  private final FaultLog faultLog;
+  private final Faults faults;
+  private final Assembly assembly;
+  private final boolean fromManifests;
   private final InMemoryCluster cluster;
   private final SimulatedKubelet kubelets;
   private final List<Profile> profiles = new ArrayList<>();
@@ -65,22 +72,42 @@ public final class World implements AutoCloseable {
 
   /** A world without a scheduler yet; the kubelets work. */
   public World(WorldSettings settings) {
-    this(settings, SplittableRandom::new);
+    this(settings, SplittableRandom::new, null);
     observers.add(new KubeletInvariants());
     kubelets.start();
   }
 
   /** A world whose pods start and end as somebody else says. */
   static World withoutKubelets(WorldSettings settings, LongFunction<RandomGenerator> chance) {
-    return new World(settings, chance);
+    return new World(settings, chance, null);
   }
 
-  private World(WorldSettings settings, LongFunction<RandomGenerator> chance) {
+  /** Returns a world with the clock, admission and tie-breaking of {@code berth simulate}. The manifests' control plane runs its pods. */
+  static World forManifests(WorldSettings settings, ManifestCluster manifests) {
+    return new World(settings, seed -> new Random(RecordingPlayer.SEED), manifests);
+  }
+
+  private World(WorldSettings settings, LongFunction<RandomGenerator> chance, @Nullable ManifestCluster manifests) {
+    fromManifests = manifests != null;
+    time = manifests == null
+        ? VirtualTime.startingAt(START, MOST_EVENTS_AT_ONCE)
+        : VirtualTime.startingAt(manifests.start(), MOST_EVENTS_AT_ONCE_WITH_WORKLOADS);
+    story = new Story(time);
+    faultLog = new FaultLog(time, story);
+    faults = new Faults(faultLog);
     this.settings = settings;
     this.chance = chance;
     profiles.add(settings.profile());
-    this.cluster =
-        InMemoryCluster.builder(time, time.executor()).writeInterceptor(faults).watchInterceptor(faults).build();
+    assembly = new Assembly(time, builder -> builder.admission(fromManifests).writeInterceptor(faults).watchInterceptor(faults));
+    assembly.join(new SimulationFeature() {
+      @Override
+      public void attemptFailed(PodInfo pod, boolean unschedulable, String message) {
+        if (process != null) {
+          process.retries.attemptFailed(pod, message);
+        }
+      }
+    });
+    this.cluster = assembly.cluster();
     this.kubelets =
         new SimulatedKubelet(portsFor(Component.KUBELETS), time, time.executor(), settings.kubelets());
     observers.add(new EngineInvariants());
@@ -120,6 +147,10 @@ public final class World implements AutoCloseable {
   /** How many requests have gone wrong so far because of what is armed. */
   public long requestsHit() {
     return faultLog.writes();
+  }
+
+  Assembly assembly() {
+    return assembly;
   }
 
   FaultLog faultLog() {
@@ -164,13 +195,18 @@ public final class World implements AutoCloseable {
   /** Starts a scheduler; does nothing when one runs. */
   public void startScheduler() {
     if (process == null) {
-      story.tell("scheduler starts");
-      process = new SchedulerProcess(this, settings, chance.apply(settings.seed() + 31L * starts++));
-      unwritten.clear();
-      Scheduler scheduler = process.scheduler;
-      observe(observer -> observer.schedulerStarted(this, scheduler));
-      scheduler.start();
+      createScheduler();
+      assembly.start();
     }
+  }
+
+  /** Creates a scheduler that the assembly is about to start. */
+  void createScheduler() {
+    story.tell("scheduler starts");
+    process = new SchedulerProcess(this, settings, chance.apply(settings.seed() + 31L * starts++));
+    unwritten.clear();
+    Scheduler scheduler = process.scheduler;
+    observe(observer -> observer.schedulerStarted(this, scheduler));
   }
 
   /** The scheduler ends from one moment to the next, with everything that it knew. */
@@ -249,7 +285,9 @@ public final class World implements AutoCloseable {
    */
   public void rest(Duration atLeast, Duration atMost) {
     faults.clear();
-    kubelets.start();
+    if (!fromManifests) {
+      kubelets.start();
+    }
     startScheduler();
     Instant limit = time.now().plus(atMost);
     advance(atLeast);

@@ -79,7 +79,10 @@ public final class WhatIf {
     return new WhatIf(setup.copy());
   }
 
-  /** Returns a copy in which these manifests are applied, as by {@code kubectl apply}, once the cluster has settled. */
+  /**
+   * Returns a copy in which these manifests are applied, as by {@code kubectl apply}, once the cluster has settled. Several calls add up to
+   * one change.
+   */
   public WhatIf apply(Path... manifests) {
     return with(copy -> copy.apply = plus(copy.apply, List.of(Input.ofPaths(List.of(manifests)))));
   }

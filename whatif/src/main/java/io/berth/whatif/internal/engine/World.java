@@ -143,6 +143,14 @@ public final class World implements AutoCloseable {
     return create(configuration, Pace.FLAT_OUT, true, StartTime.EARLIEST);
   }
 
+  /**
+   * Adds the features to an assembly whose cluster has admission. The caller builds the scheduler and registers its {@link #kinds}. Such a
+   * world does not know when pods were bound.
+   */
+  public static World around(Assembly assembly, SchedulerConfiguration configuration, Pace pace) {
+    return new World(assembly, configuration, pace, false, Map.of());
+  }
+
   /** Returns this world, which must be empty, or else closes it and returns one like it whose clock suits the input. */
   public World withClockFor(SimulationInput input) {
     Instant start = StartTime.of(input.manifests());
