@@ -16,6 +16,7 @@
   <properties>
     <antlr.version>4.13.2</antlr.version>
     <cel.version>0.14.0</cel.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
     <fabric8.version>8.0.0</fabric8.version>
     <guava.version>33.6.0-jre</guava.version>
     <jackson.version>3.2.3</jackson.version>
@@ -136,6 +137,11 @@
         <groupId>org.antlr</groupId>
         <artifactId>antlr4-runtime</artifactId>
         <version>${antlr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

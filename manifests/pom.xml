@@ -58,6 +58,10 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
@@ -103,6 +107,7 @@
                     <include>io.fabric8:kubernetes-model-*</include>
                     <include>tools.jackson.core:jackson-core</include>
                     <include>tools.jackson.core:jackson-databind</include>
+                    <include>org.apache.commons:commons-compress</include>
                     <include>org.snakeyaml:snakeyaml-engine</include>
                     <include>*:*:*:*:test</include>
                   </includes>

@@ -126,7 +126,7 @@ final class Binder {
   private void duplicate(Tokens tokens) {
     issues.duplicate(tokens.line(), path.toString());
     List<Object> field = path.steps();
-    cleared.removeIf(steps -> Collections.indexOfSubList(steps, field) == 0);
+    ObjectIssues.recent(cleared).removeIf(steps -> Collections.indexOfSubList(steps, field) == 0);
   }
 
   private void runtimeProperty(Object bean, Schema.Property property, Tokens tokens) {

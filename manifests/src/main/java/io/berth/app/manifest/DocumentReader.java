@@ -68,7 +68,7 @@ final class DocumentReader {
   /** Reads the document that begins with the given token, the current one. */
   void document(Tokens tokens, Token first, Origin origin) {
     if (first != Token.NULL) {
-      new ObjectReading(this, tokens, origin, null).read(first);
+      new ObjectReading(this, tokens, origin, null, null).read(first);
     }
   }
 
@@ -83,6 +83,12 @@ final class DocumentReader {
       issues.tell(origin, "", "");
       problems.error(new Problem(origin, "", "", cause.getMessage(), cause.advice()));
     }
+  }
+
+  /** Forgets the object that was being read when its file became unreadable. */
+  void forget() {
+    binder.clear();
+    issues.discard();
   }
 
   void counted() {

@@ -2,19 +2,25 @@ package io.berth.app.manifest;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.function.LongConsumer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Cuts a stream of bytes at YAML's document markers, so that each document is parsed on its own: a broken one does not take the next
  * ones with it, and JSON and YAML documents may follow each other. Holds one buffer, never a document.
+ *
+ * <p>The container logs that {@code kubectl cluster-info dump} prints between its lists end a document too, and are skipped.
  */
 final class DocumentSplitter {
 
   private static final int MARKER = 3;
   private static final int SNIFFED = 256;
+  private static final String LOG_START = "==== START logs for container ";
+  private static final String DUMP_END = "Cluster info dumped to ";
+
+  /** More than the longest line that starts or ends a log. */
+  private static final int LOG_MARKER = 512;
 
   private InputStream in;
-  private final LongConsumer progress;
   private final byte[] buffer;
   private int pos;
   private int end;
@@ -22,17 +28,15 @@ final class DocumentSplitter {
   private boolean atLineStart = true;
   private boolean contentSeen;
   private boolean started;
-  private long total;
   private int line = 1;
 
-  DocumentSplitter(InputStream in, LongConsumer progress) {
-    this(in, progress, 1 << 16);
+  DocumentSplitter(InputStream in) {
+    this(in, 1 << 16);
   }
 
   /** A small buffer lets a test put its edge anywhere. */
-  DocumentSplitter(InputStream in, LongConsumer progress, int bufferSize) {
+  DocumentSplitter(InputStream in, int bufferSize) {
     this.in = in;
-    this.progress = progress;
     this.buffer = new byte[bufferSize];
   }
 
@@ -50,6 +54,11 @@ final class DocumentSplitter {
     int n;
     while ((n = run()) > 0) {
       advance(n);
+    }
+    if (isAtDumpText()) {
+      skipDumpText();
+      contentSeen = false;
+      return true;
     }
     if (!have(MARKER)) {
       return false;
@@ -121,6 +130,10 @@ final class DocumentSplitter {
     if (pos == end && !have(1)) {
       return 0;
     }
+    return restOfLine();
+  }
+
+  private int restOfLine() {
     int p = pos;
     while (p < end) {
       if (buffer[p++] == '\n') {
@@ -148,7 +161,7 @@ final class DocumentSplitter {
       if (have(MARKER) && (isMarker('-') || isMarker('.'))) {
         return false;
       }
-      if (pos == end) {
+      if (pos == end || isAtDumpText()) {
         return false;
       }
       byte first = buffer[pos];
@@ -157,8 +170,42 @@ final class DocumentSplitter {
         atLineStart = false;
         return true;
       }
-      skipDirective();
+      skipLine(); // a %YAML line says nothing that matters here, and the parser wants a marker after it that is already gone
     }
+  }
+
+  private boolean isAtDumpText() throws IOException {
+    return startsWith(LOG_START) || startsWith(DUMP_END);
+  }
+
+  private boolean startsWith(String text) throws IOException {
+    return have(1) && buffer[pos] == text.charAt(0) && have(text.length())
+        && text.equals(new String(buffer, pos, text.length(), StandardCharsets.ISO_8859_1));
+  }
+
+  /** A log may hold anything, also other logs, and its last line may lack the line feed. */
+  private void skipDumpText() throws IOException {
+    while (isAtDumpText()) {
+      int first = line;
+      String start = skipLine();
+      String last = start.replace("==== START ", "==== END ");
+      while (start.startsWith(LOG_START) && !skipLine().endsWith(last)) {
+        if (!have(1)) {
+          throw new IOException("it is cut off in the log that begins on line " + first);
+        }
+      }
+    }
+  }
+
+  /** Skips a line, and returns its last characters without the line end. */
+  private String skipLine() throws IOException {
+    String tail = "";
+    while (!tail.endsWith("\n") && have(1)) {
+      int length = restOfLine();
+      tail = tail.substring(Math.max(0, tail.length() - LOG_MARKER)) + new String(buffer, pos, length, StandardCharsets.ISO_8859_1);
+      advance(length);
+    }
+    return tail.stripTrailing();
   }
 
   /** Files that were put behind each other may each have had a byte order mark. */
@@ -175,16 +222,6 @@ final class DocumentSplitter {
     }
     byte after = buffer[pos + MARKER];
     return after == ' ' || after == '\t' || after == '\r' || after == '\n' || after == '#';
-  }
-
-  /** A {@code %YAML} line says nothing that matters here, and the parser wants a marker after it that is already gone. */
-  private void skipDirective() throws IOException {
-    while (have(1)) {
-      if (buffer[pos++] == '\n') {
-        line++;
-        return;
-      }
-    }
   }
 
   private void skipByteOrderMark() throws IOException {
@@ -217,8 +254,6 @@ final class DocumentSplitter {
         eof = true;
       } else {
         end += n;
-        total += n;
-        progress.accept(total);
       }
     }
     return end - pos >= wanted;

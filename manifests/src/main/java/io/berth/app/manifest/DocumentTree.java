@@ -34,7 +34,7 @@ public final class DocumentTree {
   /** Reads the document; {@code null} when it cannot be read or is no object, which is told. Fields that are empty are left out. */
   public static @Nullable Map<String, Object> read(Source source, Problems problems) {
     try (var in = source.opener().open()) {
-      var splitter = new DocumentSplitter(in, bytes -> {});
+      var splitter = new DocumentSplitter(in);
       Map<String, Object> found = null;
       while (splitter.next()) {
         Tokens tokens = Syntax.tokens(source, splitter);
@@ -44,7 +44,8 @@ public final class DocumentTree {
         }
         if (first != Token.BEGIN_MAP || found != null) {
           String what = found != null ? "has more than one document" : "is " + first.noun() + ", but must be an object";
-          problems.error(new Problem(new Origin(source.name(), 0, 0, tokens.line()), "", "", what, "correct the file"));
+          String advice = ObjectIssues.adviceOnSpaces(tokens.text(), "correct the file");
+          problems.error(new Problem(new Origin(source.name(), 0, 0, tokens.line()), "", "", what, advice));
           return null;
         }
         found = new DocumentTree(tokens).map();
@@ -80,7 +81,7 @@ public final class DocumentTree {
       case BEGIN_MAP -> map();
       case BEGIN_LIST -> list();
       case TEXT -> tokens.text();
-      case INTEGER -> whole(new BigInteger(tokens.text()));
+      case INTEGER -> tokens.text().length() > YamlScalars.LONGEST ? tokens.text() : whole(new BigInteger(tokens.text()));
       case FLOAT -> decimal();
       case BOOLEAN -> Boolean.valueOf(tokens.text());
       case NULL, END, END_MAP, END_LIST, KEY -> null;

@@ -17,8 +17,6 @@ final class JsonTokens implements Tokens {
   private static final int MAX_DEPTH = 512;
   private static final int MAX_NAME = 50_000;
   private static final int MAX_NUMBER = 1_000;
-  private static final int MAX_TEXT = 100_000_000;
-
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .streamReadConstraints(
@@ -109,6 +107,6 @@ final class JsonTokens implements Tokens {
     } else if (message.contains("Number")) {
       return new MalformedException(line, "a number is too long (more than " + MAX_NUMBER + " digits)", "correct it");
     }
-    return new MalformedException(line, "a text is too long (more than " + MAX_TEXT + " characters)", "shorten it");
+    return new MalformedException(line, TEXT_TOO_LONG, "shorten it");
   }
 }

@@ -1,13 +1,18 @@
 package io.berth.app.manifest;
 
 import io.berth.framework.cluster.ResourceKind;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * Reads manifests as a stream. Objects go to a consumer as soon as they are read; of a list no more than one item is held at a time, and
+ * Reads manifests as a stream, also out of gzip, tar and zip files.
+ *
+ * <p>Objects go to a consumer as soon as they are read; of a list no more than one item is held at a time, and
  * what scheduling never reads (managed fields, a pod's environment ...) is dropped on the way. Everything that is wrong goes to a {@link
  * Problems}; if it has errors at the end, what the consumer got is not the whole input and must not be used.
  */
@@ -68,17 +73,31 @@ public final class ManifestReader {
     long before = documents.objects();
     long errors = problems.errorCount();
     try (InputStream in = source.opener().open()) {
-      var splitter = new DocumentSplitter(in, bytes -> progress.read(source, bytes, documents.objects()));
-      int document = 0;
-      while (splitter.next()) {
-        document = read(source, splitter, document);
-      }
+      new Unpacker(problems, this::read, bytes -> progress.read(source, bytes, documents.objects())).read(source, in);
     } catch (IOException e) {
-      problems.error(Problem.ofFile(source.name(), "cannot be read (" + IoReason.of(e) + ")", "check the file"));
+      unreadable(source, e);
+    } catch (UncheckedIOException e) {
+      unreadable(source, Objects.requireNonNull(e.getCause()));
     }
     if (documents.objects() == before && problems.errorCount() == errors) {
       empty(source);
     }
+  }
+
+  private void read(Source file, InputStream text) throws IOException {
+    var splitter = new DocumentSplitter(text);
+    int document = 0;
+    while (splitter.next()) {
+      document = read(file, splitter, document);
+    }
+  }
+
+  private void unreadable(Source source, IOException cause) {
+    documents.forget();
+    String reason = cause instanceof EOFException ? "it is cut off" : IoReason.of(cause);
+    problems.error(cause instanceof Unpacker.TooLargeException
+        ? Problem.ofFile(source.name(), reason, "if that is intended, unpack it and name the result")
+        : Problem.ofFile(source.name(), "cannot be read (" + reason + ")", "check the file"));
   }
 
   /** Reads what stands between two markers; gives the number of the last document. */

@@ -28,13 +28,24 @@ final class ObjectIssues implements Binder.Issues {
 
   @Override
   public void unknownField(int line, String field, String pattern) {
-    String advice = field.contains("\u00a0") ? "replace its non-breaking spaces (U+00A0) by spaces" : "check its spelling and place";
+    String advice = adviceOnSpaces(field, "check its spelling and place");
     pending.add(new Issue(false, line, field, "unknown field", "it is ignored; " + advice, pattern));
+  }
+
+  /** Returns the advice for text that was not understood: a space that is pasted from a web page cannot be seen. */
+  static String adviceOnSpaces(String text, String otherwise) {
+    return text.contains("\u00a0") ? "replace its non-breaking spaces (U+00A0) by spaces" : otherwise;
+  }
+
+  /** Returns the end of a list. Searching all of it for each repeated field would take quadratic time. */
+  static <T> List<T> recent(List<T> all) {
+    return all.subList(Math.max(0, all.size() - 1_000), all.size());
   }
 
   @Override
   public void duplicate(int line, String field) {
-    pending.removeIf(issue -> issue.field.equals(field) || issue.field.startsWith(field + ".") || issue.field.startsWith(field + "["));
+    recent(pending).removeIf(issue -> issue.field.startsWith(field)
+        && (issue.field.length() == field.length() || ".[".indexOf(issue.field.charAt(field.length())) >= 0));
     warning(line, field, "is given twice", "the last value is used, as by kubectl");
   }
 

@@ -4,6 +4,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.BitSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +37,13 @@ final class ObjectReading {
   /** Set for a kind that only plugins read; {@link #bean} then collects just the metadata. */
   private @Nullable CustomFields custom;
   private final BitSet seen = new BitSet();
+  private final @Nullable BiConsumer<Origin, Tokens> ifUntyped;
+  private @Nullable UntypedItems untypedItems;
 
-  ObjectReading(DocumentReader reader, Tokens tokens, Origin origin, @Nullable ItemKind itemKind) {
+  /** Creates a reading; {@code ifUntyped} takes the fields of an object that names no kind, which is otherwise an error. */
+  ObjectReading(
+      DocumentReader reader, Tokens tokens, Origin origin, @Nullable ItemKind itemKind, @Nullable BiConsumer<Origin, Tokens> ifUntyped) {
+    this.ifUntyped = ifUntyped;
     this.reader = reader;
     this.tokens = tokens;
     this.origin = origin;
@@ -55,20 +61,29 @@ final class ObjectReading {
       if (reader.isOptional()) {
         reader.leaveOut(origin);
       } else {
-        reader.problems().error(
-            new Problem(origin, "", "", "is " + first.noun() + ", but must be an object", "begin it with apiVersion and kind"));
+        String advice = ObjectIssues.adviceOnSpaces(tokens.text(), "begin it with apiVersion and kind");
+        reader.problems().error(new Problem(origin, "", "", "is " + first.noun() + ", but must be an object", advice));
       }
       tokens.skip(first);
       return;
     }
     decide();
     for (Token token = tokens.next(); token == Token.KEY; token = tokens.next()) {
-      field(tokens.text());
+      if (!field(tokens.text())) {
+        return;
+      }
     }
-    finish();
+    if (ifUntyped != null && before != null && mode == Mode.UNDECIDED && kind == null && apiVersion == null) {
+      reader.issues().tell(origin, "", "");
+      before.add(Token.END_MAP, "", tokens.line());
+      ifUntyped.accept(origin, before);
+    } else {
+      finish();
+    }
   }
 
-  private void field(String name) {
+  /** Reads a field. Returns false if it showed the document to be a snapshot, which has then been read to its end. */
+  private boolean field(String name) {
     hasMetadata |= name.equals("metadata");
     if (name.equals("kind") || name.equals("apiVersion")) {
       head(name);
@@ -79,13 +94,17 @@ final class ObjectReading {
       bind(bean, schema, name, tokens);
     } else if (mode == Mode.UNDECIDED) {
       if (before == null) {
-        before = new RecordedTokens();
+        before = RecordedTokens.beforeKind();
+      }
+      if (origin.item() == 0 && kind == null && apiVersion == null && !hasMetadata) {
+        return !SnapshotReading.read(reader, origin, tokens, before);
       }
       before.add(tokens, Token.KEY);
       before.record(tokens, tokens.next());
     } else {
       tokens.skip(tokens.next());
     }
+    return true;
   }
 
   private void head(String name) {
@@ -167,22 +186,29 @@ final class ObjectReading {
     }
     reader.issues().tell(origin, "", kind == null ? "" : kind);
     ItemKind itemKind = itemKind();
+    if (untypedItems == null && (kind == null || apiVersion == null)) {
+      untypedItems = new UntypedItems(reader, origin);
+    }
     int item = 0;
     for (Token token = tokens.next(); token != Token.END_LIST && token != Token.END; token = tokens.next()) {
       var itemOrigin = new Origin(origin.file(), origin.document(), ++item, tokens.line());
-      new ObjectReading(reader, tokens, itemOrigin, itemKind).read(token);
+      new ObjectReading(reader, tokens, itemOrigin, itemKind, untypedItems == null ? null : untypedItems::add).read(token);
     }
   }
 
   /** A {@code List} names the kind at each item, a {@code PodList} only once. */
   private @Nullable ItemKind itemKind() {
-    if (kind == null || apiVersion == null || kind.equals("List")) {
+    if (kind == null || apiVersion == null || kind.equals("List") || !Kinds.isList(kind)) {
       return null;
     }
     return new ItemKind(apiVersion, kind.substring(0, kind.length() - "List".length()));
   }
 
   private void finish() {
+    if (untypedItems != null) {
+      reader.issues().tell(origin, "", kind == null ? "" : kind);
+      untypedItems.readAs(itemKind());
+    }
     if (kind == null || apiVersion == null) {
       boolean incompleteManifest = hasMetadata && (kind != null || apiVersion != null);
       if (reader.isOptional() && !incompleteManifest) {
@@ -223,6 +249,6 @@ final class ObjectReading {
     if (mode == Mode.LIST) {
       return "a list needs both";
     }
-    return origin.item() > 0 ? "name them at the item, or put the list's kind before its items" : "a manifest needs both";
+    return origin.item() > 0 ? "name them at the item, or give the list a kind such as PodList" : "a manifest needs both";
   }
 }

@@ -43,7 +43,8 @@ final class QuantityReader {
   private static Result parse(String text) {
     try {
       boolean negative = ExactQuantity.parse(text).signum() < 0;
-      Quantity quantity = split(text);
+      // An API server takes a number without digits, such as "Gi" after an unset variable, for zero. The model cannot hold it.
+      Quantity quantity = text.matches("[-+]?\\.?([A-Za-z].*)?") ? new Quantity("0") : split(text);
       return new Result(quantity, negative, isCapped(quantity));
     } catch (QuantityFormatException e) {
       return Result.NONE;

@@ -7,7 +7,11 @@ final class RecordedTokens implements Tokens {
 
   private record Entry(Token token, String text, String written, int line) {}
 
+  /** More than an API server stores of one object. */
+  private static final int MAX_BEFORE_KIND = 1_000_000;
+
   private final ArrayList<Entry> entries;
+  private int limit = Integer.MAX_VALUE;
   private int next;
   private Entry current = new Entry(Token.END, "", "", 0);
 
@@ -17,6 +21,13 @@ final class RecordedTokens implements Tokens {
 
   private RecordedTokens(ArrayList<Entry> entries) {
     this.entries = entries;
+  }
+
+  /** Returns a recording for the fields before an object's kind. If they are too many, it drops the rest, and fails when it is read. */
+  static RecordedTokens beforeKind() {
+    var recorded = new RecordedTokens();
+    recorded.limit = MAX_BEFORE_KIND;
+    return recorded;
   }
 
   /** Records the value that begins with the current token of a stream. */
@@ -39,7 +50,9 @@ final class RecordedTokens implements Tokens {
 
   /** Records the current token of a stream. */
   void add(Tokens tokens, Token token) {
-    entries.add(new Entry(token, tokens.text(), tokens.written(), tokens.line()));
+    if (entries.size() <= limit) {
+      entries.add(new Entry(token, tokens.text(), tokens.written(), tokens.line()));
+    }
   }
 
   /** Adds a token that no stream had. */
@@ -53,6 +66,10 @@ final class RecordedTokens implements Tokens {
 
   @Override
   public Token next() {
+    if (entries.size() > limit) {
+      String what = "has more than " + limit + " keys and values before its kind";
+      throw new MalformedException(entries.get(0).line(), what, "put apiVersion and kind first");
+    }
     current = next < entries.size() ? entries.get(next++) : new Entry(Token.END, "", "", current.line());
     return current.token();
   }
@@ -74,6 +91,8 @@ final class RecordedTokens implements Tokens {
 
   /** The same tokens from the start, to be read beside this reading. */
   RecordedTokens again() {
-    return new RecordedTokens(entries);
+    var again = new RecordedTokens(entries);
+    again.limit = limit;
+    return again;
   }
 }

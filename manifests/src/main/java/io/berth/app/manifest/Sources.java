@@ -1,5 +1,6 @@
 package io.berth.app.manifest;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -8,7 +9,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -63,20 +63,26 @@ public final class Sources {
   }
 
   private static void addDirectory(String argument, Path directory, Map<Path, Source> sources, Problems problems) {
-    List<Path> files;
-    try (Stream<Path> walk = Files.walk(directory)) {
-      files = walk.filter(f -> isManifest(directory, f)).sorted().toList();
+    List<Path> all;
+    // The walk follows no link, but the directory itself may be one.
+    try (Stream<Path> walk = Files.walk(directory.resolve("."))) {
+      all = walk.map(file -> directory.resolve(directory.resolve(".").relativize(file))).sorted().toList();
     } catch (IOException | UncheckedIOException e) {
       problems.error(
           Problem.ofFile(argument, "cannot be listed (" + IoReason.of(e) + ")", "check the permissions of what is in it"));
       return;
     }
-    if (files.isEmpty()) {
+    if (all.stream().noneMatch(file -> isManifest(directory, file))) {
       problems.error(
           Problem.ofFile(argument, "is a directory without *.yaml, *.yml or *.json files", "name a directory that has manifests"));
     }
-    for (Path file : Templates.exclude(directory, files, problems)) {
-      if (!Files.exists(file)) {
+    var others = new FolderFiles();
+    for (Path file : Templates.exclude(directory, all, problems)) {
+      if (!isManifest(directory, file)) {
+        if (mayHoldObjects(directory, file)) {
+          others.passOver(file.toString());
+        }
+      } else if (!Files.exists(file)) {
         problems.error(Problem.ofFile(file.toString(), "is a link to something that does not exist", "correct or remove it"));
       } else if (Files.isReadable(file)) {
         add(file.toString(), file, false, sources, problems);
@@ -84,17 +90,31 @@ public final class Sources {
         problems.error(Problem.ofFile(file.toString(), "cannot be read", "check its permissions"));
       }
     }
+    others.report("name each one that is to be read", problems);
   }
 
   private static boolean isManifest(Path root, Path file) {
-    for (Path part : root.relativize(file)) {
-      if (part.toString().startsWith(".")) {
-        return false;
-      }
+    return FolderFiles.isManifest(relative(root, file)) && (Files.isRegularFile(file) || !Files.exists(file));
+  }
+
+  private static boolean mayHoldObjects(Path root, Path file) {
+    if (FolderFiles.isUnrelated(relative(root, file))) {
+      return false;
     }
-    String name = file.toString().toLowerCase(Locale.ROOT);
-    return (name.endsWith(".yaml") || name.endsWith(".yml") || name.endsWith(".json"))
-        && (Files.isRegularFile(file) || !Files.exists(file));
+    try {
+      if (!Files.isRegularFile(file)) {
+        return Files.isDirectory(file) && !file.toRealPath().startsWith(root.toRealPath());
+      }
+      try (InputStream in = Files.newInputStream(file)) {
+        return FolderFiles.mayHoldObjects(in.readNBytes(FolderFiles.HEAD));
+      }
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  static String relative(Path root, Path file) {
+    return root.relativize(file).toString().replace(File.separatorChar, '/');
   }
 
   private static void add(String name, Path file, boolean named, Map<Path, Source> sources, Problems problems) {

@@ -66,7 +66,7 @@ public final class StepReader {
       Source source, Set<String> manifestFields, String patchField, Problems problems, Collection<ResourceKind<?>> moreKinds) {
     try (var in = source.opener().open()) {
       var reader = new StepReader(source.name(), manifestFields, patchField, problems, moreKinds);
-      var splitter = new DocumentSplitter(in, bytes -> {});
+      var splitter = new DocumentSplitter(in);
       var steps = new ArrayList<Step>();
       while (splitter.next()) {
         reader.list(Syntax.tokens(source, splitter), steps);

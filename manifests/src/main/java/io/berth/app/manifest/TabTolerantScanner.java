@@ -24,6 +24,11 @@ import org.snakeyaml.engine.v2.tokens.Token;
  * block's first line and fails in front of it, so scanning can resume there too.
  */
 final class TabTolerantScanner implements Scanner {
+  /** SnakeYAML holds a line or a word whole, at four bytes a character. */
+  private static final int MAX_WORD = 10_000_000;
+
+  private static final int USUAL_READ = 1024;
+
   private final Indentation indentation;
   private final StreamReader input;
   private final Scanner scanner;
@@ -87,6 +92,7 @@ final class TabTolerantScanner implements Scanner {
   public Token next() {
     Token token = emptyBlock == null ? scanner.next() : emptyBlock;
     emptyBlock = null;
+    indentation.sinceToken = 0;
     switch (token.getTokenId()) {
       case FlowMappingStart, FlowSequenceStart -> flowDepth++;
       case FlowMappingEnd, FlowSequenceEnd -> flowDepth--;
@@ -100,11 +106,23 @@ final class TabTolerantScanner implements Scanner {
     scanner.resetDocumentIndex();
   }
 
-  /** Notes the lines, counted from 0, that have a tab in their indentation. */
-  private static final class Indentation extends FilterReader {
+  /** The refusal of a value that is too long. */
+  static final class TooLongException extends IOException {
+    TooLongException(String message) {
+      super(message);
+    }
+  }
+
+  /**
+   * Notes the lines, counted from 0, that have a tab in their indentation. SnakeYAML copies its whole look-ahead after each read, so the
+   * reads grow with a long word, and the time stays about linear.
+   */
+  private final class Indentation extends FilterReader {
     final BitSet linesWithTabs = new BitSet();
     private int line;
     private boolean indenting = true;
+    private int codePoints;
+    private long sinceToken;
 
     Indentation(Reader in) {
       super(in);
@@ -112,7 +130,18 @@ final class TabTolerantScanner implements Scanner {
 
     @Override
     public int read(char[] target, int offset, int length) throws IOException {
-      int count = in.read(target, offset, length);
+      int ahead = codePoints - input.getIndex();
+      if (ahead > MAX_WORD) {
+        throw new TooLongException("a line of a value is too long (more than " + MAX_WORD + " characters)");
+      } else if (sinceToken > Tokens.MAX_TEXT) {
+        throw new TooLongException(Tokens.TEXT_TOO_LONG);
+      }
+      int wanted = Math.min(length, Math.max(USUAL_READ, ahead));
+      int count = in.read(target, offset, wanted);
+      for (int more = count; more > 0 && count < wanted; count += Math.max(0, more)) {
+        more = in.read(target, offset + count, wanted - count);
+      }
+      sinceToken += count;
       for (int i = 0; i < count; i++) {
         note(target[offset + i]);
       }
@@ -120,6 +149,7 @@ final class TabTolerantScanner implements Scanner {
     }
 
     private void note(char c) {
+      codePoints += Character.isLowSurrogate(c) ? 0 : 1;
       if (indenting && c == '\t') {
         linesWithTabs.set(line);
       } else if (c == '\n') {

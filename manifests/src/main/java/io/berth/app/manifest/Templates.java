@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the files of a folder that are input for Helm or Kustomize rather than complete manifests, and warns that Berth runs neither.
  */
 final class Templates {
+  static final String NOT_RENDERED = "the chart is not rendered, and its templates are left out";
+
   private static final Set<String> KUSTOMIZATIONS = Set.of("kustomization.yaml", "kustomization.yml");
   private static final Set<String> LISTING_ONLY = Set.of("apiVersion", "kind", "metadata", "resources");
 
@@ -32,14 +34,21 @@ final class Templates {
   static List<Path> exclude(Path root, List<Path> files, Problems problems) {
     var templates = new Templates(root, problems);
     for (Path file : files) {
+      if (FolderFiles.isHidden(Sources.relative(root, file))) {
+        continue;
+      }
       if (KUSTOMIZATIONS.contains(file.getFileName().toString())) {
         templates.kustomization(file);
       } else if (file.endsWith("Chart.yaml")) {
         templates.excluded.add(normal(file.resolveSibling("templates")));
-        templates.warn(file, "the chart is not rendered, and its templates are left out", "helm template");
+        templates.warn(file, NOT_RENDERED, "helm template");
       }
     }
-    return files.stream().filter(file -> templates.excluded.stream().noneMatch(normal(file)::startsWith)).toList();
+    return files.stream().filter(file -> !templates.isExcluded(file)).toList();
+  }
+
+  private boolean isExcluded(Path file) {
+    return Stream.iterate(normal(file), Objects::nonNull, Path::getParent).anyMatch(excluded::contains);
   }
 
   private void kustomization(Path file) {

@@ -2,6 +2,10 @@ package io.berth.app.manifest;
 
 /** A document as a stream of tokens. Every method throws {@link MalformedException} when the text is no YAML or JSON. */
 interface Tokens {
+  /** A parser needs several bytes for each character of a text, so a small heap lowers the limit. */
+  int MAX_TEXT = (int) Math.min(100_000_000, Runtime.getRuntime().maxMemory() / 8);
+
+  String TEXT_TOO_LONG = "a text is too long (more than " + MAX_TEXT + " characters)";
 
   /** Goes to the next token. After {@link Token#END} it stays there. */
   Token next();

@@ -17,7 +17,7 @@ final class YamlScalars {
   private static final Pattern FLOAT = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
 
   /** A whole number with more digits fits nowhere; it stays as it is written. */
-  private static final int LONGEST = 1_000;
+  static final int LONGEST = 1_000;
 
   private static final Map<String, Token> WORDS = new HashMap<>();
 

@@ -1,8 +1,10 @@
 package io.berth.app.manifest;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,8 +37,13 @@ final class YamlTokens implements Tokens {
 
   private static final int MAX_DEPTH = 512;
   private static final String TAG = "tag:yaml.org,2002:";
-  private static final LoadSettings SETTINGS =
-      LoadSettings.builder().setCodePointLimit(Integer.MAX_VALUE).build();
+  private static final LoadSettings SETTINGS = LoadSettings.builder().setCodePointLimit(Integer.MAX_VALUE).build();
+
+  /** A document of this size gets a large buffer, which {@link TabTolerantScanner} needs for long values. */
+  private static final int LARGE_DOCUMENT = 1 << 16;
+
+  private static final LoadSettings LARGE_SETTINGS =
+      LoadSettings.builder().setCodePointLimit(Integer.MAX_VALUE).setBufferSize(1 << 20).build();
 
   private static final byte LIST = 0;
   private static final byte MAP_KEY = 1;
@@ -53,15 +60,23 @@ final class YamlTokens implements Tokens {
   private int depth;
   private @Nullable RecordedTokens replay;
   private int replayed;
+  private int copied;
   private int line;
   private String text = "";
   private String written = "";
 
   /** The first line of the content is line {@code firstLine} of the file. */
   YamlTokens(InputStream content, int firstLine) {
-    parser = new ParserImpl(SETTINGS, new TabTolerantScanner(SETTINGS, new InputStreamReader(content, StandardCharsets.UTF_8)));
     this.firstLine = firstLine;
     line = firstLine;
+    try {
+      byte[] head = content.readNBytes(LARGE_DOCUMENT);
+      LoadSettings settings = head.length < LARGE_DOCUMENT ? SETTINGS : LARGE_SETTINGS;
+      var text = new InputStreamReader(new SequenceInputStream(new ByteArrayInputStream(head), content), StandardCharsets.UTF_8);
+      parser = new ParserImpl(settings, new TabTolerantScanner(settings, text));
+    } catch (IOException e) {
+      throw unreadable(new YamlEngineException(e));
+    }
   }
 
   @Override
@@ -231,6 +246,10 @@ final class YamlTokens implements Tokens {
     if (recordings.isEmpty()) {
       return token;
     }
+    copied += recordings.size() - 1;
+    if (copied > 2 * MAX_ALIAS_TOKENS) {
+      throw new MalformedException(line, "nested anchors hold more than " + 2 * MAX_ALIAS_TOKENS + " values", "remove the outer anchors");
+    }
     for (Recording recording : recordings) {
       recording.tokens().add(this, token);
     }
@@ -271,7 +290,9 @@ final class YamlTokens implements Tokens {
   }
 
   private MalformedException unreadable(YamlEngineException e) {
-    if (e.getCause() instanceof IOException io) {
+    if (e.getCause() instanceof TabTolerantScanner.TooLongException tooLong) {
+      return new MalformedException(line, String.valueOf(tooLong.getMessage()), "shorten the value on or after this line");
+    } else if (e.getCause() instanceof IOException io) {
       return new MalformedException(line, "cannot be read any further (" + IoReason.of(io) + ")", "check the file");
     }
     return new MalformedException(line, "malformed YAML: " + e.getMessage(), "correct the text there");

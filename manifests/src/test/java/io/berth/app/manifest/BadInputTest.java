@@ -228,7 +228,7 @@ class BadInputTest {
             "in.yaml:3: document 1: List: items: is a whole number, but must be a list; correct its value",
             "in.yaml:8: document 2 item 1: Pod default/a: kind: is Node, but this is a list of v1 Pod; use kind List for a mixed list",
             "in.yaml:9: document 2 item 2: is text, but must be an object; begin it with apiVersion and kind",
-            "in.yaml:13: document 3 item 1: kind and apiVersion are missing; name them at the item, or put the list's kind before its items",
+            "in.yaml:13: document 3 item 1: Pod default/a: spec: is missing; give it at least one container",
             "in.yaml:17: document 4: kind: is a whole number, but must be text; correct its value",
             "in.yaml:16: document 4: kind and apiVersion are missing; a list needs both");
   }

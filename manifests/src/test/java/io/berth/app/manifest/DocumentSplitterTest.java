@@ -13,7 +13,7 @@ class DocumentSplitterTest {
 
   private static List<String> split(String text, int bufferSize, boolean byteByByte) throws IOException {
     var in = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
-    var splitter = new DocumentSplitter(in, bytes -> {}, bufferSize);
+    var splitter = new DocumentSplitter(in, bufferSize);
     var documents = new ArrayList<String>();
     while (splitter.next()) {
       int line = splitter.line();
@@ -51,7 +51,7 @@ class DocumentSplitterTest {
 
   @Test
   void whatIsNotReadOfADocumentIsSkipped() throws IOException {
-    var splitter = new DocumentSplitter(new ByteArrayInputStream("abc\ndef\n---\nx".getBytes(StandardCharsets.UTF_8)), bytes -> {}, 4);
+    var splitter = new DocumentSplitter(new ByteArrayInputStream("abc\ndef\n---\nx".getBytes(StandardCharsets.UTF_8)), 4);
     assertThat(splitter.next()).isTrue();
     assertThat(splitter.content().read()).isEqualTo('a');
     assertThat(splitter.next()).isTrue();

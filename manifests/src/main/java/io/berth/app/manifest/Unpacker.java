@@ -1,0 +1,233 @@
+package io.berth.app.manifest;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.ArchiveEntry;
+import org.apache.commons.compress.archivers.ArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
+import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes on the text of one source, or the files in it if it is compressed or an archive. Everything is streamed and nothing is written
+ * to disk. An archive is read like a folder, in its own order.
+ *
+ * <p>The streams that it passes on fail with {@link UncheckedIOException}, so that no parser takes a damaged archive for malformed text.
+ */
+final class Unpacker {
+  /** Any source may unpack to this size. */
+  static final long FREE_BYTES = 128L << 20;
+
+  /** Dumps of very similar pods shrink to about a hundredth; gzip can reach a thousandth. */
+  static final int MAX_RATIO = 300;
+
+  private static final long MAX_BYTES = 8L << 30;
+  private static final int MAX_LAYERS = 4;
+  private static final int MAX_HEADER_BYTES = 1 << 20;
+  private static final Pattern PLAIN_NAME = Pattern.compile("(^|/)[^./]*(\\.txt)?$");
+
+  /** A reader of one file's text. */
+  @FunctionalInterface
+  interface TextReader {
+    /** Reads the file; the stream is already open, and must not be closed. */
+    void read(Source file, InputStream text) throws IOException;
+  }
+
+  private final Problems problems;
+  private final TextReader reader;
+  private final LongConsumer progress;
+
+  /** The bytes read so far from the source itself, and from each layer of packing below it. */
+  private final long[] bytesByLayer = new long[MAX_LAYERS + 1];
+
+  private final Set<String> chartFolders = new HashSet<>();
+
+  /** Creates an unpacker for one source; {@code progress} gets the number of its bytes that have been read. */
+  Unpacker(Problems problems, TextReader reader, LongConsumer progress) {
+    this.problems = problems;
+    this.reader = reader;
+    this.progress = progress;
+  }
+
+  void read(Source source, InputStream in) throws IOException {
+    read(source, new BufferedInputStream(new Meter(in, 0)), 0);
+  }
+
+  private void read(Source file, BufferedInputStream in, int layer) throws IOException {
+    Packing packing = Packing.of(peek(in, Packing.HEAD));
+    if (packing != Packing.NONE && layer == MAX_LAYERS) {
+      throw new IOException("it is packed more than " + MAX_LAYERS + " times");
+    }
+    switch (packing) {
+      case NONE -> reader.read(file, in);
+      case GZIP -> {
+        try (var unpacked = new GZIPInputStream(new Meter(in, -1), 1 << 14)) {
+          var content = new BufferedInputStream(new Meter(unpacked, layer + 1));
+          read(file, content, layer + 1);
+          drain(content); // the checksum is at the end
+        }
+      }
+      case TAR, ZIP -> new Archive(file, in, layer + 1).read(packing);
+      case BZIP2, XZ, ZSTD, SEVEN_ZIP -> {
+        String format = packing == Packing.SEVEN_ZIP ? "7z" : packing.name().toLowerCase(Locale.ROOT);
+        problems.error(Problem.ofFile(file.name(), "is compressed with " + format, "unpack it first; Berth reads gzip, tar and zip"));
+      }
+    }
+  }
+
+  private static byte[] peek(BufferedInputStream in, int bytes) throws IOException {
+    in.mark(bytes);
+    byte[] head = in.readNBytes(bytes);
+    in.reset();
+    return head;
+  }
+
+  private static void drain(InputStream in) throws IOException {
+    in.transferTo(OutputStream.nullOutputStream());
+  }
+
+  /** One archive. A class of its own, so that the library is loaded only for archives. */
+  private final class Archive {
+    private final Source source;
+    private final Meter packed;
+    private final int layer;
+    private final FolderFiles others = new FolderFiles();
+
+    Archive(Source source, InputStream in, int layer) {
+      this.source = source;
+      this.packed = new Meter(in, -1);
+      this.layer = layer;
+    }
+
+    void read(Packing packing) throws IOException {
+      try (ArchiveInputStream<?> archive =
+          packing == Packing.TAR ? new TarArchiveInputStream(packed, "UTF-8") : new ZipArchiveInputStream(packed, "UTF-8", true, true)) {
+        ArchiveEntry entry = next(archive);
+        while (entry != null) {
+          var checksum = new CRC32();
+          var content = new BufferedInputStream(new CheckedInputStream(new Meter(archive, layer), checksum));
+          read(entry, content);
+          drain(content);
+          ArchiveEntry next = next(archive); // a zip may have an entry's checksum behind its data
+          if (entry instanceof ZipArchiveEntry zipped && zipped.getCrc() != checksum.getValue()) {
+            throw new IOException("the checksum of " + entry.getName() + " is wrong");
+          }
+          entry = next;
+        }
+      }
+      others.report("unpack the archive, and name such a file to read it", problems);
+    }
+
+    /** The library holds a whole header in memory. */
+    private @Nullable ArchiveEntry next(ArchiveInputStream<?> archive) throws IOException {
+      packed.allowance = MAX_HEADER_BYTES;
+      ArchiveEntry entry = archive.getNextEntry();
+      packed.allowance = Long.MAX_VALUE;
+      return entry;
+    }
+
+    private void read(ArchiveEntry entry, BufferedInputStream content) throws IOException {
+      String path = entry.getName().replace('\\', '/');
+      String name = source.name() + "/" + path.replaceFirst("^\\.?/", "");
+      boolean manifest = FolderFiles.isManifest(path);
+      if (entry.isDirectory() || (!manifest && FolderFiles.isUnrelated(path)) || isTemplate(path, name)) {
+        return;
+      }
+      byte[] head = peek(content, FolderFiles.HEAD);
+      if (isLink(entry)) {
+        if (manifest) {
+          others.passOver(name + " (a link)");
+        }
+      } else if (manifest || (!FolderFiles.isHidden(path) && PLAIN_NAME.matcher(path).find() && FolderFiles.showsObjects(head))) {
+        Unpacker.this.read(new Source(name, 0, false, () -> content), content, layer);
+      } else if (FolderFiles.mayHoldObjects(head)) {
+        others.passOver(name);
+      }
+    }
+
+    private static boolean isLink(ArchiveEntry entry) {
+      return entry instanceof TarArchiveEntry tar && (tar.isSymbolicLink() || tar.isLink());
+    }
+
+    /** Helm writes Chart.yaml before the templates. */
+    private boolean isTemplate(String path, String name) {
+      if (path.equals("Chart.yaml") || path.endsWith("/Chart.yaml")) {
+        chartFolders.add(path.substring(0, path.length() - "Chart.yaml".length()));
+        problems.warning("helm template", Problem.ofFile(name, Templates.NOT_RENDERED, "pipe the output of helm template into Berth"));
+        return true;
+      }
+      int templates = ("/" + path).indexOf("/templates/");
+      return templates >= 0 && chartFolders.contains(path.substring(0, templates));
+    }
+  }
+
+  /** Counts the bytes of a layer, or of none if the layer is negative, and enforces the limits. Closing it closes nothing. */
+  private final class Meter extends InputStream {
+    private final InputStream in;
+    private final int layer;
+    private long allowance = Long.MAX_VALUE;
+
+    Meter(InputStream in, int layer) {
+      this.in = in;
+      this.layer = layer;
+    }
+
+    @Override
+    public int read() {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) {
+      try {
+        int count = in.read(target, offset, length);
+        count(Math.max(0, count));
+        return count;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    private void count(int bytes) throws IOException {
+      allowance -= bytes;
+      if (allowance < 0) {
+        throw new IOException("the header of a file in it is longer than " + (MAX_HEADER_BYTES >> 20) + " MiB");
+      }
+      if (layer >= 0) {
+        bytesByLayer[layer] += bytes;
+        progress.accept(bytesByLayer[0]);
+      }
+      if (layer > 0 && bytesByLayer[layer] > Math.min(MAX_BYTES, Math.max(FREE_BYTES, MAX_RATIO * bytesByLayer[0]))) {
+        throw new TooLargeException();
+      }
+    }
+
+    /** The JDK looks for a further gzip member only if bytes are available, which a pipe may deny. */
+    @Override
+    public int available() {
+      return layer < 0 ? 1 : 0;
+    }
+  }
+
+  /** The refusal of a source that unpacks to too much. */
+  static final class TooLargeException extends IOException {
+    TooLargeException() {
+      super("unpacks to more than " + (MAX_BYTES >> 30) + " GiB, or to more than " + (FREE_BYTES >> 20) + " MiB and " + MAX_RATIO
+          + " times its size");
+    }
+  }
+}
