@@ -15,6 +15,7 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.internal.plan.Question;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -301,7 +302,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         || (action instanceof Action.OfTheme own && own.mayDelayEvents())) {
       faultyUntil = Instant.MAX;
       excuseAll(Excuse.FAULT);
-    } else if (isChange(action) && !(action instanceof Action.Crash)) {
+    } else if (isChange(action) && !(action instanceof Action.Crash || action instanceof Action.Replace)) {
       excuseAll(Excuse.CHANGE);
       faultyUntil = faultyUntil.isAfter(now) ? faultyUntil : now.plusNanos(1); // the scheduler may decide before it sees the change
     }

@@ -15,6 +15,7 @@ final class Themes {
   private static final Map<String, Supplier<Theme>> ALL = new TreeMap<>(Map.of("dra", () -> new DraTheme(false), "dra-alpha", () -> new DraTheme(true)));
 
   static {
+    ALL.put(FailoverTheme.NAME, FailoverTheme::new);
     ALL.put(OpscheTheme.NAME, OpscheTheme::new);
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
     ALL.put(ProfilesTheme.NAME, ProfilesTheme::new);
@@ -25,12 +26,15 @@ final class Themes {
 
   private Themes() {}
 
-  /** The themes, separated by commas, in their alphabetical order, each once. {@code all} has one of the two themes about devices. */
+  /**
+   * The themes, separated by commas, in their alphabetical order, each once. {@code all} has one of the two themes about devices, and
+   * leaves out {@code failover}, under which few plans would end.
+   */
   static List<Theme> named(String names) {
     Set<String> chosen = new TreeSet<>(List.of(names.split(",")));
     if (chosen.remove("all")) {
       String other = chosen.contains("dra-alpha") ? "dra" : "dra-alpha";
-      ALL.keySet().stream().filter(name -> !name.equals(other)).forEach(chosen::add);
+      ALL.keySet().stream().filter(name -> !name.equals(other) && !name.equals(FailoverTheme.NAME)).forEach(chosen::add);
     }
     List<Theme> themes = new ArrayList<>();
     for (String name : chosen) {
