@@ -1,5 +1,6 @@
 package io.berth.cluster;
 
+import io.berth.cluster.KindResources.Selection;
 import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.EventSink;
@@ -16,11 +17,16 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Clock;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * A real cluster. Lists, watches and writes through the client's asynchronous HTTP, so that no thread ever waits for
  * the API server. Writes to one object are made in the order in which they were asked for, each after the one before it has its
  * answer. Every request has a time limit, and a watch that fails {@linkplain EventSink#interrupted notifies} its sink.
+ *
+ * <p>As in client-go, a request is repeated when the server answers with {@code Retry-After}, a status patch also after a server error, and
+ * equal events become a series. An eviction is never repeated here. Watched objects have no {@code managedFields}.
  *
  * <p>Does not close the client, which belongs to the caller. Thread-safe.
  */
@@ -38,6 +47,9 @@ public final class Fabric8Cluster implements ClusterSession {
   private final KubernetesClient client;
   private final Transport transport;
   private final ServerProbe probe;
+  private final Supplier<@Nullable String> fence;
+  /** The open watches of this session and of those that were opened from it. */
+  private final Set<Reflector<?>> reflectors;
   private final Clock clock;
   private final Executor answers;
   private final String instance;
@@ -47,7 +59,7 @@ public final class Fabric8Cluster implements ClusterSession {
   private final RestEvents events;
 
   /**
-   * Uses the client as it is configured, but that no write is tried twice.
+   * Uses the client as it is configured, but for its retries.
    *
    * @param client stays the caller's to close; its {@code maxConcurrentRequests} is how many writes may be under way at once
    * @param clock stamps events
@@ -60,10 +72,13 @@ public final class Fabric8Cluster implements ClusterSession {
   }
 
   Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance, Watchdog.Delays delays) {
-    this(client, clock, answers, instance, new Transport(client, delays));
+    this(client, clock, answers, instance, new Transport(client, delays), () -> null, ConcurrentHashMap.newKeySet());
   }
 
-  private Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance, Transport transport) {
+  private Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance, Transport transport,
+      Supplier<@Nullable String> fence, Set<Reflector<?>> reflectors) {
+    this.fence = fence;
+    this.reflectors = reflectors;
     this.client = client;
     this.clock = clock;
     this.answers = answers;
@@ -71,11 +86,11 @@ public final class Fabric8Cluster implements ClusterSession {
     this.transport = transport;
     this.probe = new ServerProbe(transport);
     int most = client.getConfiguration().getMaxConcurrentRequests();
-    this.writeCalls = new RestCalls(transport, answers, most);
+    this.writeCalls = new RestCalls(transport, answers, most, fence);
     this.writes = new RestWrites(writeCalls, client.getKubernetesSerialization());
     // Events have a way of their own, so that no write waits behind them.
-    this.eventCalls = new RestCalls(transport, answers, Math.max(1, most / EVENTS_SHARE));
-    this.events = new RestEvents(eventCalls, client.getKubernetesSerialization(), clock, instance);
+    this.eventCalls = new RestCalls(transport, answers, Math.max(1, most / EVENTS_SHARE), fence);
+    this.events = new RestEvents(eventCalls, transport, client.getKubernetesSerialization(), clock, instance);
   }
 
   /**
@@ -94,7 +109,7 @@ public final class Fabric8Cluster implements ClusterSession {
     return thread;
   }
 
-  private static String hostName() {
+  static String hostName() {
     try {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {
@@ -105,11 +120,39 @@ public final class Fabric8Cluster implements ClusterSession {
   /** Returns a cluster on the same client with a write queue of its own. The limit and the order of writes apply to each session. */
   @Override
   public ClusterSession openSession() {
-    return new Fabric8Cluster(client, clock, answers, instance, transport);
+    return new Fabric8Cluster(client, clock, answers, instance, transport, fence, reflectors);
+  }
+
+  /** Sets the listener for the requests of this cluster, its sessions and its {@linkplain LeaderElection elections}. */
+  public void setRequestListener(RequestListener listener) {
+    transport.setListener(Objects.requireNonNull(listener, "listener"));
+  }
+
+  /** Returns a session whose writes leave only while the function returns {@code null}. */
+  Fabric8Cluster fencedBy(Supplier<@Nullable String> refusal) {
+    return new Fabric8Cluster(client, clock, answers, instance, transport, refusal, ConcurrentHashMap.newKeySet());
+  }
+
+  LeaseLock leaseLock(LeaseOptions options) {
+    return new LeaseLock(transport, client.getKubernetesSerialization(), clock, options);
+  }
+
+  Watchdog watchdog() {
+    return transport.watchdog();
+  }
+
+  void post(Runnable task) {
+    answers.execute(task);
+  }
+
+  /** Returns a stage that completes when the open watches have delivered all that was written before this call. */
+  CompletionStage<Void> catchUp() {
+    return CompletableFuture.allOf(reflectors.stream().map(Reflector::catchUp).toArray(CompletableFuture<?>[]::new));
   }
 
   @Override
   public CompletionStage<Void> stopWrites() {
+    events.close();
     return writeCalls.stop().runAfterBoth(eventCalls.stop(), () -> {});
   }
 
@@ -131,8 +174,18 @@ public final class Fabric8Cluster implements ClusterSession {
    */
   public <T extends HasMetadata> Watch watch(WatchScope<T> scope, UnaryOperator<T> transform, EventSink<T> sink) {
     KindResources.requireSameKind(scope.kind());
-    var reflector = new Reflector<>(client, transport, probe, scope, transform, sink);
-    reflector.start();
+    return open(new Selection<>(scope, ""), transform, sink);
+  }
+
+  @Override
+  public Watch watchUnfinishedPods(EventSink<Pod> sink) {
+    return open(new Selection<>(ResourceKind.PODS.all(), "status.phase!=Succeeded,status.phase!=Failed"), UnaryOperator.identity(), sink);
+  }
+
+  private <T extends HasMetadata> Watch open(Selection<T> selection, UnaryOperator<T> transform, EventSink<T> sink) {
+    var reflector = new Reflector<>(client, transport, probe, selection, transform, sink);
+    reflectors.add(reflector);
+    reflector.start(() -> reflectors.remove(reflector));
     return reflector;
   }
 

@@ -5,6 +5,7 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.util.HashMap;
 import java.util.Map;
@@ -48,5 +49,10 @@ public final class InformerEvents implements ClusterEvents {
   @Override
   public <T extends HasMetadata> Watch watch(WatchScope<T> scope, EventSink<T> sink) {
     return informers.containsKey(scope.kind()) ? watch(scope.kind(), scope.filter(sink)) : others.watch(scope, sink);
+  }
+
+  @Override
+  public Watch watchUnfinishedPods(EventSink<Pod> sink) {
+    return informers.containsKey(ResourceKind.PODS) ? watch(ResourceKind.PODS, sink) : others.watchUnfinishedPods(sink);
   }
 }

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -16,17 +17,20 @@ import org.jspecify.annotations.Nullable;
 final class KindResources {
   private KindResources() {}
 
+  /** A scope, narrowed by a field selector unless that is empty. */
+  record Selection<T extends HasMetadata>(WatchScope<T> scope, String fields) {}
+
   /** Returns the path of one page of a list; a limit of 0 asks for all objects. */
-  static String list(WatchScope<?> scope, int limit, String token) {
-    StringJoiner path = select(scope).add("limit=" + limit);
+  static String list(Selection<?> selection, int limit, String token) {
+    StringJoiner path = select(selection).add("limit=" + limit);
     return (token.isEmpty() ? path : path.add("continue=" + encode(token))).toString();
   }
 
-  static String watch(WatchScope<?> scope, String version) {
-    return select(scope)
+  static String watch(Selection<?> selection, String version, Duration lifetime) {
+    return select(selection)
         .add("allowWatchBookmarks=true")
         .add("resourceVersion=" + encode(version))
-        .add("timeoutSeconds=" + WatchConnection.LIFETIME.toSeconds())
+        .add("timeoutSeconds=" + lifetime.toSeconds())
         .add("watch=true")
         .toString();
   }
@@ -38,27 +42,34 @@ final class KindResources {
         : null;
   }
 
-  private static StringJoiner select(WatchScope<?> scope) {
+  private static StringJoiner select(Selection<?> selection) {
+    WatchScope<?> scope = selection.scope();
     var path = new StringJoiner("&", collection(scope.kind(), scope.namespace()) + "?", "");
     String name = scope.name();
     if (name != null) {
       path.add("fieldSelector=" + encode("metadata.name=" + name.replaceAll("[\\\\,=]", "\\\\$0")));
+    } else if (!selection.fields().isEmpty()) {
+      path.add("fieldSelector=" + encode(selection.fields()));
     }
     return scope.selector().isEverything() ? path : path.add("labelSelector=" + encode(scope.selector().toString()));
   }
 
   /** Returns the path of the objects in a namespace, or in all namespaces for {@code null}. */
   static String collection(ResourceKind<?> kind, @Nullable String namespace) {
-    String root = kind.group().isEmpty() ? "/api/" : "/apis/";
     String scope = kind.namespaced() && namespace != null ? "/namespaces/" + encode(namespace) : "";
-    return root + kind.apiVersion() + scope + "/" + kind.plural();
+    return discovery(kind) + scope + "/" + kind.plural();
+  }
+
+  /** Returns the path that lists the resources of the kind's group and version. Every user may read it. */
+  static String discovery(ResourceKind<?> kind) {
+    return (kind.group().isEmpty() ? "/api/" : "/apis/") + kind.apiVersion();
   }
 
   static String object(ObjectRef<?> object) {
     return collection(object.kind(), object.namespace()) + "/" + encode(object.name());
   }
 
-  private static String encode(String text) {
+  static String encode(String text) {
     return URLEncoder.encode(text, UTF_8).replace("+", "%20");
   }
 

@@ -93,7 +93,9 @@ final class KnownObjects<T extends HasMetadata> {
       }
       if (kind.isMetadataOnly() && tree instanceof ObjectNode item) { // a server may send whole objects all the same
         item.retain("metadata").put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
-        item.withObjectProperty("metadata").remove("managedFields");
+      }
+      if (tree.path("metadata") instanceof ObjectNode metadata) { // often larger than the rest; an update without them keeps them
+        metadata.remove("managedFields");
       }
       T object = transform.apply(Beans.read(json, mapper -> mapper.convertValue(tree, kind.type())));
       unreadable.remove(key);

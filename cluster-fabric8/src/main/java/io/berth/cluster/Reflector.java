@@ -1,7 +1,9 @@
 package io.berth.cluster;
 
+import io.berth.cluster.KindResources.Selection;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchFailure.Reason;
 import io.berth.framework.cluster.WatchScope;
@@ -13,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Lists and watches one scope for one sink until it is closed, as client-go's reflector does.
@@ -48,6 +52,9 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
   /** Only a longer series of routine failures is reported. */
   private static final int MAX_ROUTINE_FAILURES = 8;
 
+  /** A server that refuses so many watches of one version in a row may be unable to serve that version. */
+  private static final int MAX_SERVER_ERRORS = 3;
+
   private static final int MAX_DOUBLINGS = 7;
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(8);
   private static final Duration MAX_BACKOFF_UNREACHABLE = Duration.ofSeconds(1);
@@ -56,6 +63,7 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
   private final KubernetesSerialization json;
   private final Transport transport;
   private final ServerProbe probe;
+  private final Selection<T> selection;
   private final WatchScope<T> scope;
   private final EventSink<T> sink;
   private final KnownObjects<T> known;
@@ -68,49 +76,129 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
 
   private @Nullable Session session;
   private @Nullable Reason reported;
+  private @Nullable CatchUp catchUp;
+  private Runnable onStop = () -> {};
+  /** True if discovery has shown that the server lacks the kind, so that lists would only be denied. */
+  private boolean absent;
+  private int serverErrors;
   private int retries;
   private int routineFailures;
   private boolean synced;
   private boolean stopped;
 
   Reflector(
-      KubernetesClient client, Transport transport, ServerProbe probe, WatchScope<T> scope, UnaryOperator<T> transform, EventSink<T> sink) {
+      KubernetesClient client, Transport transport, ServerProbe probe, Selection<T> selection, UnaryOperator<T> transform,
+      EventSink<T> sink) {
     this.config = client.getConfiguration();
     this.json = client.getKubernetesSerialization();
     this.transport = transport;
     this.probe = probe;
-    this.scope = scope;
+    this.selection = selection;
+    this.scope = selection.scope();
     this.sink = sink;
     this.known = new KnownObjects<>(scope.kind(), json, transform, this::publish);
     this.retry = transport.watchdog();
     this.thread = new ThreadPoolExecutor(0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::newThread);
   }
 
-  void start() {
+  synchronized void start(Runnable whenStopped) {
+    onStop = whenStopped;
     probe.add(onOutage);
     post(this::connect);
   }
 
+  /**
+   * Returns a future that completes when the sink has received all that was written before this call. It also completes when the watch is
+   * closed, or when the server refuses a kind other than pods and claims, whose writes a new leader must not miss.
+   */
+  CompletableFuture<Void> catchUp() {
+    var wanted = new CatchUp();
+    thread.execute(() -> {
+      synchronized (this) {
+        catchUp = wanted;
+        if (stopped || isExcusedFromCatchUp()) {
+          caughtUp();
+        } else if (session != null) { // otherwise a list or a pause leads to connect
+          endSession();
+          connect();
+        }
+      }
+    });
+    return wanted.done;
+  }
+
+  private boolean isExcusedFromCatchUp() {
+    boolean essential = synced && (scope.kind().equals(ResourceKind.PODS) || scope.kind().equals(ResourceKind.RESOURCE_CLAIMS));
+    return reported != null && reported != Reason.UNREACHABLE && !essential;
+  }
+
+  private void caughtUp() {
+    if (catchUp != null) {
+      catchUp.done.complete(null);
+      catchUp = null;
+    }
+  }
+
   private void connect() {
-    if (version == null) {
+    String from = version;
+    CatchUp pending = catchUp;
+    if (absent) {
+      discover(() -> list(PAGE_SIZE, "", new HashSet<>()));
+    } else if (from == null) {
       list(PAGE_SIZE, "", new HashSet<>());
+    } else if (pending != null && !pending.hasTarget()) {
+      get(KindResources.list(selection, 1, ""), KindResources.accept(scope.kind(), true), answer -> onLatestVersion(answer, pending));
     } else {
-      session = new Session(version);
+      if (pending != null && pending.isReachedAt(from)) {
+        caughtUp();
+      }
+      session = new Session(from, catchUp != null);
       session.connection.open(config.isOnlyHttpWatches());
     }
   }
 
+  private void onLatestVersion(Answer answer, CatchUp pending) {
+    if (answer.isSuccess()) {
+      pending.setTarget(KnownObjects.metadata(tree(answer), "resourceVersion"));
+      connect();
+    } else {
+      failed(answer);
+    }
+  }
+
+  /** A server denies the list of a kind that it lacks, such as one of a later version, and writes each denial into its audit log. */
+  private void discover(Runnable otherwise) {
+    get(KindResources.discovery(scope.kind()), null, answer -> {
+      JsonNode resources = answer.isSuccess() ? tree(answer).path("resources") : MissingNode.getInstance();
+      absent = resources.isArray() && !resources.findValuesAsString("name").contains(scope.kind().plural());
+      if (absent) {
+        failed(404, "the server could not find the requested resource", 0);
+      } else {
+        otherwise.run();
+      }
+    });
+  }
+
+  private void get(String path, @Nullable String accept, Consumer<Answer> next) {
+    transport.send(transport.request(path, accept), Transport.REQUEST_LIMIT).thenAccept(answer -> post(() -> next.accept(answer)));
+  }
+
+  private JsonNode tree(Answer answer) {
+    return json.unmarshal(new ByteArrayInputStream(answer.bytes()), JsonNode.class);
+  }
+
   private void list(int limit, String token, Set<String> listed) {
-    transport
-        .send(transport.request(KindResources.list(scope, limit, token), KindResources.accept(scope.kind(), true)), Transport.REQUEST_LIMIT)
-        .thenAccept(answer -> post(() -> onPage(answer, !token.isEmpty(), listed)));
+    String accept = KindResources.accept(scope.kind(), true);
+    get(KindResources.list(selection, limit, token), accept, answer -> onPage(answer, !token.isEmpty(), listed));
   }
 
   private void onPage(Answer answer, boolean continued, Set<String> listed) {
     if (answer.isSuccess()) {
-      readPage(json.unmarshal(new ByteArrayInputStream(answer.bytes()), JsonNode.class), listed);
+      readPage(tree(answer), listed);
     } else if (answer.code() == GONE && continued) { // paging again would be too slow again
       list(0, "", new HashSet<>());
+    } else if (answer.code() == 403 && reported == null && !synced && !scope.kind().group().isEmpty()) {
+      discover(() -> failed(answer));
     } else {
       failed(answer);
     }
@@ -153,6 +241,9 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
     version = KnownObjects.metadata(object, "resourceVersion");
     retries = 0;
     routineFailures = 0;
+    if (catchUp != null && catchUp.isReachedAt(version)) {
+      caughtUp();
+    }
   }
 
   private void onProbeFailed(Answer answer) {
@@ -177,7 +268,8 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
       stop(new NoAnswerException("the Kubernetes client has been closed"));
       return;
     }
-    if (code / 100 == 4 && code != 401 && code != TOO_MANY_REQUESTS) {
+    serverErrors = code >= 500 && !probe.isDown() ? serverErrors + 1 : 0;
+    if ((code / 100 == 4 && code != 401 && code != TOO_MANY_REQUESTS) || serverErrors >= MAX_SERVER_ERRORS) {
       version = null;
     }
     if (code == 0) {
@@ -185,6 +277,9 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
     }
     if (!isRoutine(code) || routineFailures++ >= MAX_ROUTINE_FAILURES) {
       report(reason(code), detail);
+    }
+    if (isExcusedFromCatchUp()) {
+      caughtUp();
     }
     reconnect(Duration.ofSeconds(Math.min(retryAfterSeconds, Transport.REQUEST_LIMIT.toSeconds())));
   }
@@ -264,6 +359,8 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
       probe.remove(onOutage);
       retry.stop();
       endSession();
+      caughtUp();
+      onStop.run();
       sink.stopped(cause);
     }
   }
@@ -277,15 +374,21 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
   private final class Session implements WatchConnection.Listener {
     final WatchConnection connection;
     private final long startNanos = System.nanoTime();
+    private final String from;
+    private final boolean brief;
 
-    Session(String from) {
-      connection = new WatchConnection(transport, KindResources.watch(scope, from), KindResources.accept(scope.kind(), false), this);
+    Session(String from, boolean brief) {
+      this.from = from;
+      this.brief = brief;
+      String path = KindResources.watch(selection, from, brief ? CatchUp.BRIEF_WATCH : WatchConnection.LIFETIME);
+      connection = new WatchConnection(transport, path, KindResources.accept(scope.kind(), false), this);
     }
 
     @Override
     public void opened() {
       ifCurrent(
           () -> {
+            serverErrors = 0;
             if (reported != null) {
               retries = reported == Reason.UNREACHABLE ? 0 : retries;
               reported = null;
@@ -300,9 +403,12 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
     }
 
     @Override
-    public void ended() {
+    public void ended(boolean byServer) {
       ifCurrent(
           () -> {
+            if (brief && byServer && from.equals(version)) {
+              caughtUp();
+            }
             if (System.nanoTime() - startNanos < MAX_BACKOFF.toNanos()) { // a server that ends each watch at once must not be flooded
               reconnect(Duration.ZERO);
             } else {

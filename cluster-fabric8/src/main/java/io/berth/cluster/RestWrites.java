@@ -41,12 +41,12 @@ final class RestWrites {
             "kind", "Binding",
             "metadata", metadata(pod),
             "target", Map.of("apiVersion", "v1", "kind", "Node", "name", nodeName));
-    return call("POST", pod, "/binding", JSON, binding)
+    return call("POST", pod, "/binding", JSON, binding, Retry.WHEN_TOLD)
         .thenCompose(
             answer -> {
               // The answer is a Status, not the pod: what the pod looks like now comes by the watch.
               WriteOutcome<Pod> outcome = outcome(answer, body -> bound(pod, nodeName));
-              boolean unsure = answer.code() == 0 || answer.code() == 409 || answer.code() >= 500;
+              boolean unsure = (answer.code() == 0 && answer.wasSent()) || answer.code() == 409 || answer.code() >= 500;
               return unsure ? lookUp(pod, nodeName, outcome) : CompletableFuture.completedFuture(outcome);
             });
   }
@@ -91,7 +91,7 @@ final class RestWrites {
       body.put("metadata", Map.of("uid", pod.uid()));
     }
     body.put("status", status);
-    return write("PATCH", pod, "/status", STRATEGIC_MERGE, body, parse(Pod.class));
+    return call("PATCH", pod, "/status", STRATEGIC_MERGE, body, Retry.AFTER_ERRORS).thenApply(answer -> outcome(answer, parse(Pod.class)));
   }
 
   CompletionStage<EvictionOutcome> evict(ObjectRef<Pod> pod, @Nullable Long gracePeriodSeconds) {
@@ -101,7 +101,7 @@ final class RestWrites {
             "kind", "Eviction",
             "metadata", Map.of("name", pod.name(), "namespace", pod.namespace()),
             "deleteOptions", deleteOptions(pod, gracePeriodSeconds));
-    return call("POST", pod, "/eviction", JSON, eviction).thenApply(this::evictionOutcome);
+    return call("POST", pod, "/eviction", JSON, eviction, Retry.NEVER).thenApply(this::evictionOutcome);
   }
 
   <T extends HasMetadata> CompletionStage<WriteOutcome<T>> delete(
@@ -154,13 +154,14 @@ final class RestWrites {
 
   private <T> CompletionStage<WriteOutcome<T>> write(
       String method, ObjectRef<?> object, String subresource, String contentType, Object body, Function<String, T> parse) {
-    return call(method, object, subresource, contentType, body).thenApply(answer -> outcome(answer, parse));
+    return call(method, object, subresource, contentType, body, Retry.WHEN_TOLD).thenApply(answer -> outcome(answer, parse));
   }
 
-  private CompletionStage<Answer> call(String method, ObjectRef<?> object, String subresource, String contentType, Object body) {
+  private CompletionStage<Answer> call(
+      String method, ObjectRef<?> object, String subresource, String contentType, Object body, Retry retry) {
     String path = KindResources.object(object);
     String content = json.asJson(body);
-    return order.after(path, () -> calls.call(method, path + subresource, contentType, content));
+    return order.after(path, () -> calls.call(method, path + subresource, contentType, content, retry));
   }
 
   private <T> Function<String, T> parse(Class<T> type) {
@@ -194,10 +195,10 @@ final class RestWrites {
       case 404 -> new EvictionOutcome.AlreadyGone();
       case 429 -> {
         List<String> budgets = statuses.budgets(answer);
-        String retry = answer.retryAfterSeconds() == 0 ? "" : " (retry after " + answer.retryAfterSeconds() + " s)";
-        yield budgets.isEmpty()
+        // A budget names a time only while its controller has yet to process it.
+        yield budgets.isEmpty() || answer.retryAfterSeconds() > 0
             ? new EvictionOutcome.Throttled(Duration.ofSeconds(answer.retryAfterSeconds()))
-            : new EvictionOutcome.BlockedByBudget(statuses.message(answer) + " " + String.join(" ", budgets) + retry);
+            : new EvictionOutcome.BlockedByBudget(statuses.message(answer) + " " + String.join(" ", budgets));
       }
       default -> new EvictionOutcome.Failed(statuses.message(answer), answer.failure());
     };

@@ -1,5 +1,7 @@
 package io.berth.cluster;
 
+import io.berth.cluster.internal.access.SendGuard;
+import io.berth.cluster.internal.access.UserAgent;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.RequestConfig;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
@@ -14,11 +16,13 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -38,16 +42,56 @@ final class Transport {
 
   private final HttpClient http;
   private final String server;
+  private final String host;
+  private final AtomicReference<RequestListener> listener;
   private final Watchdog.Delays delays;
   private final Duration stallLimit;
 
   Transport(KubernetesClient client, Watchdog.Delays delays) {
     RequestConfig once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig()).withRequestRetryBackoffLimit(0).build();
-    this.http = client.getHttpClient().newBuilder().tag(once).build();
+    HttpClient.DerivedClientBuilder derived = client.getHttpClient().newBuilder().tag(once);
+    UserAgent.replaceDefault(derived, client.getConfiguration().getUserAgent());
+    this.listener = new AtomicReference<>(RequestListener.NONE);
+    this.host = client.getMasterUrl().getAuthority();
+    this.http = derived.tag(newGuard(() -> null)).build();
     this.server = client.getMasterUrl().toString().replaceFirst("/$", "");
     this.delays = delays;
     long configured = once.getRequestTimeout();
     this.stallLimit = configured > 0 && configured < STALL_LIMIT.toMillis() ? Duration.ofMillis(configured) : STALL_LIMIT;
+  }
+
+  private Transport(Transport shared, SendGuard guard) {
+    this.http = shared.http.newBuilder().tag(guard).build();
+    this.server = shared.server;
+    this.host = shared.host;
+    this.listener = shared.listener;
+    this.delays = shared.delays;
+    this.stallLimit = shared.stallLimit;
+  }
+
+  SendGuard newGuard(Supplier<@Nullable String> refusal) {
+    return new SendGuard(refusal, (request, wait) -> listener().rateLimited(request.method(), host, wait));
+  }
+
+  /** Returns a transport on the same connections whose requests must pass the guard after any wait in the client. */
+  Transport guardedBy(SendGuard guard) {
+    return new Transport(this, guard);
+  }
+
+  void setListener(RequestListener value) {
+    listener.set(value);
+  }
+
+  RequestListener listener() {
+    return Objects.requireNonNull(listener.get());
+  }
+
+  String host() {
+    return host;
+  }
+
+  static HttpRequest limited(HttpRequest.Builder builder, Duration limit) {
+    return builder.timeout(limit.toMillis(), TimeUnit.MILLISECONDS).build();
   }
 
   HttpRequest.Builder request(String path) {
@@ -73,7 +117,11 @@ final class Transport {
 
   /** Sends a request and reads the whole response within the limit. The stage never completes exceptionally. */
   CompletionStage<Answer> send(HttpRequest.Builder builder, Duration limit) {
-    HttpRequest request = builder.timeout(limit.toMillis(), TimeUnit.MILLISECONDS).build();
+    return send(limited(builder, limit), limit);
+  }
+
+  CompletionStage<Answer> send(HttpRequest request, Duration limit) {
+    long start = System.nanoTime();
     var end = new CompletableFuture<HttpResponse<?>>();
     var body = new ByteArrayOutputStream();
     Watchdog total = watchdog();
@@ -90,9 +138,12 @@ final class Transport {
         (response, failure) -> {
           total.stop();
           stall.stop();
-          return failure == null
-              ? Answer.of(response, body.toByteArray())
-              : Answer.none(request.method() + " " + request.uri().getPath(), failure);
+          String path = request.uri().getPath();
+          Answer answer = failure == null ? Answer.of(response, body.toByteArray()) : Answer.none(request.method() + " " + path, failure);
+          if (answer.wasSent() && !path.endsWith(ServerProbe.PATH)) {
+            listener().completed(request.method(), host, answer.code(), Duration.ofNanos(System.nanoTime() - start));
+          }
+          return answer;
         });
   }
 

@@ -35,8 +35,8 @@ final class WatchConnection implements WebSocket.Listener {
 
     void event(String json);
 
-    /** The watch was open and is over, for whatever reason. */
-    void ended();
+    /** The watch was open and is over: because the server has ended it, or for any other reason. */
+    void ended(boolean byServer);
 
     /** The watch could not be opened. */
     void refused(Answer answer);
@@ -53,6 +53,7 @@ final class WatchConnection implements WebSocket.Listener {
   private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
 
   private volatile boolean open;
+  private volatile boolean closedByServer;
 
   WatchConnection(Transport transport, String path, @Nullable String accept, Listener listener) {
     this.accept = accept;
@@ -79,7 +80,9 @@ final class WatchConnection implements WebSocket.Listener {
 
   private void openHttp() {
     if (!end.isDone()) {
-      HttpRequest request = transport.request(path, accept).forStreaming().timeout(OPEN_LIMIT.toSeconds(), TimeUnit.SECONDS).build();
+      // A proxy may hold the head back until the first event. The probe detects an outage sooner than this limit.
+      watchdog.restart(SILENCE_LIMIT, () -> end.completeExceptionally(Transport.timeout("timed out after", SILENCE_LIMIT)));
+      HttpRequest request = transport.request(path, accept).forStreaming().timeout(SILENCE_LIMIT.toSeconds(), TimeUnit.SECONDS).build();
       transport.stream(request, this::onHead, this::onChunk, end);
     }
   }
@@ -120,7 +123,7 @@ final class WatchConnection implements WebSocket.Listener {
   private void onEnd(HttpResponse<?> response, @Nullable Throwable failure) {
     watchdog.stop();
     if (open) {
-      listener.ended();
+      listener.ended(failure == null || closedByServer);
     } else if (failure == null) {
       listener.refused(Answer.of(response, buffer.toByteArray()));
     } else {
@@ -147,6 +150,7 @@ final class WatchConnection implements WebSocket.Listener {
 
   @Override
   public void onClose(WebSocket socket, int code, String reason) {
+    closedByServer = true;
     close();
   }
 

@@ -1,5 +1,6 @@
 package io.berth.cluster;
 
+import io.berth.cluster.KindResources.Selection;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
@@ -107,7 +108,7 @@ final class WriteBack {
   /** A role that allows a plugin to watch and update a kind need not allow {@code get}. */
   private CompletionStage<Answer> readByList(Answer forbidden) {
     WatchScope<?> scope = (kind.namespaced() ? kind.all().inNamespace(ref.namespace()) : kind.all()).named(ref.name());
-    return calls.get(KindResources.list(scope, 0, ""), JSON).thenApply(list -> list.code() == 403 ? forbidden : onlyItem(list));
+    return calls.get(KindResources.list(new Selection<>(scope, ""), 0, ""), JSON).thenApply(list -> list.code() == 403 ? forbidden : onlyItem(list));
   }
 
   private Answer onlyItem(Answer list) {
@@ -123,11 +124,17 @@ final class WriteBack {
   }
 
   private JsonNode before(Answer stored) {
-    return tree(json.asJson(Beans.read(json, stored.body(), kind.type())));
+    return withoutManagedFields(tree(json.asJson(Beans.read(json, stored.body(), kind.type()))));
+  }
+
+  /** Watched objects lack them, which is no change. */
+  private static JsonNode withoutManagedFields(JsonNode object) {
+    object.withObjectProperty("metadata").remove("managedFields");
+    return object;
   }
 
   private JsonNode after(String current) {
-    JsonNode after = tree(text);
+    JsonNode after = withoutManagedFields(tree(text));
     after.withObjectProperty("metadata").put("resourceVersion", current);
     return after;
   }

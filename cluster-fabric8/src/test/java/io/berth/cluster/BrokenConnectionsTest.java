@@ -102,7 +102,7 @@ final class BrokenConnectionsTest {
 
     assertThat(sink.nextState()).startsWith("UNREACHABLE GET /livez: no answer");
     next("resourceVersion=7");
-    delays.expire(WatchConnection.OPEN_LIMIT);
+    delays.expire(WatchConnection.SILENCE_LIMIT);
     begin(next("resourceVersion=7"), 403, "roles are not loaded yet").close();
     begin(next("limit=500"), 200, LIST.formatted("")).close();
     begin(next("resourceVersion=7"), 200, "\n");

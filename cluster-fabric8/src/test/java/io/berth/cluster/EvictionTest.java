@@ -54,15 +54,20 @@ final class EvictionTest {
             429,
             "TooManyRequests",
             "Cannot evict pod as it would violate the pod's disruption budget.",
-            "\"causes\":[{\"reason\":\"DisruptionBudget\",\"message\":\"The disruption budget b needs 1 healthy pods and has 1 currently\"}]"),
-        "Retry-After",
-        "10");
+            "\"causes\":[{\"reason\":\"DisruptionBudget\",\"message\":\"The disruption budget b needs 1 healthy pods and has 1 currently\"}]"));
 
     var outcome = Answers.is(evict(null), EvictionOutcome.BlockedByBudget.class);
 
     assertThat(outcome.message())
-        .contains("would violate the pod's disruption budget", "The disruption budget b needs 1 healthy pods and has 1 currently")
-        .endsWith("(retry after 10 s)");
+        .contains("would violate the pod's disruption budget", "The disruption budget b needs 1 healthy pods and has 1 currently");
+  }
+
+  @Test
+  void aBudgetThatIsStillBeingProcessedThrottles() {
+    String causes = "\"causes\":[{\"reason\":\"DisruptionBudget\",\"message\":\"The disruption budget b is still being processed\"}]";
+    server.answerOnce("POST " + EVICTION, 429, status(429, "TooManyRequests", "Cannot evict pod", causes), "Retry-After", "10");
+
+    assertThat(Answers.is(evict(null), EvictionOutcome.Throttled.class).retryAfter()).hasSeconds(10);
   }
 
   @Test

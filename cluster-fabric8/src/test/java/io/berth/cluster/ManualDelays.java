@@ -32,6 +32,15 @@ final class ManualDelays implements Watchdog.Delays {
     }
   }
 
+  /** Waits until a limit of this length is running. */
+  void awaitRunning(Duration limit) throws InterruptedException {
+    CompletableFuture<Boolean> due;
+    do {
+      due = PlayedApiServer.given(queue(limit).poll(20, TimeUnit.SECONDS), "a limit of " + limit);
+    } while (due.isDone());
+    queue(limit).add(due);
+  }
+
   private BlockingQueue<CompletableFuture<Boolean>> queue(Duration delay) {
     return pending.computeIfAbsent(delay, key -> new LinkedBlockingQueue<>());
   }

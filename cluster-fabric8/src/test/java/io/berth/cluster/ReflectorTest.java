@@ -10,8 +10,10 @@ import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.time.Clock;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -301,5 +303,45 @@ final class ReflectorTest {
 
   private static Pod version(int version, String name) {
     return new PodBuilder(pod(name).obj()).editMetadata().withResourceVersion(String.valueOf(version)).endMetadata().build();
+  }
+
+  @Test
+  void finishedPodsAreLeftToTheServerAndManagedFieldsAreDropped() throws InterruptedException {
+    server.serve(PODS, "7", version(5, "a").edit().editMetadata().addNewManagedField().withManager("kubelet").endManagedField()
+        .endMetadata().build());
+
+    try (var watch = cluster.openSession().watchUnfinishedPods(sink)) {
+      String selector = "fieldSelector=status.phase%21%3DSucceeded%2Cstatus.phase%21%3DFailed";
+      assertThat(server.nextRequest().getPath()).contains(selector);
+      assertThat(server.nextWatch().path()).contains(selector);
+      assertThat(sink.objects()).singleElement().satisfies(pod -> assertThat(pod.getMetadata().getManagedFields()).isEmpty());
+    }
+  }
+
+  @Test
+  void aDeniedKindThatTheServerLacksIsAwaitedByDiscovery() throws InterruptedException {
+    String group = "/apis/resource.k8s.io/v1";
+    server.answerOnce("GET " + group + "/resourceslices", 403, "denied");
+    server.serve(group + "/resourceslices", "7");
+    IntStream.range(0, 3).forEach(i -> server.answerOnce("GET " + group, 200, "{\"resources\":[{\"name\":\"resourceclaims\"}]}"));
+    server.answerOnce("GET " + group, 200, "{\"resources\":[{\"name\":\"resourceslices\"}]}");
+    var slices = new QueuedSink<ResourceSlice>();
+
+    server.follow(cluster, ResourceKind.RESOURCE_SLICES, slices);
+
+    assertThat(slices.nextState()).startsWith("NOT_SERVED");
+    assertThat(slices.next(1)).containsExactly("synced");
+    assertThat(server.requestsSoFar()).filteredOn(request -> request.contains("limit=")).hasSize(2);
+  }
+
+  @Test
+  void aVersionWhoseWatchKeepsFailingIsReplacedByANewList() throws InterruptedException {
+    server.answerOnce("GET " + PODS, 200, server.list("7", "", List.of()));
+    server.serve(PODS, "9");
+    IntStream.range(0, 3).forEach(i -> server.answerOnce("WATCH " + PODS, 504, "timeout"));
+
+    server.follow(cluster, ResourceKind.PODS, sink);
+
+    assertThat(server.nextWatch().path()).contains("resourceVersion=9");
   }
 }

@@ -10,7 +10,10 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,5 +101,32 @@ final class RestEventsTest {
     cluster.event(new ObjectRef<>(ResourceKind.PODS, "team", "p".repeat(253), ""), EventNote.warning("Why", "What", "note", "berth"));
 
     assertThat(server.nextRequest().getUtf8Body()).containsPattern("\"name\":\"[0-9a-f-]{36}\"");
+  }
+
+  @Test
+  void anEventWithoutAnActionIsSentWithItsReason() throws InterruptedException {
+    cluster.event(POD, null, EventNote.normal("Noticed", "", "note", "berth"));
+
+    assertThat(body()).contains("\"action\":\"Noticed\"");
+  }
+
+  @Test
+  void equalEventsBecomeASeriesWhoseCountIsWrittenWhenItEnds() throws InterruptedException {
+    var delays = new ManualDelays();
+    var now = new AtomicReference<>(clock.instant());
+    InstantSource time = now::get;
+    var timed = new Fabric8Cluster(server.client(), time.withZone(ZoneOffset.UTC), Runnable::run, "host1", delays);
+    server.answer(EVENTS, request -> PlayedApiServer.response(201, "{}"));
+    String name = "a." + Long.toHexString(clock.millis()) + ".1";
+    server.answerOnce(EVENTS.replace("POST", "PATCH") + "/" + name, 200, "{}");
+
+    IntStream.range(0, 7).forEach(i -> timed.event(POD, null, EventNote.warning("FailedScheduling", "Scheduling", "full", "berth")));
+    assertThat(body()).contains(name).doesNotContain("series");
+    assertThat(body()).startsWith("{\"series\"").contains("\"count\":2");
+    now.set(clock.instant().plus(RestEvents.FINISH));
+    delays.expire(RestEvents.FINISH);
+
+    assertThat(body()).startsWith("{\"series\"").contains("\"count\":7");
+    assertThat(body()).as("the event has expired, and is created again").contains(name, "\"count\":7", "\"note\":\"full\"");
   }
 }

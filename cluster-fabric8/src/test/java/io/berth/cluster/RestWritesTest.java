@@ -19,7 +19,6 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.mockwebserver.http.RecordedRequest;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -95,15 +94,6 @@ final class RestWritesTest {
     server.answerOnce("POST " + POD + "/binding", 404, status(404, "NotFound", "pods a not found", ""));
 
     Answers.is(cluster.bind(REF, "n1"), WriteOutcome.NotFound.class);
-  }
-
-  @Test
-  void aServerThatIsBusyThrottles() {
-    server.answerOnce("POST " + POD + "/binding", 429, status(429, "TooManyRequests", "later", ""), "Retry-After", "7");
-
-    var outcome = Answers.is(cluster.bind(REF, "n1"), WriteOutcome.Throttled.class);
-
-    assertThat(outcome.retryAfter()).isEqualTo(Duration.ofSeconds(7));
   }
 
   @Test

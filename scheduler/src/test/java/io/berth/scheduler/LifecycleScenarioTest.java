@@ -77,6 +77,21 @@ final class LifecycleScenarioTest {
   }
 
   @Test
+  void aStandbyFollowsTheClusterAndActsOnlyWhenItIsStarted() {
+    var harness = SchedulerHarness.standby(pollers()).given(node("n").capacity("pods", "9").obj(), pod("p").obj());
+    harness.advance(Duration.ofMinutes(1));
+    assertThat(harness.scheduler().notReadyReason()).isEmpty();
+    assertThat(harness.waiting("p").place()).isEqualTo(PendingPod.Place.ACTIVE);
+    assertThat(calls).isEmpty();
+
+    harness.scheduler().start();
+    harness.scheduler().startStandby();
+
+    assertThat(harness.run().nodeOf("p")).isEqualTo("n");
+    assertThat(calls).containsExactly("start A", "start B");
+  }
+
+  @Test
   void pluginsDoNotStartBeforeTheFirstListsButAreClosed() {
     var harness = SchedulerHarness.unsynced(pollers());
 

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import java.util.Objects;
@@ -199,7 +200,9 @@ final class ObjectApi {
     if (kind.type() == ResourceClaim.class || kind.type() == ResourceClaimTemplate.class) {
       return false;
     }
-    return kind.group().isEmpty() ? kind.type() == Pod.class : Beans.has(kind.type(), "spec");
+    return kind.group().isEmpty()
+        ? kind.type() == Pod.class || kind.type() == ReplicationController.class
+        : Beans.has(kind.type(), "spec");
   }
 
   static boolean isEmpty(@Nullable String text) {

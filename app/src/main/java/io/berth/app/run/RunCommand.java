@@ -10,6 +10,7 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.server.LogOptions;
 import io.berth.app.manifest.Problems;
+import io.berth.cluster.LeaseOptions;
 import io.berth.framework.Profile;
 import io.berth.framework.config.GoDurations;
 import java.net.InetAddress;
@@ -38,8 +39,8 @@ import picocli.CommandLine.Spec;
     description = {
       "",
       "Follows the cluster through its API server and binds each pod whose spec.schedulerName is one of the given names, until it is "
-          + "told to stop (SIGINT or SIGTERM). It survives restarts of the API server. Two processes with the same name at once disturb "
-          + "each other: there is no leader election yet.",
+          + "told to stop (SIGINT or SIGTERM). It survives restarts of the API server. Several processes with the same name need "
+          + "--leader-elect; without it they give nodes and devices away twice.",
       ""
     },
     footer = {
@@ -48,8 +49,8 @@ import picocli.CommandLine.Spec;
       "  berth run --kubeconfig ~/.kube/config --scheduler-name berth",
       "  curl http://127.0.0.1:10251/readyz",
       "",
-      "Exit status: 0 when it was told to stop; 2 when the command line, the kubeconfig or the API server cannot be used; "
-          + "1 when it lost the cluster for good or something else failed."
+      "Exit status: 0 when it was told to stop; 2 when the command line, the kubeconfig, the API server or the Lease cannot be used; "
+          + "1 when it lost the Lease, lost the cluster for good, or something else failed."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -76,6 +77,7 @@ public final class RunCommand implements Callable<Integer> {
 
   @Mixin private FeatureGatesOption featureGates = new FeatureGatesOption();
 
+  @Mixin private LeaderOptions leader = new LeaderOptions();
   @Mixin private ServingOptions serving = new ServingOptions();
   @Mixin private LogOptions log = new LogOptions();
 
@@ -119,12 +121,14 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private int run(SchedulerConfiguration configuration, Termination termination) throws InterruptedException {
-    try (RunningScheduler running = RunningScheduler.start(configuration, preBindTimeout(), kubeconfig, process, serving.endpoint(spec))) {
+    try (RunningScheduler running =
+        RunningScheduler.start(configuration, preBindTimeout(), kubeconfig, process, lease(configuration), serving.endpoint(spec))) {
       say("serving pods that ask for " + names(configuration) + " on " + running.describe());
       while (!termination.awaitRequest(BETWEEN_LOOKS)) {
-        String problem = running.end().orElse(null);
+        String problem = running.lostLease().map(loss -> "no longer the leader: " + loss)
+            .or(() -> running.end().map(end -> "lost the cluster: " + end)).orElse(null);
         if (problem != null) {
-          say("lost the cluster: " + problem);
+          say(problem);
           return ExitCodes.FAILED;
         }
       }
@@ -134,6 +138,14 @@ public final class RunCommand implements Callable<Integer> {
       console.err().println("error: " + e.getMessage());
       return ExitCodes.UNUSABLE;
     }
+  }
+
+  private @Nullable LeaseOptions lease(SchedulerConfiguration configuration) throws UnusableException {
+    if (config != null && leader.isUndecided(process.leaderElection())) {
+      console.err().println("warning: " + config + ": leaderElection.leaderElect is not set, and unlike kube-scheduler Berth then elects "
+          + "no leader: set it to true for several replicas, or to false if only one process runs");
+    }
+    return leader.lease(process.leaderElection(), configuration.profiles().get(0).schedulerName());
   }
 
   private Duration preBindTimeout() {

@@ -6,7 +6,9 @@ import io.berth.app.internal.server.ProcessMetrics;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.app.run.RunCommand.Endpoint;
 import io.berth.cluster.Fabric8Cluster;
+import io.berth.cluster.LeaseOptions;
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.Cluster;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -14,6 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -36,13 +39,16 @@ final class RunningScheduler implements AutoCloseable {
   private final KaiWarnings kaiWarnings = new KaiWarnings(text -> LoggerFactory.getLogger(KaiWarnings.class).warn("{}", text));
   private final String where;
   private final Scheduler scheduler;
+  private final @Nullable Leadership leadership;
 
   private RunningScheduler(
-      SchedulerConfiguration configuration, Duration preBindTimeout, KubernetesClient client, @Nullable Endpoint endpoint)
-      throws UnusableException {
+      SchedulerConfiguration configuration, Duration preBindTimeout, KubernetesClient client, ProcessSettings process,
+      @Nullable LeaseOptions lease, @Nullable Endpoint endpoint) throws UnusableException {
     closing.push(client::close);
     closing.push(new ProcessMetrics(registry)::close);
-    this.scheduler = scheduler(configuration, preBindTimeout, Fabric8Cluster.of(client));
+    Fabric8Cluster cluster = Fabric8Cluster.of(client);
+    this.leadership = lease == null ? null : new Leadership(cluster, lease, process.leaderElection().delayCacheUntilActive(), registry);
+    this.scheduler = scheduler(configuration, preBindTimeout, leadership == null ? cluster : leadership.cluster());
     closing.push(this::closeScheduler);
     WatchMetrics.register(scheduler, registry);
     String server = client.getMasterUrl().toString();
@@ -55,20 +61,29 @@ final class RunningScheduler implements AutoCloseable {
       Duration preBindTimeout,
       @Nullable Path kubeconfig,
       ProcessSettings process,
+      @Nullable LeaseOptions lease,
       @Nullable Endpoint endpoint)
       throws UnusableException {
     KubernetesClient client = ClusterAccess.connect(kubeconfig, process, System.getenv());
-    RunningScheduler running = new RunningScheduler(configuration, preBindTimeout, client, endpoint);
-    running.scheduler.start();
-    if (KaiWarnings.competesWithKai(configuration.profiles())) {
-      var check = new Thread(() -> running.kaiWarnings.checkInstallation(client::raw), "berth-kai-check");
-      check.setDaemon(true);
-      check.start();
+    RunningScheduler running = new RunningScheduler(configuration, preBindTimeout, client, process, lease, endpoint);
+    if (running.leadership == null) {
+      running.scheduler.start();
+    } else {
+      running.leadership.start(running.scheduler);
     }
+    var check = new Thread(() -> {
+      Leadership.rivalWarning(client, configuration.profiles(), lease, Instant.now())
+          .ifPresent(LoggerFactory.getLogger(Leadership.class)::warn);
+      if (KaiWarnings.competesWithKai(configuration.profiles())) {
+        running.kaiWarnings.checkInstallation(client::raw);
+      }
+    }, "berth-rival-check");
+    check.setDaemon(true);
+    check.start();
     return running;
   }
 
-  private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Fabric8Cluster cluster)
+  private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Cluster cluster)
       throws UnusableException {
     var metrics = new MicrometerSchedulerMetrics(registry);
     metrics.startAtZero(configuration.profiles().stream().map(Profile::schedulerName).toList());
@@ -100,7 +115,7 @@ final class RunningScheduler implements AutoCloseable {
 
   private String listen(Endpoint endpoint, KubernetesClient client) throws UnusableException {
     var waiting = new WaitingPodsEndpoint(scheduler);
-    var answers = new Endpoints.Answers(this::problem, scheduler::notReadyReason, registry::scrape, waiting::answer);
+    var answers = new Endpoints.Answers(this::problem, this::notReadyReason, registry::scrape, waiting::answer);
     var authorization = DelegatedAuthorization.of(client);
     try {
       Endpoints endpoints =
@@ -123,15 +138,27 @@ final class RunningScheduler implements AutoCloseable {
     return scheduler.problem();
   }
 
+  /** Returns how the Lease was lost, if it was. Throws if the Lease cannot be used at all. */
+  Optional<String> lostLease() throws UnusableException {
+    return leadership == null ? Optional.empty() : leadership.loss();
+  }
+
+  private Optional<String> notReadyReason() {
+    return leadership != null && leadership.isColdStandby() ? Optional.empty() : scheduler.notReadyReason();
+  }
+
   /** Why it cannot do its work, if it cannot. */
   private Optional<String> problem() {
     return end().or(() -> onItsThread(Optional::empty));
   }
 
-  /** Returns when the watches have ended. */
+  /** Returns when the watches have ended. While a write is in flight, the Lease is left to expire. */
   private void closeScheduler() {
     scheduler.close();
-    scheduler.closed().toCompletableFuture().completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    CompletableFuture<Boolean> ended = scheduler.closed().thenApply(nothing -> true).toCompletableFuture();
+    if (ended.completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS).join() && leadership != null) {
+      leadership.release();
+    }
   }
 
   private Optional<String> onItsThread(Supplier<Optional<String>> question) {

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * @hidden not API
  */
 public final class Termination implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final CountDownLatch requested = new CountDownLatch(1);
   private final CountDownLatch done = new CountDownLatch(1);

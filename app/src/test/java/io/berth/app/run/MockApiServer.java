@@ -26,6 +26,7 @@ final class MockApiServer implements AutoCloseable {
   private final MockWebServer server = new MockWebServer();
   private final KubernetesSerialization json = new KubernetesSerialization();
   private final Map<String, String> lists = new ConcurrentHashMap<>();
+  private final Map<String, String> objects = new ConcurrentHashMap<>();
   private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
   private final BlockingQueue<RecordedRequest> writes = new LinkedBlockingQueue<>();
 
@@ -46,9 +47,13 @@ final class MockApiServer implements AutoCloseable {
     lists.put(path, String.join(",", List.of(objects).stream().map(json::asJson).toList()));
   }
 
-  /** Answers the lists whose path matches the regular expression with this status. */
+  void serveObject(String path, String text) {
+    objects.put(path, text);
+  }
+
+  /** Answers the reads whose path matches the regular expression with this status. */
   void refuse(String paths, int status) {
-    refusals.put(paths + "\\?.*", status);
+    refusals.put(paths + "(\\?.*)?", status);
   }
 
   private MockResponse answer(RecordedRequest request) {
@@ -62,6 +67,9 @@ final class MockApiServer implements AutoCloseable {
     }
     if (request.getPath().equals("/version")) {
       return response.setResponseCode(200).setBody("{\"major\":\"1\",\"minor\":\"37\"}");
+    }
+    if (objects.containsKey(request.getPath())) {
+      return response.setResponseCode(200).setBody(objects.get(request.getPath()));
     }
     for (var refusal : refusals.entrySet()) {
       if (request.getPath().matches(refusal.getKey())) {

@@ -37,13 +37,13 @@ final class RunCommandTest {
         apiVersion: kubescheduler.config.k8s.io/v1
         kind: KubeSchedulerConfiguration
         clientConnection: {kubeconfig: /does/not/exist}
-        leaderElection: {leaderElect: true}
+        leaderElection: {resourceName: mine}
         """);
 
     assertThat(berth("run", "--config", config.toString())).isEqualTo(2);
 
     assertThat(err.toString())
-        .contains("run only one process for a scheduler name", "error: clientConnection.kubeconfig /does/not/exist: does not exist");
+        .contains("leaderElect is not set", "error: clientConnection.kubeconfig /does/not/exist: does not exist");
   }
 
   @Test
@@ -71,5 +71,18 @@ final class RunCommandTest {
     var console =
         new Console(InputStream.nullInputStream(), new PrintWriter(new StringWriter()), new PrintWriter(err), false, System::nanoTime);
     return BerthCommand.execute(console, args);
+  }
+
+  @Test
+  void withoutRightsOnLeasesItExitsAndNamesThem(@TempDir Path folder) throws IOException {
+    try (MockApiServer server = new MockApiServer()) {
+      server.refuse(".*/leases/mine", 403);
+
+      assertThat(berth("run", "--kubeconfig", server.kubeconfig(folder).toString(), "--port=-1", "--scheduler-name=mine", "--leader-elect"))
+          .isEqualTo(2);
+    }
+
+    assertThat(err.toString())
+        .contains("error: the Lease kube-system/mine cannot be used", "get, create and update on leases.coordination.k8s.io");
   }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.run.RunCommand.Endpoint;
+import io.berth.cluster.LeaseOptions;
 import io.berth.webhook.http.ServingCertificate;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -23,7 +24,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +49,7 @@ final class RunningSchedulerTest {
           pod("ours").schedulerName("berth").req("cpu", "1").obj());
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
-      try (RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+      try (RunningScheduler running = start(server.kubeconfig(folder), null, endpoint)) {
         assertThat(server.nextWrite("/binding").getUtf8Body()).contains("\"name\":\"ours\"", "\"name\":\"n1\"");
         String base = running.describe().replaceFirst(".*; ", "").replaceFirst("/metrics$", "");
         assertThat(get(base + "/readyz")).isEqualTo("200 ok");
@@ -62,7 +67,7 @@ final class RunningSchedulerTest {
       server.serve("/api/v1/pods", pod("running").node("n1").obj(), pod("ours").schedulerName("berth").obj());
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
-      try (RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+      try (RunningScheduler running = start(server.kubeconfig(folder), null, endpoint)) {
         server.nextWrite("/binding");
 
         assertThat(get(running.describe().replaceFirst(".*; ", "")))
@@ -84,7 +89,7 @@ final class RunningSchedulerTest {
     HttpClient https = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
 
     try (MockApiServer server = new MockApiServer();
-        RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+        RunningScheduler running = start(server.kubeconfig(folder), null, endpoint)) {
       URI base = URI.create(running.describe().replaceFirst(".*; ", ""));
 
       assertThat(https.send(HttpRequest.newBuilder(base.resolve("/livez")).build(), BodyHandlers.ofString()).body()).isEqualTo("ok");
@@ -104,7 +109,7 @@ final class RunningSchedulerTest {
       server.serve("/api/v1/pods", pod("ours").schedulerName("berth").obj());
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
-      try (RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, endpoint)) {
+      try (RunningScheduler running = start(server.kubeconfig(folder), null, endpoint)) {
         server.nextWrite("/ours/binding");
         String base = running.describe().replaceFirst(".*; ", "").replaceFirst("/metrics$", "");
         assertThat(get(base + "/readyz")).isEqualTo("200 ok");
@@ -138,7 +143,7 @@ final class RunningSchedulerTest {
       server.serve("/api/v1/pods", pods);
       var gpu = new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build();
       server.serve("/apis/resource.k8s.io/v1/deviceclasses", gpu);
-      try (RunningScheduler running = RunningScheduler.start(BERTH, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null)) {
+      try (RunningScheduler running = start(server.kubeconfig(folder), null, null)) {
         assertThat(running.end()).isEmpty();
         return server.nextWrite("/status").getUtf8Body();
       }
@@ -152,10 +157,47 @@ final class RunningSchedulerTest {
       Path kubeconfig = server.kubeconfig(folder);
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), taken.getLocalPort());
 
-      assertThatThrownBy(() -> RunningScheduler.start(BERTH, ZERO, kubeconfig, ProcessSettings.DEFAULT, endpoint))
+      assertThatThrownBy(() -> start(kubeconfig, null, endpoint))
           .isInstanceOf(UnusableException.class)
           .hasMessageMatching("cannot serve on 127.0.0.1, port \\d+: .*; choose another with --port");
     }
+  }
+
+  @Test
+  void aStandbyShowsThatItDoesNotLead() throws Exception {
+    try (MockApiServer server = new MockApiServer()) {
+      server.serveObject("/apis/coordination.k8s.io/v1/namespaces/team/leases/berth", "unreadable");
+      server.serve("/api/v1/nodes", node("n1").capacity("pods", "10").obj());
+      server.serve("/api/v1/pods", pod("ours").schedulerName("berth").obj());
+      Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
+
+      try (RunningScheduler running = start(server.kubeconfig(folder), LeaseOptions.of("team", "berth"), endpoint)) {
+        String base = running.describe().replaceFirst(".*; ", "").replaceFirst("/metrics$", "");
+        assertThat(get(base + "/metrics")).contains("leader_election_master_status{name=\"berth\"} 0.0");
+        assertThat(server.hasWrites()).isFalse();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"default-scheduler, , 10, true", "default-scheduler, , 600, false", "berth, , 10, false",
+      "default-scheduler, kube-scheduler, 10, false"})
+  void warnsOfARunningKubeSchedulerThatServesTheSamePods(String profile, @Nullable String ownLease, int age, boolean warns)
+      throws Exception {
+    try (MockApiServer server = new MockApiServer(); var client = ClusterAccess.connect(server.kubeconfig(folder), Map.of())) {
+      server.serveObject("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler",
+          "{\"spec\":{\"holderIdentity\":\"master-1\",\"renewTime\":\"1970-01-01T00:00:00.000000Z\"}}");
+
+      Optional<String> warning = Leadership.rivalWarning(client, SchedulerConfiguration.ofDefaults(List.of(profile)).profiles(),
+          ownLease == null ? null : LeaseOptions.of("kube-system", ownLease), Instant.ofEpochSecond(age));
+
+      assertThat(warning.isPresent()).isEqualTo(warns);
+    }
+  }
+
+  private static RunningScheduler start(Path kubeconfig, @Nullable LeaseOptions lease, @Nullable Endpoint endpoint)
+      throws UnusableException {
+    return RunningScheduler.start(BERTH, ZERO, kubeconfig, ProcessSettings.DEFAULT, lease, endpoint);
   }
 
   private static String get(String uri) throws IOException, InterruptedException {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProcessSettings {
   /** The settings of a process without a configuration file. */
-  public static final ProcessSettings DEFAULT = new ProcessSettings(null, 0, 0, List.of());
+  public static final ProcessSettings DEFAULT = new ProcessSettings(null, 0, 0, List.of(), LeaderElectionSettings.DEFAULT);
 
   private static final double UPSTREAM_QPS = 50;
   private static final int UPSTREAM_BURST = 100;
@@ -25,8 +25,10 @@ public final class ProcessSettings {
   private final double qps;
   private final int burst;
   private final List<String> warnings;
+  private final LeaderElectionSettings leaderElection;
 
-  private ProcessSettings(@Nullable Path kubeconfig, double qps, int burst, List<String> warnings) {
+  private ProcessSettings(@Nullable Path kubeconfig, double qps, int burst, List<String> warnings, LeaderElectionSettings election) {
+    this.leaderElection = election;
     this.kubeconfig = kubeconfig;
     this.qps = qps;
     this.burst = burst;
@@ -48,6 +50,11 @@ public final class ProcessSettings {
     return burst;
   }
 
+  /** Returns the fields of {@code leaderElection}. */
+  public LeaderElectionSettings leaderElection() {
+    return leaderElection;
+  }
+
   /** Returns a message for each field that a running scheduler cannot obey. */
   public List<String> warnings() {
     return warnings;
@@ -56,11 +63,7 @@ public final class ProcessSettings {
   /** Reads the fields from the top level of a file; errors are added to the reader's problems. */
   static ProcessSettings read(ArgsReader file) {
     var warnings = new ArrayList<String>();
-    if (electsLeader(file.object("leaderElection"))) {
-      warnings.add("leaderElection.leaderElect is true (the default), but Berth has no leader election yet: "
-          + "run only one process for a scheduler name; set it to false to turn off this warning");
-    }
-    file.bool("delayCacheUntilActive", false); // Either value holds: the process is active from its start.
+    LeaderElectionSettings election = LeaderElectionSettings.read(file);
     int parallelism = file.int32("parallelism", 1); // An upper bound, and a cycle uses one thread.
     if (parallelism < 1) {
       file.problems().add("parallelism", parallelism + " is below 1");
@@ -71,19 +74,10 @@ public final class ProcessSettings {
       }
     }
     ArgsReader connection = file.object("clientConnection");
-    return connection == null ? new ProcessSettings(null, 0, 0, warnings) : readConnection(connection, warnings);
+    return connection == null ? new ProcessSettings(null, 0, 0, warnings, election) : readConnection(connection, warnings, election);
   }
 
-  private static boolean electsLeader(@Nullable ArgsReader election) {
-    if (election == null) {
-      return true;
-    }
-    List.of("leaseDuration", "renewDeadline", "retryPeriod", "resourceLock", "resourceName", "resourceNamespace")
-        .forEach(election::string);
-    return election.bool("leaderElect", true);
-  }
-
-  private static ProcessSettings readConnection(ArgsReader connection, List<String> warnings) {
+  private static ProcessSettings readConnection(ArgsReader connection, List<String> warnings, LeaderElectionSettings election) {
     checkMediaTypes(connection, "contentType", warnings);
     checkMediaTypes(connection, "acceptContentTypes", warnings);
     Path kubeconfig = readKubeconfig(connection);
@@ -93,9 +87,9 @@ public final class ProcessSettings {
       connection.problems().add(connection.path("burst"), burst + " is negative");
     }
     if (qps < 0 || (qps == 0 && burst == 0)) {
-      return new ProcessSettings(kubeconfig, 0, 0, warnings);
+      return new ProcessSettings(kubeconfig, 0, 0, warnings, election);
     }
-    return new ProcessSettings(kubeconfig, qps == 0 ? UPSTREAM_QPS : qps, burst == 0 ? UPSTREAM_BURST : burst, warnings);
+    return new ProcessSettings(kubeconfig, qps == 0 ? UPSTREAM_QPS : qps, burst == 0 ? UPSTREAM_BURST : burst, warnings, election);
   }
 
   private static @Nullable Path readKubeconfig(ArgsReader connection) {

@@ -6,11 +6,13 @@ import io.berth.app.manifest.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProcessSettingsTest {
   @TempDir private Path folder;
@@ -39,15 +41,17 @@ final class ProcessSettingsTest {
     assertThat(settings.kubeconfig()).isNull();
     assertThat(settings.warnings())
         .map(warning -> warning.substring(0, warning.indexOf(' ')))
-        .containsExactly("leaderElection.leaderElect", "enableProfiling", "enableContentionProfiling", "clientConnection.contentType");
+        .containsExactly("enableProfiling", "enableContentionProfiling", "clientConnection.contentType");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"", "leaderElection: {resourceName: mine}", "leaderElection: {leaderElect: true}"})
-  void leaderElectionIsAcceptedWithAWarning(String fields) throws IOException {
-    read(fields);
+  @Test
+  void theFieldsOfLeaderElectionAreEmptyUnlessSet() throws IOException {
+    read("leaderElection: {resourceName: mine, resourceNamespace: '', leaseDuration: 1m, retryPeriod: 0s}");
 
-    assertThat(settings.warnings()).singleElement().asString().contains("only one process for a scheduler name");
+    LeaderElectionSettings election = settings.leaderElection();
+    assertThat(election.resourceName()).contains("mine");
+    assertThat(election.leaseDuration()).contains(Duration.ofMinutes(1));
+    assertThat(List.of(election.leaderElect(), election.resourceNamespace(), election.retryPeriod())).allMatch(Optional::isEmpty);
   }
 
   @ParameterizedTest
@@ -74,6 +78,8 @@ final class ProcessSettingsTest {
       clientConnection: {burst: -1}                     | clientConnection.burst: -1 is negative
       clientConnection: {contentType: application/cbor} | clientConnection.contentType: "application/cbor" is not supported
       leaderElection: {elect: false}                    | leaderElection.elect: unknown field
+      leaderElection: {leaderElect: true, retryPeriod: soon}  | leaderElection.retryPeriod: "soon" is not a duration
+      leaderElection: {leaderElect: true, resourceLock: endpoints} | leaderElection.resourceLock: "endpoints" is not supported
       parallelism: 0                                    | parallelism: 0 is below 1
       delayCacheUntilActive: 3                          | delayCacheUntilActive: 3 should be true or false
       """)

@@ -1,6 +1,7 @@
 package io.berth.framework.cluster;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 
 /** The reading side of a cluster. Thread-safe. */
 public interface ClusterEvents {
@@ -12,6 +13,14 @@ public interface ClusterEvents {
   /** Watches the objects of a scope. The default watches the whole kind and filters; a real cluster lets the API server filter. */
   default <T extends HasMetadata> Watch watch(WatchScope<T> scope, EventSink<T> sink) {
     return watch(scope.kind(), scope.filter(sink));
+  }
+
+  /**
+   * Watches the pods for a sink that ignores those in the phases {@code Succeeded} and {@code Failed}. A real cluster leaves such pods out,
+   * and reports a pod that finishes as deleted. The default watches all pods.
+   */
+  default Watch watchUnfinishedPods(EventSink<Pod> sink) {
+    return watch(ResourceKind.PODS.all(), sink);
   }
 
   /** A watch that is under way. */

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param type how serious it is
  * @param reason such as {@code FailedScheduling}
- * @param action what was tried, such as {@code Scheduling}; may be empty
+ * @param action what was tried, such as {@code Scheduling}; if it is empty, an API server is sent the reason
  * @param note for people; of more than 1024 bytes in UTF-8, which no API server takes, the end is cut off between two characters
  * @param reportingController who says it, such as the profile's name
  */

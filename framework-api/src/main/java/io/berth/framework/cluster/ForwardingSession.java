@@ -66,6 +66,11 @@ final class ForwardingSession implements ClusterSession {
   }
 
   @Override
+  public Watch watchUnfinishedPods(EventSink<Pod> sink) {
+    return cluster.watchUnfinishedPods(sink);
+  }
+
+  @Override
   public CompletionStage<WriteOutcome<Pod>> bind(ObjectRef<Pod> pod, String nodeName) {
     return write(() -> cluster.bind(pod, nodeName));
   }

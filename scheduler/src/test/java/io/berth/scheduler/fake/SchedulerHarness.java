@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** A scheduler on a fake cluster in fake time. The invariants are checked after every step without being asked. */
@@ -28,10 +29,10 @@ public final class SchedulerHarness {
 
   /** As above, built with a change. */
   public SchedulerHarness(UnaryOperator<SchedulerBuilder> change, Profile... profiles) {
-    this(change, true, profiles);
+    this(change, true, Scheduler::start, profiles);
   }
 
-  private SchedulerHarness(UnaryOperator<SchedulerBuilder> change, boolean syncs, Profile... profiles) {
+  private SchedulerHarness(UnaryOperator<SchedulerBuilder> change, boolean syncs, Consumer<Scheduler> start, Profile... profiles) {
     if (!syncs) {
       cluster.neverSyncs();
     }
@@ -44,7 +45,7 @@ public final class SchedulerHarness {
             .random(new SplittableRandom(1));
     Arrays.stream(profiles).forEach(builder::profile);
     scheduler = change.apply(builder).build();
-    scheduler.start();
+    start.accept(scheduler);
     run();
   }
 
@@ -56,7 +57,12 @@ public final class SchedulerHarness {
 
   /** A scheduler whose watches do not sync until the cluster is told to. */
   public static SchedulerHarness unsynced(Profile... profiles) {
-    return new SchedulerHarness(builder -> builder, false, profiles);
+    return new SchedulerHarness(builder -> builder, false, Scheduler::start, profiles);
+  }
+
+  /** Returns a scheduler that stands by. */
+  public static SchedulerHarness standby(Profile... profiles) {
+    return new SchedulerHarness(builder -> builder, true, Scheduler::startStandby, profiles);
   }
 
   public Scheduler scheduler() {

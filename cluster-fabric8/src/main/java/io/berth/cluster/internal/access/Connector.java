@@ -66,6 +66,10 @@ public final class Connector {
     if (!Target.isHttps(server) && !target.user().equals(new AuthInfo())) {
       LOG.warn("{} is not an https:// address, so the kubeconfig's credentials are not sent to it", server);
     }
+    if (Target.isHttps(server) && server.getHost() == null && requireNonNullElse(target.cluster().getTlsServerName(), "").isEmpty()) {
+      throw new AccessException(server + ": Java cannot verify a certificate for a host name with an underscore; "
+          + "set tls-server-name of the kubeconfig's cluster to another name in the certificate, such as kubernetes");
+    }
     ProxyOptions proxy = Proxies.select(server, requireNonNullElse(target.cluster().getProxyUrl(), ""), environment);
     Config config = config(target);
     var headers = new LinkedHashMap<>(target.impersonation());
@@ -86,6 +90,7 @@ public final class Connector {
     return new ConfigBuilder(Config.empty())
         .withMasterUrl(target.server().toString())
         .withNamespace(target.namespace())
+        .withUserAgent(UserAgent.VALUE)
         .withRequestRetryBackoffLimit(0) // Writers and watches retry by themselves; a retry below them would hide failures.
         .withRequestTimeout((int) timeout.toMillis())
         .withWatchReconnectInterval(RECONNECT_MILLIS)

@@ -76,9 +76,14 @@ final class ExecPlugin implements CredentialSource {
     }
   }
 
+  /** As in client-go, only standard input counts. Java has no console once standard output is redirected, so a shell is asked. */
   @SuppressWarnings("SystemConsoleNull") // Console.isTerminal needs Java 22.
   private static boolean hasTerminal() {
-    return System.console() != null;
+    try {
+      return new ProcessBuilder("/bin/sh", "-c", "test -t 0").redirectInput(Redirect.INHERIT).start().onExit().join().exitValue() == 0;
+    } catch (IOException noShell) {
+      return System.console() != null;
+    }
   }
 
   private String execInfo(boolean interactive) throws AccessException {

@@ -55,25 +55,22 @@ final class Proxies {
       case "https" -> ProxyType.HTTPS;
       default -> ProxyType.SOCKS5;
     };
-    var proxy = new ProxyOptions().setType(type).setHost(uri.getHost()).setPort(port(uri));
-    if (uri.getUserInfo() != null) {
-      String[] login = uri.getUserInfo().split(":", 2);
+    var proxy = new ProxyOptions().setType(type).setHost(Target.host(uri)).setPort(Target.port(uri));
+    if (uri.getRawAuthority().contains("@")) {
+      String[] login = uri.getAuthority().substring(0, uri.getAuthority().lastIndexOf('@')).split(":", 2);
       proxy.setUsername(login[0]).setPassword(login.length == 2 ? login[1] : "");
     }
     return proxy;
   }
 
-  private static int port(URI uri) {
-    return uri.getPort() >= 0 ? uri.getPort() : Map.of("http", 80, "https", 443).getOrDefault(uri.getScheme(), 1080);
-  }
-
   private static boolean isExempt(URI server, String noProxy) {
-    String host = server.getHost().toLowerCase(Locale.ROOT);
+    String host = Target.host(server).toLowerCase(Locale.ROOT);
     InetAddress ip = NetUtil.createInetAddressFromIpAddressString(host);
     if (host.equals("localhost") || (ip != null && ip.isLoopbackAddress())) {
       return true;
     }
-    return Stream.of(noProxy.toLowerCase(Locale.ROOT).split(",", -1)).anyMatch(entry -> matches(entry.strip(), host, ip, port(server)));
+    return Stream.of(noProxy.toLowerCase(Locale.ROOT).split(",", -1))
+        .anyMatch(entry -> matches(entry.strip(), host, ip, Target.port(server)));
   }
 
   private static boolean matches(String entry, String host, @Nullable InetAddress ip, int port) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Token buckets for {@code clientConnection.qps} and {@code burst}. As in kube-scheduler, events have a bucket of their own and watches
- * are not limited; nor are health probes. Thread-safe, and never blocks.
+ * are not limited; nor are health probes, or Leases, which a leader must renew in time. Thread-safe, and never blocks.
  */
 final class RateLimiter {
   private static final Pattern RESOURCE = Pattern.compile("/apis?/");
@@ -34,7 +34,8 @@ final class RateLimiter {
 
   /** Takes a token and returns how long to wait for it. Takes none and returns {@code null} if that is longer than {@code maxWait}. */
   @Nullable Duration reserve(URI request, Duration maxWait) {
-    if (qps == 0 || !isResource(request) || WATCH.matcher(requireNonNullElse(request.getRawQuery(), "")).find()) {
+    if (qps == 0 || !isResource(request) || request.getPath().contains("/apis/coordination.k8s.io/")
+        || WATCH.matcher(requireNonNullElse(request.getRawQuery(), "")).find()) {
       return Duration.ZERO;
     }
     return (request.getPath().contains("/apis/events.k8s.io/") ? events : requests).take(maxWait);

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,6 +63,8 @@ final class SessionHttpClient extends StandardHttpClient<SessionHttpClient, Sess
       return new ClientBuilder(shared);
     }
   }
+
+  private static final SendGuard UNGUARDED = new SendGuard(() -> null, (request, wait) -> {});
 
   private final Shared shared;
 
@@ -107,12 +110,11 @@ final class SessionHttpClient extends StandardHttpClient<SessionHttpClient, Sess
     if (wait == null) {
       return notSent("too many requests are waiting for the rate limit; raise clientConnection.qps");
     }
-    if (wait.isZero()) {
-      return sessionWithin(maxWait);
-    }
-    return new CompletableFuture<Duration>()
-        .completeOnTimeout(maxWait.minus(wait), wait.toNanos(), TimeUnit.NANOSECONDS)
-        .thenCompose(this::sessionWithin);
+    SendGuard guard = Objects.requireNonNullElse(getTag(SendGuard.class), UNGUARDED);
+    return guard.awaitRateLimit(request, wait).thenCompose(over -> sessionWithin(maxWait.minus(wait))).thenCompose(session -> {
+      String refusal = guard.refusal();
+      return refusal == null ? completedFuture(session) : CompletableFuture.failedFuture(new SendGuard.Refused(refusal));
+    });
   }
 
   private static boolean isLivenessProbe(StandardHttpRequest request) {

@@ -35,7 +35,7 @@ record Target(Cluster cluster, AuthInfo user, String userName, Path userFile, @N
   static URI parseServer(Cluster cluster) throws AccessException {
     String server = requireNonNullElse(cluster.getServer(), "");
     URI uri = parseUrl(server.replaceFirst("[?#].*", "").replaceFirst("/?$", "/"), Set.of("http", "https"));
-    if (uri == null || uri.getUserInfo() != null) {
+    if (uri == null || uri.getRawAuthority().contains("@")) {
       throw new AccessException("server \"" + server.replaceFirst("//.*@", "//...@")
           + "\": is no address of an API server; give the kubeconfig's cluster one like https://host:6443");
     }
@@ -47,10 +47,25 @@ record Target(Cluster cluster, AuthInfo user, String userName, Path userFile, @N
     int end = text.indexOf("://");
     try {
       var uri = new URI(end < 0 ? "http://" + text : text.substring(0, end).toLowerCase(Locale.ROOT) + text.substring(end));
-      return uri.getHost() != null && uri.getPort() <= MAX_PORT && schemes.contains(String.valueOf(uri.getScheme())) ? uri : null;
-    } catch (URISyntaxException malformed) {
+      URI strict = strict(uri);
+      return strict.getHost() != null && strict.getPort() <= MAX_PORT && schemes.contains(String.valueOf(uri.getScheme())) ? uri : null;
+    } catch (URISyntaxException | IllegalArgumentException malformed) {
       return null;
     }
+  }
+
+  /** Go takes underscores in a host name, as those of containers have, whereas {@link URI} then finds no host and no port. */
+  private static URI strict(URI uri) {
+    return URI.create(uri.toString().replace('_', 'x'));
+  }
+
+  static String host(URI uri) {
+    return uri.getHost() != null ? uri.getHost() : uri.getAuthority().replaceFirst(".*@", "").replaceFirst(":\\d*$", "");
+  }
+
+  static int port(URI uri) {
+    int port = strict(uri).getPort();
+    return port >= 0 ? port : Map.of("http", 80, "https", 443).getOrDefault(uri.getScheme(), 1080);
   }
 
   static boolean isHttps(URI uri) {

@@ -4,11 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.cluster.Fabric8Cluster;
+import io.berth.framework.cluster.ClusterSession;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.http.WebSocket;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
@@ -89,6 +94,32 @@ final class ConnectorTest extends ConnectionFixture {
       assertThat(request.authorization()).isNull();
     });
     assertThat(server.requests).hasSize(2).noneMatch(request -> request.headers().contains("Proxy-Authorization"));
+  }
+
+  @Test
+  void aHostNameMayHaveAnUnderscore() throws IOException {
+    assertThatThrownBy(() -> connect("server: 'https://api_1:6443'", "")).hasMessageContaining("set tls-server-name");
+
+    LoopbackServer proxy = serve(null);
+    connect("server: 'http://api_1:8080', proxy-url: '" + proxy.url() + "'", "");
+
+    assertThat(proxy.requests).singleElement().satisfies(request -> assertThat(request.line()).contains("api_1:8080"));
+  }
+
+  @Test
+  void aWriteThatWaitsForTheRateLimitDoesNotLeaveAfterAStop() throws IOException {
+    Path file = write("limited", kubeconfig(server.cluster(), "token: t"));
+    try (KubernetesClient client = new Connector(environment).connect(file, 0.05, 1)) {
+      ClusterSession session = Fabric8Cluster.of(client).openSession();
+      session.delete(new ObjectRef<>(ResourceKind.PODS, "team", "first", ""), null).toCompletableFuture().join();
+      var held = session.delete(new ObjectRef<>(ResourceKind.PODS, "team", "second", ""), null).toCompletableFuture();
+
+      assertThat(session.stopWrites()).succeedsWithin(Duration.ofSeconds(10));
+
+      assertThat(held.join().describe()).isEqualTo("not sent: the scheduler is closed");
+      assertThat(server.requests).noneMatch(request -> request.line().contains("second"))
+          .allMatch(request -> request.headers().getAll("User-Agent").equals(List.of(UserAgent.VALUE)));
+    }
   }
 
   @Test

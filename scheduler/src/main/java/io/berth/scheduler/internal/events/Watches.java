@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +81,7 @@ public final class Watches {
       }
     }
     open(ResourceKind.NODES.all(), nodes);
-    open(ResourceKind.PODS.all(), pods);
+    open(ResourceKind.PODS.all(), pods, cluster::watchUnfinishedPods);
     opened = true;
     update();
   }
@@ -90,9 +91,14 @@ public final class Watches {
   }
 
   private <T extends HasMetadata> WatchState open(WatchScope<T> scope, Feed.ObjectHandler<T> handler) {
+    return open(scope, handler, sink -> cluster.watch(scope, sink));
+  }
+
+  private <T extends HasMetadata> WatchState open(
+      WatchScope<T> scope, Feed.ObjectHandler<T> handler, Function<EventSink<T>, ClusterEvents.Watch> source) {
     var state = new WatchState(scope, profiles.stream().anyMatch(profile -> profile.requires(scope)));
     states.add(state);
-    open.add(cluster.watch(scope, new Feed<>(thread, handler, this, state)));
+    open.add(source.apply(new Feed<>(thread, handler, this, state)));
     return state;
   }
 

@@ -1,0 +1,52 @@
+package io.berth.app.run;
+
+import io.berth.app.config.LeaderElectionSettings;
+import io.berth.cluster.LeaseOptions;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code berth run} for leader election. They override the configuration file's {@code leaderElection}. */
+final class LeaderOptions {
+  @Option(
+      names = "--leader-elect",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOLEAN",
+      description = "Schedule only while this process holds a Lease, so that several replicas can run "
+          + "(default: leaderElection.leaderElect of --config, else false).")
+  private @Nullable Boolean elect;
+
+  @Option(
+      names = "--leader-elect-resource-name",
+      paramLabel = "NAME",
+      description = "The name of the Lease (default: leaderElection.resourceName, else the name of the first profile).")
+  private @Nullable String name;
+
+  @Option(
+      names = "--leader-elect-resource-namespace",
+      paramLabel = "NAMESPACE",
+      description = "The namespace of the Lease (default: leaderElection.resourceNamespace, else kube-system).")
+  private @Nullable String namespace;
+
+  /** Returns whether neither the command line nor the file says if a leader is elected. */
+  boolean isUndecided(LeaderElectionSettings file) {
+    return elect == null && file.leaderElect().isEmpty();
+  }
+
+  /** Returns the Lease to compete for, or {@code null} if there is no election. */
+  @Nullable LeaseOptions lease(LeaderElectionSettings file, String firstProfile) throws UnusableException {
+    if (!(elect == null ? file.leaderElect().orElse(false) : elect)) {
+      return null;
+    }
+    try {
+      return LeaseOptions
+          .of(namespace == null ? file.resourceNamespace().orElse("kube-system") : namespace,
+              name == null ? file.resourceName().orElse(firstProfile) : name)
+          .withTimes(file.leaseDuration().orElse(LeaseOptions.DEFAULT_LEASE_DURATION),
+              file.renewDeadline().orElse(LeaseOptions.DEFAULT_RENEW_DEADLINE),
+              file.retryPeriod().orElse(LeaseOptions.DEFAULT_RETRY_PERIOD));
+    } catch (IllegalArgumentException e) {
+      throw new UnusableException("leaderElection: " + e.getMessage());
+    }
+  }
+}

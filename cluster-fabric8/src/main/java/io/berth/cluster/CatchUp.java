@@ -1,0 +1,31 @@
+package io.berth.cluster;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A watch's wait for all that was written before some instant. A list of one object gives the resource version of that instant. A watch of
+ * a quiet kind never reaches it, so the watch is reopened briefly: if the server ends it without an event, none was outstanding.
+ */
+final class CatchUp {
+  static final Duration BRIEF_WATCH = Duration.ofSeconds(1);
+
+  final CompletableFuture<Void> done = new CompletableFuture<>();
+  private @Nullable String target;
+
+  boolean hasTarget() {
+    return target != null;
+  }
+
+  void setTarget(String version) {
+    target = version;
+  }
+
+  /** Versions of one kind are decimal numbers that grow. Any others are only compared for equality. */
+  boolean isReachedAt(String version) {
+    return target != null && (version.equals(target)
+        || (version.matches("\\d+") && target.matches("\\d+") && new BigInteger(version).compareTo(new BigInteger(target)) > 0));
+  }
+}
