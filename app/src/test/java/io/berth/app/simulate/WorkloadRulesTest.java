@@ -138,6 +138,19 @@ class WorkloadRulesTest {
   }
 
   @Test
+  void anExpressionThatCostsTooMuchLeavesItsObjectOut() throws IOException {
+    String loops = "[0,1,2,3,4,5,6,7,8,9].map(x, ".repeat(9) + "1" + ")".repeat(9);
+    String doubledText = "cel.bind(v, 'ab', " + "cel.bind(v, v + v, ".repeat(30) + "v" + ")".repeat(31);
+    String doubledList = "cel.bind(v, [1], " + "cel.bind(v, [v, v], ".repeat(30) + "v" + ")".repeat(31);
+    String squared = "cel.bind(v, 'aaaaaaaaaaaaaaaaaaaa', " + "cel.bind(v, v.replace('a', v), ".repeat(3) + "v" + ")".repeat(4);
+    for (String costly : new String[] {loops, doubledText, doubledList, squared}) {
+      String rules = "rules: [{group: a.b, versions: [v1], kind: A, pods: [{template: spec.t, replicas: \"size(" + costly + ")\"}]}]";
+      Ran ran = simulate(object("a.b/v1", "A", "t: TEMPLATE"), "--workload-rules", file(rules));
+      assertThat(ran.err()).as(costly).contains("A default/x: is left out", "pods[0].replicas: takes more than 5 million steps");
+    }
+  }
+
+  @Test
   void errorsInARuleFileNameTheirFields() throws IOException {
     Ran ran = simulate("", "--workload-rules", file("rules: [{kind: A, pods: [{name: head, replica: spec.size}]}]"));
     assertThat(ran.status()).isEqualTo(2);

@@ -22,14 +22,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A live view of a {@link QueueAccounting}, with the same rules for threads. Lists are sorted by name unless stated otherwise.
  */
 public final class QueueTree {
+  private static final int SHOWN_OF_CYCLE = 10;
+
   private final Map<String, Vertex> vertices = new HashMap<>();
   private final QueueListener listener;
+
+  /** Counts the changes of queues. */
+  private long version;
+
+  /** The highest existing queue above a queue, as of a version. Immutable, because readers on several threads may store it. */
+  private record Highest(long version, Vertex vertex) {}
 
   private static final class Vertex {
     final String name;
     final Map<String, Vertex> children = new TreeMap<>();
     @Nullable QueueInfo queue;
     @Nullable Vertex parent;
+    @Nullable Highest highest;
     QueueUsage usage = QueueUsage.ZERO;
 
     Vertex(String name) {
@@ -42,6 +51,10 @@ public final class QueueTree {
 
     boolean onCycle() {
       return parent == null && !declaredParent().isEmpty();
+    }
+
+    boolean isRoot() {
+      return parent == null || parent.queue == null;
     }
 
     Vertex top() {
@@ -70,7 +83,13 @@ public final class QueueTree {
 
   /** Returns the queues that are not {@link #children} of a queue: true roots, queues whose parent is missing, and queues on a cycle. */
   public List<QueueInfo> roots() {
-    return existing(vertices.values().stream().filter(vertex -> vertex.parent == null || vertex.parent.queue == null));
+    return existing(vertices.values().stream().filter(Vertex::isRoot));
+  }
+
+  /** Returns whether the queue is one of the {@link #roots}. */
+  public boolean isRoot(String name) {
+    Vertex vertex = vertices.get(name);
+    return vertex != null && vertex.queue != null && vertex.isRoot();
   }
 
   /** Returns the children of a queue, except those on a cycle. */
@@ -85,10 +104,14 @@ public final class QueueTree {
 
   /** Returns the queue and then its ancestors, up to a root, a missing queue or a repetition. */
   public List<QueueInfo> path(String name) {
+    return path(name, Integer.MAX_VALUE);
+  }
+
+  private List<QueueInfo> path(String name, int limit) {
     List<QueueInfo> path = new ArrayList<>(4);
     Vertex vertex = vertices.get(name);
     Set<Vertex> unlinked = new HashSet<>(); // every cycle has an unlinked queue
-    while (vertex != null && vertex.queue != null && (!vertex.onCycle() || unlinked.add(vertex))) {
+    while (vertex != null && vertex.queue != null && path.size() < limit && (!vertex.onCycle() || unlinked.add(vertex))) {
       path.add(vertex.queue);
       vertex = vertex.onCycle() ? vertices.get(vertex.declaredParent()) : vertex.parent;
     }
@@ -110,15 +133,32 @@ public final class QueueTree {
     if (vertex == null || vertex.queue == null) {
       return "queue " + Finding.quote(name) + " does not exist; create it or choose another queue";
     }
-    Vertex top = vertex.top();
-    if (top.queue != null && !top.onCycle()) {
+    Vertex top = highest(vertex);
+    if (top.declaredParent().isEmpty()) {
       return null;
+    } else if (!top.onCycle()) {
+      return "queue " + name + " is an orphan: its ancestor " + Finding.quote(top.declaredParent())
+          + " does not exist; create that queue or change spec.parentQueue of queue " + top.name;
     }
-    List<String> path = path(name).stream().map(QueueInfo::name).toList();
-    String fix = "change spec.parentQueue of queue " + path.get(path.size() - 1);
-    return top.onCycle()
-        ? "the parents of queue " + name + " form a cycle (" + String.join(" -> ", path) + " -> " + top.name + "); " + fix
-        : "queue " + name + " is an orphan: its ancestor " + Finding.quote(top.name) + " does not exist; create that queue or " + fix;
+    List<String> path = path(name, SHOWN_OF_CYCLE).stream().map(QueueInfo::name).toList();
+    boolean whole = path.size() < SHOWN_OF_CYCLE;
+    return "the parents of queue " + name + " form a cycle (" + String.join(" -> ", path) + (whole ? " -> " : " -> ... -> ") + top.name
+        + "); change spec.parentQueue of queue " + (whole ? path.get(path.size() - 1) : top.name);
+  }
+
+  /** Remembers the answer along the way, so that asking for all queues of a deep tree takes linear time. */
+  private Vertex highest(Vertex from) {
+    Vertex end = from;
+    Highest known = end.highest;
+    while ((known == null || known.version != version) && end.parent != null && !end.isRoot()) {
+      end = end.parent;
+      known = end.highest;
+    }
+    Highest found = known != null && known.version == version ? known : new Highest(version, end);
+    for (Vertex vertex = from; vertex != null && vertex != end; vertex = vertex.parent) {
+      vertex.highest = found;
+    }
+    return found.vertex;
   }
 
   /** Returns why no pod can be placed in the queue, whatever its size: a {@link #defect}, or children. Otherwise {@code null}. */
@@ -148,6 +188,7 @@ public final class QueueTree {
       link(vertex);
     }
     dropIfUnused(vertex);
+    version++;
     if (old == null || queue == null || !old.spec().equals(queue.spec())) {
       listener.specChanged(name);
     }
@@ -178,7 +219,7 @@ public final class QueueTree {
       return;
     }
     Vertex parent = vertex(vertex.declaredParent());
-    if (parent.top() == vertex) {
+    if (parent == vertex || (!vertex.children.isEmpty() && parent.top() == vertex)) {
       path(vertex.name).forEach(member -> unlink(vertex(member.name())));
     } else {
       vertex.parent = parent;

@@ -232,6 +232,14 @@ final class QueueAccountingTest {
   }
 
   @Test
+  void eachQueueOfALongCycleHasAShortMessage() {
+    IntStream.range(0, 50_000).forEach(level -> put(KaiQueue.of("q" + level, "q" + (level + 1) % 50_000)));
+
+    assertThat(accounting.findings()).hasSize(50_000).allMatch(finding -> finding.message().length() < 250);
+    assertThat(accounting.tree().defect("q0")).endsWith("q8 -> q9 -> ... -> q0); change spec.parentQueue of queue q0");
+  }
+
+  @Test
   void gangSettingsAreReportedAndDoNotHoldPods() {
     put(Q, member("a").on("n").obj(), member("b").obj(),
         JOB.withSpec(new KaiPodGroup.Spec("q", null, null, 3, 1, null, Map.of("topology", "racks"))));

@@ -31,6 +31,11 @@ import tools.jackson.core.JacksonException;
 public final class RecordingReader {
 
   private static final String NO_RECORDING = "is no recording of berth record";
+  private static final int MAX_LINE_BYTES = 32 << 20;
+
+  /** Leaves virtual time, which ends after 292 years, room for the timers at the end of a replay. */
+  private static final double MAX_NANOS = 9e18;
+
   private static final int CHANGES_PER_PART = 128;
 
   private final InputStream source;
@@ -123,6 +128,8 @@ public final class RecordingReader {
 
   /** Ends where a truncated file does, so that what is whole can be counted. */
   private final class UpToTheCut extends FilterInputStream {
+    private int lineLength;
+
     UpToTheCut(InputStream in) {
       super(in);
     }
@@ -130,7 +137,14 @@ public final class RecordingReader {
     @Override
     public int read(byte[] bytes, int from, int length) throws IOException {
       try {
-        return super.read(bytes, from, length);
+        int count = super.read(bytes, from, length);
+        for (int i = from; i < from + count; i++) {
+          lineLength = bytes[i] == '\n' ? 0 : lineLength + 1;
+        }
+        if (lineLength > MAX_LINE_BYTES) {
+          throw new IOException("line " + (lines + 1) + " is longer than " + (MAX_LINE_BYTES >> 20) + " MiB");
+        }
+        return count;
       } catch (EOFException e) {
         cut = true;
         return -1;
@@ -199,6 +213,9 @@ public final class RecordingReader {
     }
     if (!(tree.get("at") instanceof Number nanos) || nanos.longValue() < last.toNanos()) {
       throw damaged("has no time, or one before the line above it");
+    }
+    if (nanos.doubleValue() > MAX_NANOS) {
+      throw damaged("has a time more than 285 years after the start");
     }
     last = Duration.ofNanos(nanos.longValue());
     if (tree.get("end") instanceof Number count) {

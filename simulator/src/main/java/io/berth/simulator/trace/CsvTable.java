@@ -2,7 +2,9 @@ package io.berth.simulator.trace;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +24,12 @@ final class CsvTable {
   private static final Pattern AMBIGUOUS = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
   private static final Pattern GROUPED = Pattern.compile("[1-9]\\d{0,2}([.,' ])\\d{3}(\\1\\d{3}){0,5}");
 
+
+  /** The CSV library takes no longer record. */
+  private static final int MAX_LINE_BYTES = 16 << 20;
+
+  /** Arithmetic on longer numbers would take quadratic time. */
+  private static final int MAX_NUMBER_LENGTH = 1_000;
 
   private final Path file;
   private final Consumer<TraceProblem> problems;
@@ -62,6 +70,10 @@ final class CsvTable {
     /** The whole number of 0 or more in a column; 0 when it is something else, which is told. */
     long count(String column) {
       String text = text(column);
+      if (text.length() > MAX_NUMBER_LENGTH) {
+        wrong(column, "is longer than " + MAX_NUMBER_LENGTH + " characters", "give a whole number of 0 or more");
+        return 0;
+      }
       // Where commas separate the values, a comma in a number is not a decimal mark.
       if (AMBIGUOUS.matcher(text).matches() && text.indexOf(header.separator()) < 0) {
         wrong(column, "\"" + text + "\" may have a thousands separator or a decimal mark", "save the numbers without either");
@@ -78,6 +90,15 @@ final class CsvTable {
         wrong(column, text.isEmpty() ? "is empty" : "\"" + text + "\" is no whole number", "give a whole number of 0 or more");
       }
       return 0;
+    }
+
+    /** Returns a {@link #count} that must not exceed a limit. */
+    long count(String column, long limit, String advice) {
+      long number = count(column);
+      if (number > limit) {
+        wrong(column, number + " is more than " + limit, advice);
+      }
+      return number;
     }
 
     /** Tells what is wrong with a value. */
@@ -98,7 +119,7 @@ final class CsvTable {
   /** Passes each data row to the consumer, if the file has the wanted columns. */
   static void read(Path file, List<String> wanted, Consumer<TraceProblem> problems, Consumer<Row> rows) {
     try {
-      String text = decode(Files.readAllBytes(file));
+      String text = decode(readWithinLimits(file));
       if (text.isBlank()) {
         problems.accept(TraceProblem.ofFile(file, "is empty", "its first line names the columns: " + String.join(",", wanted)));
         return;
@@ -110,6 +131,28 @@ final class CsvTable {
     } catch (IOException e) {
       problems.accept(TraceProblem.ofFile(file, "cannot be read (" + e.getMessage() + ")", "check the file"));
     }
+  }
+
+  /** The objects of a trace need many times the size of their rows, so a file above an eighth of the heap cannot be played. */
+  private static byte[] readWithinLimits(Path file) throws IOException {
+    long limit = Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
+    var all = new ByteArrayOutputStream();
+    try (InputStream in = Files.newInputStream(file)) {
+      int line = 0;
+      for (byte[] part = in.readNBytes(1 << 16); part.length > 0; part = in.readNBytes(1 << 16)) {
+        for (byte each : part) {
+          line = each == '\n' || each == '\r' ? 0 : line + 1;
+          if (line > MAX_LINE_BYTES) {
+            throw new IOException("a line is longer than " + (MAX_LINE_BYTES >> 20) + " MiB");
+          }
+        }
+        if (all.size() + part.length > limit) {
+          throw new IOException("it is larger than " + (limit >> 20) + " MiB; the limit is an eighth of Java's heap, up to 1 GiB");
+        }
+        all.writeBytes(part);
+      }
+    }
+    return all.toByteArray();
   }
 
   /** Decodes UTF-16 with a byte order mark, UTF-8, or else the Western code page of Windows. Non-breaking spaces become spaces. */

@@ -28,6 +28,15 @@ public final class OpenbTrace {
 
   private static final String NODES = "openb_node_list";
   private static final String PODS = "openb_pod_list";
+
+  /** Virtual time counts nanoseconds in 64 bits, which last for 292 years. */
+  private static final long MAX_SECONDS = 9_000_000_000L;
+
+  private static final String IN_SECONDS = "give times in seconds, best from the start of the trace";
+
+  /** GPUs are multiplied by their thousandths. */
+  private static final long MAX_GPU_FIGURE = Integer.MAX_VALUE;
+
   private static final List<String> NODE_COLUMNS = List.of("sn", "cpu_milli", "memory_mib", "gpu", "model");
   private static final List<String> POD_COLUMNS =
       List.of("name", "cpu_milli", "memory_mib", "num_gpu", "gpu_milli", "gpu_spec", "creation_time", "deletion_time");
@@ -96,7 +105,7 @@ public final class OpenbTrace {
     String name = row.name("sn");
     long cpu = row.count("cpu_milli");
     long memory = row.count("memory_mib");
-    long count = row.count("gpu");
+    long count = gpuFigure(row, "gpu");
     boolean asDevices = gpus == Gpus.DEVICES;
     if (asDevices && count > OpenbDevices.MOST_GPUS) {
       row.wrong("gpu", count + " is more than a node's slice can have", "give " + OpenbDevices.MOST_GPUS + " or less");
@@ -112,8 +121,8 @@ public final class OpenbTrace {
   }
 
   private void pod(CsvTable.Row row) {
-    long arrival = row.count("creation_time");
-    long departure = row.count("deletion_time");
+    long arrival = row.count("creation_time", MAX_SECONDS, IN_SECONDS);
+    long departure = row.count("deletion_time", MAX_SECONDS, IN_SECONDS);
     if (row.isUsable() && departure < arrival) {
       row.wrong("deletion_time", departure + " is before creation_time " + arrival, "correct one of them");
     }
@@ -122,7 +131,7 @@ public final class OpenbTrace {
     long memory = row.count("memory_mib");
     String models = Stream.of(row.text("gpu_spec").split("\\|")).map(String::strip).filter(model -> !model.isEmpty())
         .collect(Collectors.joining("|"));
-    var wanted = new OpenbObjects.Wanted(row.count("num_gpu"), row.count("gpu_milli"), models);
+    var wanted = new OpenbObjects.Wanted(gpuFigure(row, "num_gpu"), gpuFigure(row, "gpu_milli"), models);
     if (isNew(row, "name") && row.isUsable()) {
       boolean claims = gpus == Gpus.DEVICES && wanted.count() > 0;
       Pod pod = OpenbObjects.pod(name, cpu, memory, gpus == Gpus.DEVICES ? OpenbObjects.Wanted.NONE : wanted);
@@ -134,6 +143,10 @@ public final class OpenbTrace {
               Duration.ofSeconds(departure),
               false));
     }
+  }
+
+  private static long gpuFigure(CsvTable.Row row, String column) {
+    return row.count(column, MAX_GPU_FIGURE, "correct the line");
   }
 
   private boolean isNew(CsvTable.Row row, String column) {

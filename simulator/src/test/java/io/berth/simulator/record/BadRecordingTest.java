@@ -110,5 +110,13 @@ class BadRecordingTest {
     refused(zipped(HEADER + "{\"initial\":\"pods.v1\",\"object\":{}}\n"), "line 2 has no object with a name");
     refused(zipped(HEADER + "{\"at\":5,\"end\":1}\nmore\n"), "line 2 is the last one, and more follows");
     refused(zipped(HEADER + "{\"at\":5,\"moved\":\"pods.v1\"}\n"), "line 2 is no change");
+    refused(zipped(HEADER + "{\"at\":9223372036854775807,\"end\":1}\n"), "line 2 has a time more than 285 years after the start");
+  }
+
+  @Test
+  void anEndlessLineIsRefused() throws IOException {
+    var in = new ByteArrayInputStream(zipped(HEADER + "x".repeat(33 << 20)));
+
+    assertThatThrownBy(() -> RecordingReader.read(in)).isInstanceOf(IOException.class).hasMessage("line 2 is longer than 32 MiB");
   }
 }

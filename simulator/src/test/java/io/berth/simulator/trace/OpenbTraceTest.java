@@ -53,6 +53,23 @@ class OpenbTraceTest {
   }
 
   @Test
+  void figuresThatWouldOverflowAreRefusedWithTheirColumns() throws IOException {
+    String pods = "a,1,1,0,0,,LS,Running,5,1700000900000,5\nb,1,1,4294967296,1,,LS,Running,5,6,5\nc," + "1".repeat(1001) + ",1,0,0,,,,5,6,5";
+
+    assertThat(read(NODES + "n0,1,1,0,\n", PODS + pods)).isEmpty();
+    assertThat(problems).satisfiesExactly(
+        problem -> assertThat(problem).contains(":2", "deletion_time", "more than 9000000000; give times in seconds"),
+        problem -> assertThat(problem).contains(":3", "num_gpu", "more than 2147483647"),
+        problem -> assertThat(problem).contains(":4", "cpu_milli", "longer than 1000 characters"));
+  }
+
+  @Test
+  void anEndlessLineIsRefused() throws IOException {
+    assertThat(read(NODES + "n0,1,1,0,\n", "x".repeat(17 << 20))).isEmpty();
+    assertThat(problems).singleElement().asString().contains("openb_pod_list_default.csv", "a line is longer than 16 MiB");
+  }
+
+  @Test
   void linesBecomeNodesAndPods() throws IOException {
     var trace =
         read(

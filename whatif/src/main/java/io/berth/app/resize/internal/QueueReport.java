@@ -125,7 +125,7 @@ public final class QueueReport {
             .map(resource -> resource + " " + fault(queue, resource))
             .collect(Collectors.joining(", "));
     String defect = tree.defect(queue.name());
-    boolean root = defect != null && tree.roots().contains(queue);
+    boolean root = defect != null && tree.isRoot(queue.name());
     var card = new Card(queue.name(), root ? "" : queue.parent(), status, Stream.ofNullable(defect).toList(), meters);
     String use = meters.stream().map(meter -> meter.label() + " " + meter.text()).collect(Collectors.joining(", "));
     String text = "queue " + queue.name() + " uses " + use + (status.isEmpty() ? "" : "; " + status);

@@ -2,6 +2,7 @@ package io.berth.whatif.internal.rules;
 
 import dev.cel.bundle.Cel;
 import dev.cel.bundle.CelFactory;
+import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelException;
 import dev.cel.common.CelFunctionDecl;
 import dev.cel.common.CelOverloadDecl;
@@ -23,6 +24,7 @@ final class Expression {
   private final String field;
   private final String text;
   private CelRuntime.@Nullable Program program;
+  private Map<Long, Long> factors = Map.of();
 
   Expression(String field, String text) {
     this.field = field;
@@ -33,7 +35,9 @@ final class Expression {
   CelRuntime.Program compile() {
     if (program == null) {
       try {
-        program = Environment.CEL.createProgram(Environment.CEL.compile(text).getAst());
+        CelAbstractSyntaxTree ast = Environment.CEL.compile(text).getAst();
+        factors = CostBudget.factors(ast);
+        program = Environment.CEL.createProgram(ast);
       } catch (CelException e) {
         throw failure(e);
       }
@@ -42,15 +46,15 @@ final class Expression {
   }
 
   /** Returns the value, or throws an {@link IllegalArgumentException} that names the field and the expected type. */
-  <T> T evaluate(Map<String, Object> variables, Class<T> type, String typeName) {
+  <T> T evaluate(Map<String, Object> variables, CostBudget budget, Class<T> type, String typeName) {
     try {
-      Object value = compile().eval(variables);
+      Object value = compile().trace(variables, budget.listener(factors));
       if (!type.isInstance(value)) {
         throw new IllegalArgumentException(field + ": must be " + typeName + ", but is " + value);
       }
       return type.cast(value);
     } catch (CelException e) {
-      throw failure(e);
+      throw budget.isSpent() ? new IllegalArgumentException(field + ": " + CostBudget.EXCEEDED, e) : failure(e);
     }
   }
 

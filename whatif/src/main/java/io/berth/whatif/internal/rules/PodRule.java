@@ -39,16 +39,18 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
     Map<String, Object> variables = new HashMap<>(Map.of("item", Map.of(), "index", 0L));
     List.of("metadata", "spec", "status").forEach(part -> variables.put(part, Objects.requireNonNullElse(object.get(part), Map.of())));
     List<Group> groups = new ArrayList<>();
-    List<?> items = forEach.evaluate(variables, List.class, "a list");
+    var budget = new CostBudget();
+    List<?> items = forEach.evaluate(variables, budget, List.class, "a list");
     for (Object item : items) {
       variables.put("item", item);
       variables.put("index", (long) groups.size());
       Map<?, ?> template = Map.of();
       for (Expression layer : layers) {
-        template = Overlays.merge(template, layer.evaluate(variables, Map.class, "an object"));
+        template = Overlays.merge(template, layer.evaluate(variables, budget, Map.class, "an object"));
       }
-      groups.add(new Group(name.evaluate(variables, String.class, "text"), replicas.evaluate(variables, Long.class, "a whole number"),
-          labels.evaluate(variables, Map.class, "an object"), template));
+      groups.add(new Group(name.evaluate(variables, budget, String.class, "text"),
+          replicas.evaluate(variables, budget, Long.class, "a whole number"),
+          labels.evaluate(variables, budget, Map.class, "an object"), template));
     }
     return groups;
   }
