@@ -5,7 +5,6 @@ import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.scheduler.Scheduler;
-import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
