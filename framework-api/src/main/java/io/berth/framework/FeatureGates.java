@@ -90,6 +90,15 @@ public final class FeatureGates {
   /** Preemption for devices (KEP-5690). */
   public static final Feature DRA_PREEMPTION = Feature.alpha("DRAPreemption");
 
+  /** PodGroups of {@code scheduling.k8s.io}, whose pods are placed together (KEP-4671). */
+  public static final Feature GENERIC_WORKLOAD = Feature.beta("GenericWorkload", false);
+
+  /** The topology constraints of those PodGroups (KEP-5732). */
+  public static final Feature TOPOLOGY_AWARE_WORKLOAD_SCHEDULING = Feature.beta("TopologyAwareWorkloadScheduling", false);
+
+  /** Trees of those PodGroups (KEP-6012). */
+  public static final Feature COMPOSITE_POD_GROUP = Feature.beta("CompositePodGroup", false);
+
   /** VolumeBinding scores nodes by their storage. */
   public static final Feature STORAGE_CAPACITY_SCORING = Feature.beta("StorageCapacityScoring", true);
   /** A CSIDriver can keep its volumes off the nodes on which it is not installed. */
@@ -125,6 +134,9 @@ public final class FeatureGates {
           DRA_RESOURCE_CLAIM_DEVICE_STATUS,
           DRA_SCHEDULER_FILTER_TIMEOUT,
           DRA_PREEMPTION,
+          GENERIC_WORKLOAD,
+          TOPOLOGY_AWARE_WORKLOAD_SCHEDULING,
+          COMPOSITE_POD_GROUP,
           STORAGE_CAPACITY_SCORING,
           VOLUME_LIMIT_SCALING,
           DYNAMIC_RESOURCE_ALLOCATION);

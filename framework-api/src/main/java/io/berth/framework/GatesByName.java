@@ -97,6 +97,8 @@ final class GatesByName {
     GROUPS.forEach((group, maturity) -> setRest(byName.get(group), maturity, set));
     // Every other dependency between gates is on a locked gate.
     applyDependency(FeatureGates.DRA_FRACTIONAL_CAPACITY_RANGE, FeatureGates.DRA_CONSUMABLE_CAPACITY, set, problems);
+    applyDependency(FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING, FeatureGates.GENERIC_WORKLOAD, set, problems);
+    applyDependency(FeatureGates.COMPOSITE_POD_GROUP, FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING, set, problems);
     refuse(problems);
     return set;
   }
@@ -125,7 +127,8 @@ final class GatesByName {
 
   /** Switches a feature off together with the one that it needs, unless it is explicitly enabled, which is a problem. */
   private static void applyDependency(Feature feature, Feature needed, Map<Feature, Boolean> set, List<String> problems) {
-    if (!set.getOrDefault(needed, needed.enabledByDefault()) && set.computeIfAbsent(feature, unnamed -> false)) {
+    boolean on = set.getOrDefault(feature, feature.enabledByDefault());
+    if (on && !set.getOrDefault(needed, needed.enabledByDefault()) && set.computeIfAbsent(feature, unnamed -> false)) {
       problems.add(feature.name() + " is enabled, but depends on features that are disabled: " + needed.name());
     }
   }

@@ -13,6 +13,7 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
+import io.berth.framework.podgroup.PodGroups;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>To read the cluster: {@link #lister(ResourceKind) lister}, {@link #informer(ResourceKind) informer}, {@link #snapshot},
- *       {@link #pod}, {@link #usage}, {@link #effectiveRequests}.
+ *       {@link #pod}, {@link #podGroups}, {@link #usage}, {@link #effectiveRequests}.
  *   <li>To hold and retry pods: {@link #activate}, {@link #publisher}, {@link #waitingPod}, {@link #podWaits}, {@link #queueOrder}.
  *   <li>To call services and write: {@link #blocking(Callable) blocking}, {@link #writes}, {@link #timers}, {@link #every},
  *       {@link #schedulingExecutor}.
@@ -82,6 +83,11 @@ public interface Handle {
   /** Returns the service that says which pods may be evicted, evicts them, and holds their room. One serves all profiles. */
   default RoomService room() {
     return RoomTracker.of(this);
+  }
+
+  /** Returns the pod groups of all profiles. */
+  default PodGroups podGroups() {
+    return PodGroups.NONE;
   }
 
   /** Runs this profile's plugins. */

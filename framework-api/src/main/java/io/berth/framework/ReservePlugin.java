@@ -1,6 +1,7 @@
 package io.berth.framework;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.TrialExtensions;
 
 /**
  * Keeps a plugin's own books when a node has been chosen.
@@ -18,4 +19,12 @@ public interface ReservePlugin extends Plugin {
    * or release them from a pod informer.
    */
   void unreserve(CycleState state, PodInfo pod, String nodeName);
+
+  /**
+   * Returns whether the search for a pod group calls {@link #reserve} and {@link #unreserve} for the members that it tries, so that Filter
+   * sees them. Return false if Filter does not depend on Reserve. A plugin with {@link TrialExtensions} gets those calls instead.
+   */
+  default boolean reservesInPodGroupSearch() {
+    return !(this instanceof TrialExtensions);
+  }
 }

@@ -90,7 +90,7 @@ final class FeatureGatesTest {
   void unknownOnesAreAllNamed() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> FeatureGates.of(Map.of("Nope", true, "AlsoNot", false)))
-        .withMessageStartingWith("unknown feature gates: AlsoNot, Nope; known: AllAlpha, AllBeta, DRAAdminAccess, ")
+        .withMessageStartingWith("unknown feature gates: AlsoNot, Nope; known: AllAlpha, AllBeta, CompositePodGroup, DRAAdminAccess, ")
         .withMessageContaining("SchedulerPopFromBackoffQ");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> FeatureGates.parse("dradevicetaints=true"))

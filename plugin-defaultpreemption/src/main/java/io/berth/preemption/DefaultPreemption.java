@@ -19,6 +19,8 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
+import io.berth.framework.podgroup.PodGroupState;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -37,13 +39,14 @@ import java.util.concurrent.CompletionStage;
  * (Preempt), v1.38.0-rc.0.
  */
 public final class DefaultPreemption
-    implements PostFilterPlugin, PreEnqueuePlugin, EnqueueExtensions, RelevancePlugin, PreemptionExtensions {
+    implements PostFilterPlugin, PodGroupPostFilterPlugin, PreEnqueuePlugin, EnqueueExtensions, RelevancePlugin, PreemptionExtensions {
   /** The name under which it is configured. */
   public static final String NAME = "DefaultPreemption";
 
   private final Handle handle;
   private final PreemptionRules rules;
   private final PreemptionEvaluator evaluator;
+  private final GangPreemption gangs;
 
   private DefaultPreemption(
       Handle handle, DefaultPreemptionArgs args, PreemptionRules rules, PreemptionObserver observer) {
@@ -51,6 +54,7 @@ public final class DefaultPreemption
     this.rules = rules;
     this.evaluator =
         PreemptionEvaluator.builder(handle, NAME).args(args).order(rules.order()).observer(observer).ownRules(this).build();
+    this.gangs = new GangPreemption(handle, this, rules.order());
   }
 
   /** As upstream configures it, to be put into a profile. */
@@ -111,6 +115,11 @@ public final class DefaultPreemption
   public CompletionStage<PostFilterResult> postFilter(
       CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
     return CompletableFuture.completedStage(evaluator.preempt(state, pod, statuses));
+  }
+
+  @Override
+  public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    return gangs.preempt(group, members);
   }
 
   @Override

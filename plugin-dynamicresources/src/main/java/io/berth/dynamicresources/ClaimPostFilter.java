@@ -11,6 +11,7 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -51,6 +52,16 @@ final class ClaimPostFilter {
                           : preemption.afterClaimFreed("deletion of ResourceClaim completed"));
     }
     return CompletableFuture.completedFuture(preemption.afterNoClaimFreed(pod));
+  }
+
+  /** Deallocates the claims that an earlier attempt has left to a gang, which would tie it to those nodes and keep the devices. */
+  PostFilterResult giveUpIdle(List<ClaimInfo> claims) {
+    List<ClaimInfo> idle = claims.stream().filter(claim -> claim.isAllocated() && claim.reservedFor().isEmpty()).toList();
+    idle.forEach(this::deallocate);
+    return idle.isEmpty()
+        ? PostFilterResult.unschedulable()
+        : new PostFilterResult(
+            Status.unresolvable("deallocating " + idle.size() + " ResourceClaims"), NominatingInfo.NOOP, Set.of(DynamicResources.NAME));
   }
 
   private static boolean isUnusedByOthers(ClaimInfo claim, PodInfo pod) {

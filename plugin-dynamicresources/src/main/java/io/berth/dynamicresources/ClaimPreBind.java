@@ -11,12 +11,17 @@ import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,9 @@ final class ClaimPreBind {
   private final Reservations reservations;
   private final ExtendedResources extendedResources;
   private final @Nullable BindingWaits waits;
+
+  /** By the claim's UID, the last write for a member of a pod group. Members take turns, or their conflicts would fail the gang. */
+  private final Map<String, CompletionStage<?>> lastWrites = new HashMap<>();
 
   /**
    * Binds claims.
@@ -85,18 +93,36 @@ final class ClaimPreBind {
     }
 
     private CompletionStage<Status> one(int i) {
+      return (handle.podGroups().of(pod) == null ? write(i, false) : writeInTurn(i))
+          .thenCompose(status -> status.isSuccess() ? next(i + 1) : done(status));
+    }
+
+    private CompletionStage<Status> writeInTurn(int i) {
+      String uid = state.claim(i).uid();
+      CompletionStage<?> before = lastWrites.get(uid);
+      CompletionStage<Status> mine = before == null
+          ? write(i, true)
+          : before.handle((result, thrown) -> i).thenComposeAsync(index -> write(index, true), handle.schedulingExecutor());
+      lastWrites.put(uid, mine);
+      return mine.whenComplete((status, thrown) -> lastWrites.remove(uid, mine));
+    }
+
+    private CompletionStage<Status> write(int i, boolean member) {
       ClaimInfo newest = reservations.newest(state.claim(i)); // the given one if it is gone, which the write will tell
       if (newest.isReservedFor(pod.uid())) {
         state.written(i, newest);
-        return next(i + 1);
+        return done(Status.SUCCESS);
       }
+      ClaimAllocation chosen = state.chosen(i);
+      ClaimAllocation stored = newest.allocation();
+      boolean bySibling = member && chosen != null && stored != null && isSame(chosen.result(), stored.result());
       CompletionStage<Attempt> attempt =
-          i == state.specialIndex() ? special(newest) : binder.bind(newest.claim(), state.chosen(i), pod, cancellation);
+          i == state.specialIndex() ? special(newest) : binder.bind(newest.claim(), bySibling ? null : chosen, pod, cancellation);
       return attempt.thenCompose(
           outcome -> {
             if (outcome instanceof Attempt.Done done) {
               state.written(i, read(done.claim()));
-              return next(i + 1);
+              return done(Status.SUCCESS);
             }
             return done(Status.error(message(outcome)));
           });
@@ -176,6 +202,12 @@ final class ClaimPreBind {
       }
       return status;
     }
+  }
+
+  private static boolean isSame(AllocationResult chosen, AllocationResult stored) {
+    Function<AllocationResult, List<String>> devices = result -> Stream.ofNullable(result.getDevices())
+        .flatMap(all -> all.getResults().stream()).map(it -> it.getDriver() + "/" + it.getPool() + "/" + it.getDevice()).toList();
+    return devices.apply(chosen).equals(devices.apply(stored));
   }
 
   private static String message(Attempt attempt) {

@@ -2,11 +2,15 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.claims.ClaimInfo;
+import io.berth.dynamicresources.claims.PendingAllocation;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.PodDemand;
+import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.PodGroups;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceSubRequest;
 import java.time.Duration;
@@ -26,6 +30,7 @@ final class ClaimPreFilter {
   private final PodClaims podClaims;
   private final TrialClaims trial;
   private final Timers timers;
+  private final PodGroups groups;
   private final Options options;
 
   /**
@@ -45,11 +50,12 @@ final class ClaimPreFilter {
   }
 
   ClaimPreFilter(
-      DeviceManager manager, PodClaims podClaims, TrialClaims trial, Timers timers, Options options) {
+      DeviceManager manager, PodClaims podClaims, TrialClaims trial, Handle handle, Options options) {
     this.manager = manager;
     this.podClaims = podClaims;
     this.trial = trial;
-    this.timers = timers;
+    this.timers = handle.timers();
+    this.groups = handle.podGroups();
     this.options = options;
   }
 
@@ -58,7 +64,7 @@ final class ClaimPreFilter {
     if (lookup instanceof PodClaims.Lookup.Missing missing) {
       return Outcome.rejected(Status.unresolvable(missing.reason()));
     }
-    List<ClaimInfo> claims = trial.current(((PodClaims.Lookup.Found) lookup).claims());
+    List<ClaimInfo> claims = withAllocationsOfSiblings(pod, trial.current(((PodClaims.Lookup.Found) lookup).claims()));
     ClaimInfo special = trial.specialClaim(pod);
     if (claims.isEmpty() && special == null) {
       return new Outcome(ClaimsState.EMPTY, null);
@@ -84,6 +90,17 @@ final class ClaimPreFilter {
     DeviceSearch search =
         wanting.isEmpty() && !specialWants ? null : new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit());
     return new Outcome(new ClaimsState(new PodDemand(claims, special, wanting, search, trial.allocated(), trial.booked()), blocked), null);
+  }
+
+  /** The members of a pod group are reserved together, so they share an allocation that is not written yet. */
+  private List<ClaimInfo> withAllocationsOfSiblings(PodInfo pod, List<ClaimInfo> claims) {
+    PodGroupState group = claims.isEmpty() ? null : groups.of(pod);
+    return group == null ? claims : claims.stream().map(claim -> {
+      PendingAllocation inFlight = claim.isAllocated() ? null : manager.claims().pending(claim.uid());
+      return inFlight != null && group.placed().stream().map(PodInfo::uid).anyMatch(inFlight.podUids()::contains)
+          ? TrialClaims.withAllocation(claim, inFlight.allocation().result())
+          : claim;
+    }).toList();
   }
 
   /** Whether an allocated claim helps on no node: its devices failed, or it takes too long until they are ready. */

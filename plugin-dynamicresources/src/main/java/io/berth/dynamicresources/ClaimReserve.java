@@ -3,6 +3,7 @@ package io.berth.dynamicresources;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.claims.ClaimTracker;
+import io.berth.dynamicresources.claims.PendingAllocation;
 import io.berth.dynamicresources.internal.ClaimWrites;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.Reservations;
@@ -38,6 +39,9 @@ final class ClaimReserve {
   }
 
   Status reserve(ClaimsState state, PodInfo pod, String nodeName) {
+    for (int i = 0; i < state.userClaims(); i++) {
+      joinSibling(state, i, pod);
+    }
     if (state.search() == null) {
       return Status.SUCCESS;
     }
@@ -59,6 +63,17 @@ final class ClaimReserve {
       }
     }
     return Status.SUCCESS;
+  }
+
+  /** Counts the pod in for an allocation that PreFilter has taken from another member of its group. */
+  private void joinSibling(ClaimsState state, int i, PodInfo pod) {
+    ClaimInfo claim = state.claim(i);
+    PendingAllocation inFlight = claim.isAllocated() ? tracker.pending(claim.uid()) : null;
+    ClaimInfo stored = inFlight == null ? null : tracker.byUid(claim.uid());
+    if (inFlight != null && stored != null && !stored.isAllocated()) {
+      state.choose(i, inFlight.allocation());
+      tracker.open(claim, inFlight.allocation(), pod.uid());
+    }
   }
 
   private Status open(ClaimsState state, int i, ClaimAllocation allocation, PodInfo pod) {

@@ -42,6 +42,8 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
+import io.berth.framework.podgroup.PodGroupState;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -62,6 +64,7 @@ public final class DynamicResources
         PreFilterPlugin,
         FilterPlugin,
         PostFilterPlugin,
+        PodGroupPostFilterPlugin,
         PreScorePlugin,
         ScorePlugin,
         ScoreExtensions,
@@ -113,7 +116,7 @@ public final class DynamicResources
     podClaims = new PodClaims(claims);
     trial = new TrialClaims(manager, extendedResources);
     hints = new ClaimHints(podClaims, users(handle));
-    preFilter = new ClaimPreFilter(manager, podClaims, trial, handle.timers(), options);
+    preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption);
     signatures = new FilterSignatures(manager);
     postFilter = new ClaimPostFilter(writes, extendedResources, preemption);
@@ -255,6 +258,12 @@ public final class DynamicResources
       return CompletableFuture.completedFuture(new PostFilterResult(NO_STATE, NominatingInfo.NOOP));
     }
     return postFilter.giveUp(claims, pod);
+  }
+
+  @Override
+  public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    return postFilter.giveUpIdle(members.stream().flatMap(manager.release()::namedBy).distinct()
+        .filter(claim -> manager.claims().pending(claim.uid()) == null).toList());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.claims.ClaimInfo;
-import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.framework.CycleState;
 import io.berth.framework.model.PodInfo;
@@ -38,7 +37,7 @@ final class FilterSignatures {
       return null;
     }
     List<Object> parts = new ArrayList<>();
-    parts.add(ClaimRelease.takesPart(pod));
+    parts.add(manager.release().takesPart(pod));
     parts.add(search.pools().version());
     for (int i = 0; i < state.size(); i++) {
       ClaimInfo claim = state.claim(i);

@@ -101,14 +101,19 @@ final class TrialClaims {
   }
 
   private ClaimInfo change(ClaimInfo claim, @Nullable AllocationResult allocation) {
+    ClaimInfo changed = withAllocation(claim, allocation);
+    changedClaims.put(claim.uid(), changed);
+    return changed;
+  }
+
+  /** Returns a copy that has this allocation and no consumers. */
+  static ClaimInfo withAllocation(ClaimInfo claim, @Nullable AllocationResult allocation) {
     ResourceClaim copy = new ResourceClaim();
     copy.setMetadata(claim.claim().getMetadata());
     copy.setSpec(claim.claim().getSpec());
     copy.setStatus(new ResourceClaimStatus());
     copy.getStatus().setAllocation(allocation);
-    ClaimInfo changed = ClaimInfo.of(copy);
-    changedClaims.put(claim.uid(), changed);
-    return changed;
+    return ClaimInfo.of(copy);
   }
 
   void reset() {

@@ -82,7 +82,7 @@ class ClaimReleasePropertyTest {
       }
       Set<String> leaving = new HashSet<>();
       for (PodInfo pod : pods) {
-        if (ClaimRelease.takesPart(pod) && random.nextInt(3) > 0) {
+        if (bench.manager().release().takesPart(pod) && random.nextInt(3) > 0) {
           leaving.add(pod.uid());
         }
       }

@@ -172,7 +172,7 @@ class ClaimTouchPropertyTest {
       for (int set = 0; set < 1 << pods.size(); set++) {
         Set<String> leaving = new HashSet<>();
         for (int i = 0; i < pods.size(); i++) {
-          if ((set & 1 << i) != 0 && ClaimRelease.takesPart(pods.get(i))) {
+          if ((set & 1 << i) != 0 && release.takesPart(pods.get(i))) {
             leaving.add(pods.get(i).uid());
           }
         }

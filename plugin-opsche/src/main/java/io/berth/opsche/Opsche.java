@@ -205,4 +205,9 @@ public final class Opsche
         ? (pod, victim, node) -> enforcer.touches(node.name()) ? NO_VICTIM : PreemptionEligibility.ELIGIBLE
         : VictimEligibility.ALL;
   }
+
+  @Override
+  public boolean reservesInPodGroupSearch() {
+    return false;
+  }
 }

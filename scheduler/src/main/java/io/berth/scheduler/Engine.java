@@ -1,6 +1,7 @@
 package io.berth.scheduler;
 
 import io.berth.framework.FeatureGates;
+import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.PodInPreBind;
 import io.berth.framework.PreEnqueuePlugin;
@@ -13,8 +14,13 @@ import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PlacementFeasiblePlugin;
+import io.berth.framework.podgroup.PlacementGeneratePlugin;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.scheduler.internal.cycle.CycleContext;
 import io.berth.scheduler.internal.cycle.NominationLosses;
+import io.berth.scheduler.internal.cycle.PodGroupCycle;
 import io.berth.scheduler.internal.cycle.SchedulingCycle;
 import io.berth.scheduler.internal.cycle.SnapshotFeed;
 import io.berth.scheduler.internal.events.DeferredResizes;
@@ -29,6 +35,9 @@ import io.berth.scheduler.internal.events.RequiredKinds;
 import io.berth.scheduler.internal.events.Watches;
 import io.berth.scheduler.internal.explain.Explainer;
 import io.berth.scheduler.internal.planning.PlanningService;
+import io.berth.scheduler.internal.podgroups.GangScheduling;
+import io.berth.scheduler.internal.podgroups.PodGroupIndex;
+import io.berth.scheduler.internal.podgroups.UpstreamPodGroups;
 import io.berth.scheduler.internal.queue.HintMap;
 import io.berth.scheduler.internal.queue.QueueEvents;
 import io.berth.scheduler.internal.queue.QueueSettings;
@@ -48,6 +57,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -61,6 +71,7 @@ final class Engine {
   private final SchedulingQueue queue;
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
+  private final @Nullable PodGroupCycle groupCycle;
   private @Nullable NodeRanker ranker;
   private final PlanningService planning;
   private final PodWaits waits;
@@ -111,6 +122,7 @@ final class Engine {
             this::isRunning,
             parts.lifecycle()::isClosed,
             cycle);
+    groupCycle = parts.podGroups().hasSources() ? newGroupCycle() : null;
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
     List<Plugin> plugins = profiles.values().stream().flatMap(runner -> runner.plugins().all().stream()).toList();
@@ -125,13 +137,46 @@ final class Engine {
     String name = profile.schedulerName();
     Map<String, ProfileHandle> handles = new LinkedHashMap<>();
     profile.plugins().forEach(plugin -> handles.put(plugin.name(), new ProfileHandle(name, plugin.name(), parts)));
-    ProfilePlugins plugins = ProfilePlugins.load(profile, handles::get);
+    ProfilePlugins plugins = withPodGroups(profile, ProfilePlugins.load(profile, handles::get), handles);
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices()));
     requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), plugins.preEnqueue()));
     return handles.values();
+  }
+
+  /** Adds upstream's source of pod groups if its gate is on, and the engine's plugin for members if there is any source. */
+  private ProfilePlugins withPodGroups(Profile profile, ProfilePlugins loaded, Map<String, ProfileHandle> handles) {
+    Function<String, Handle> handleOf =
+        plugin -> handles.computeIfAbsent(plugin, name -> new ProfileHandle(profile.schedulerName(), name, parts));
+    ProfilePlugins plugins = parts.featureGates().enabled(FeatureGates.GENERIC_WORKLOAD)
+        ? loaded.with(profile, new UpstreamPodGroups(handleOf.apply(UpstreamPodGroups.NAME)))
+        : loaded;
+    List<PodGroupSource> sources = plugins.of(PodGroupSource.class);
+    if (sources.isEmpty()) {
+      return plugins;
+    }
+    parts.podGroups().addProfile(profile.schedulerName(), sources, plugins.all().stream().anyMatch(plugin ->
+        plugin instanceof PlacementGeneratePlugin || plugin instanceof PlacementFeasiblePlugin));
+    return plugins.with(profile, new GangScheduling(handleOf.apply(PodGroupSource.GATE), parts.podGroups()));
+  }
+
+  private PodGroupCycle newGroupCycle() {
+    PodGroupIndex index = parts.podGroups();
+    var groups = new PodGroupCycle(
+        new PodGroupCycle.Parts(cycle, index, planning, profiles, snapshots, parts.random(), options.percentageOfNodesToScore()));
+    index.connect(queue, groups);
+    parts.usage().alsoNotify(index::podChanged);
+    queue.classifyBy(index::roleOf);
+    return groups;
+  }
+
+  Optional<PodGroupFit> explainPodGroup(String podKey) {
+    guard().checkThread("Scheduler.explainPodGroup");
+    refuseWhileOccupied();
+    PodInfo pod = parts.pods().get(podKey);
+    return Optional.ofNullable(pod == null || groupCycle == null ? null : groupCycle.explain(pod));
   }
 
   Set<String> profilesThatEvaluateResizes() {
@@ -272,6 +317,9 @@ final class Engine {
       queue.add(pod.pod());
       return true;
     }
+    if (groupCycle != null && groupCycle.run(pod)) {
+      return true;
+    }
     if (!pod.pod().resizeDeferred()) {
       parts.observer().cycleBegins(pod.pod(), pod.attempts());
     }
@@ -387,6 +435,9 @@ final class Engine {
     watchdog.close();
     watches.close();
     cycle.close();
+    if (groupCycle != null) {
+      groupCycle.close();
+    }
     parts.waitingPods().close();
     queue.close();
   }

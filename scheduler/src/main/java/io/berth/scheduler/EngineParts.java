@@ -16,6 +16,7 @@ import io.berth.scheduler.internal.events.PodStore;
 import io.berth.scheduler.internal.events.Stores;
 import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.planning.UsageFeed;
+import io.berth.scheduler.internal.podgroups.PodGroupIndex;
 import io.berth.scheduler.internal.queue.Nominator;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.RoomFilter;
@@ -64,6 +65,7 @@ record EngineParts(
     Guards guards,
     Health health,
     Lifecycle lifecycle,
+    PodGroupIndex podGroups,
     @Nullable OwnThreads ownThreads) {
 
   static EngineParts of(SchedulerBuilder builder) {
@@ -87,6 +89,7 @@ record EngineParts(
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     nominator.pinBy(room::pinnedNode);
     pods.afterChange(room::podChanged);
+    var lifecycle = new Lifecycle(thread);
     return new EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,
@@ -112,7 +115,8 @@ record EngineParts(
         new Holds(timers, thread, builder.observer),
         new Guards(builder.strict, thread.confinement()),
         new Health(),
-        new Lifecycle(thread),
+        lifecycle,
+        new PodGroupIndex(cache, pods, nodeChanges, timers, lifecycle),
         own);
   }
 

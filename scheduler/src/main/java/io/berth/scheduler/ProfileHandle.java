@@ -26,6 +26,7 @@ import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
+import io.berth.framework.podgroup.PodGroups;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
@@ -148,6 +149,12 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   public Planning planning() {
     guard.checkThread("Handle.planning");
     return new ProfilePlanning(there(planning, "planning"), profileName, guard);
+  }
+
+  @Override
+  public PodGroups podGroups() {
+    guard.checkThread("Handle.podGroups");
+    return parts.podGroups();
   }
 
   private void changeQueue(Consumer<SchedulingQueue> change) {

@@ -28,6 +28,11 @@ record ProfilePlanning(PlanningService service, String profile, HandleGuard guar
   }
 
   @Override
+  public boolean isInTrial() {
+    return checked("Planning.isInTrial").isInTrial();
+  }
+
+  @Override
   public Snapshot currentSnapshot() {
     return checked("Planning.currentSnapshot").currentSnapshot();
   }

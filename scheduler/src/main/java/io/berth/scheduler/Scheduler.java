@@ -4,6 +4,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.scheduler.internal.explain.Explainer;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +148,14 @@ public final class Scheduler implements AutoCloseable {
    */
   public Map<String, List<String>> explainRejections(String podKey) {
     return engine.explain(podKey, Explainer::causes).orElse(Map.of());
+  }
+
+  /**
+   * Returns how many pending members of the pod's group fit together, in which placement, and what stops the next. Has the preconditions of
+   * {@link #explain}, and is empty if the pod is in no group with pending members.
+   */
+  public Optional<PodGroupFit> explainPodGroup(String podKey) {
+    return engine.explainPodGroup(podKey);
   }
 
   /**

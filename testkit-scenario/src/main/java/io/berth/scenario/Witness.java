@@ -32,4 +32,9 @@ final class Witness implements ReservePlugin {
     process.known.giveBack(pod);
     process.world.observe(observer -> observer.unreserved(process.world, pod, nodeName, process.known));
   }
+
+  @Override
+  public boolean reservesInPodGroupSearch() {
+    return false;
+  }
 }

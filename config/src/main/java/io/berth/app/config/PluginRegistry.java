@@ -2,12 +2,16 @@ package io.berth.app.config;
 
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
+import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.plugins.SchedulerPluginsPodGroups;
+import io.berth.resize.plugins.VolcanoPodGroups;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +40,9 @@ public final class PluginRegistry {
     }
     registry = registry.with(QueueCapacity.NAME, QueueCapacity::factory).offByDefault(QueueCapacity.NAME);
     registry = registry.with(FairShare.NAME, FairShare::factory).offByDefault(FairShare.NAME);
+    registry = registry.withoutArgs(KaiPodGroups.NAME, KaiPodGroups.factory())
+        .withoutArgs(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
+        .withoutArgs(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
     return registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);
   }
 
@@ -103,6 +110,13 @@ public final class PluginRegistry {
     Profile.Builder profile = Profile.builder(schedulerName);
     defaults().forEach(name -> profile.enable(name, factory(name, Map.of()), weight(name)));
     return profile.build();
+  }
+
+  private PluginRegistry withoutArgs(String name, PluginFactory factory) {
+    return with(name, args -> {
+      ArgsReader.of(name + "Args", args).finish();
+      return factory;
+    }).offByDefault(name);
   }
 
   private Registration get(String name) {

@@ -29,6 +29,11 @@ public interface Planning {
     return false;
   }
 
+  /** Returns whether a trial, an explanation or the search for a pod group is running plugins, which must then leave no trace. */
+  default boolean isInTrial() {
+    return false;
+  }
+
   /** Returns the cluster as it is now, with reserved pods. The snapshot is immutable and may be passed to other threads. */
   Snapshot currentSnapshot();
 

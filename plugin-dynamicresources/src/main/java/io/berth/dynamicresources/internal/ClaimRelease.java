@@ -6,6 +6,7 @@ import io.berth.dynamicresources.claims.ClaimReference;
 import io.berth.dynamicresources.claims.ClaimTracker;
 import io.berth.dynamicresources.claims.PendingAllocation;
 import io.berth.dynamicresources.slices.DevicePools;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
@@ -31,15 +32,17 @@ import org.jspecify.annotations.Nullable;
 public final class ClaimRelease {
   private final ClaimTracker tracker;
   private final Handle handle;
+  private final boolean schedulesGroups;
 
   public ClaimRelease(ClaimTracker tracker, Handle handle) {
     this.tracker = tracker;
     this.handle = handle;
+    this.schedulesGroups = handle.featureGates().enabled(FeatureGates.GENERIC_WORKLOAD);
   }
 
-  /** Whether pods of this kind take part: those of a pod group are preempted by other rules. */
-  public static boolean takesPart(PodInfo pod) {
-    return pod.pod().getSpec() == null || pod.pod().getSpec().getSchedulingGroup() == null;
+  /** Returns whether the pod's devices are freed and held. A pod that names a pod group takes part only if such groups are scheduled. */
+  public boolean takesPart(PodInfo pod) {
+    return schedulesGroups || pod.pod().getSpec() == null || pod.pod().getSpec().getSchedulingGroup() == null;
   }
 
   /** Returns whether the pod's spec names claims. */

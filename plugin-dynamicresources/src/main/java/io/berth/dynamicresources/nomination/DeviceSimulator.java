@@ -30,9 +30,9 @@ final class DeviceSimulator implements PreFilterExtensions {
     this.victims = victims;
   }
 
-  /** Returns whether devices are freed and held for the pod. Pod groups and extended resources are out of scope. */
-  static boolean supports(PodDemand demand, PodInfo pod) {
-    return demand.extendedResourceClaim() == null && ClaimRelease.takesPart(pod);
+  /** Returns whether devices are freed and held for the pod. Extended resources are out of scope. */
+  boolean supports(PodDemand demand, PodInfo pod) {
+    return demand.extendedResourceClaim() == null && release.takesPart(pod);
   }
 
   /** Returns whether evictions, new or under way, might give the pod devices on the node. */
@@ -70,7 +70,7 @@ final class DeviceSimulator implements PreFilterExtensions {
   @Override
   public Status addPod(CycleState cycle, PodInfo podToSchedule, PodInfo added, NodeInfo node) {
     Simulation simulation = cycle.find(Simulation.KEY);
-    if (simulation == null || !ClaimRelease.takesPart(added)) {
+    if (simulation == null || !release.takesPart(added)) {
       return Status.SUCCESS;
     }
     if (simulation.removedPods().contains(added.uid())) {
@@ -89,7 +89,7 @@ final class DeviceSimulator implements PreFilterExtensions {
   private void setRemoved(Simulation simulation, PodInfo pod, String node, boolean removed) {
     PodDemand demand = simulation.demand();
     DeviceSearch search = demand.search();
-    if (search == null || !ClaimRelease.takesPart(pod)) {
+    if (search == null || !release.takesPart(pod)) {
       return;
     }
     simulation.setRemoved(pod.uid(), removed);

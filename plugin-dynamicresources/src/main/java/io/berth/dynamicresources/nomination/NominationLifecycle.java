@@ -73,7 +73,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   }
 
   private @Nullable ClaimNomination computeHold(@Nullable Simulation start, PodInfo pod, @Nullable NodeInfo node, List<PodInfo> victims) {
-    if (start == null || node == null || !DeviceSimulator.supports(start.demand(), pod)) {
+    if (start == null || node == null || !simulator.supports(start.demand(), pod)) {
       return null;
     }
     List<ClaimInfo> claims = start.demand().claims().stream().filter(claim -> !claim.isAllocated()).toList();
@@ -84,7 +84,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   }
 
   private void recordClaims(List<PodInfo> victims, String node, String preemptorUid, Predicate<ClaimInfo> included) {
-    Set<String> evicted = victims.stream().filter(ClaimRelease::takesPart).map(PodInfo::uid).collect(Collectors.toSet());
+    Set<String> evicted = victims.stream().filter(devices.release()::takesPart).map(PodInfo::uid).collect(Collectors.toSet());
     for (PodInfo victim : victims) {
       for (ClaimInfo claim : devices.release().heldBy(victim)) {
         ClaimAllocation booked = devices.claims().booked(claim.uid());

@@ -39,6 +39,9 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
   /** The annotation by which a pod names its group, in the pod's namespace. */
   public static final String ANNOTATION = "pod-group-name";
 
+  /** The annotation of a pod's owner that makes its pods a gang with this minimum, without a PodGroup. */
+  public static final String MIN_MEMBER = "kai.scheduler/batch-min-member";
+
   private ObjectMeta metadata = new ObjectMeta();
   private Spec spec = Spec.UNSET;
   private @Nullable Boolean safeToDisrupt;
@@ -50,10 +53,10 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
    * @param queue the leaf queue that is charged
    * @param preemptibility {@code preemptible}, {@code non-preemptible} or {@code semi-preemptible}; if unset, the priority decides
    * @param priorityClassName the class whose value decides an unset preemptibility
-   * @param minMember the number of pods that the job needs; a reclaim leaves that many or none, but placement ignores it
-   * @param minSubGroup ignored with a warning
-   * @param subGroups ignored with a warning
-   * @param topologyConstraint ignored with a warning
+   * @param minMember the number of pods that the job needs; an eviction leaves that many or none
+   * @param minSubGroup the number of subgroups that the job needs; all if unset
+   * @param subGroups each with {@code name}, and optionally {@code parent}, minimums and a topology constraint
+   * @param topologyConstraint {@code topology}, {@code requiredTopologyLevel} and {@code preferredTopologyLevel}
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
   @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -149,7 +149,7 @@ final class Backlog {
     QueueShare queue = shared.shares.byName().get(member.queue());
     Handle profile = shared.profiles.get(pod.schedulerName());
     PodWait wait = handle.podWait(pod.uid());
-    Hold hold = queues.planned().newCapacityCheck().hold(counted);
+    Hold hold = queues.gangs().hold(queues.planned().newCapacityCheck(), pod, counted);
     boolean held = !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(QueueCapacity.NAME))
         || (hold != null && hold.queue().equals(member.queue())));
     return held || queue == null || profile == null || pod.terminating()

@@ -31,6 +31,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAccounting;
@@ -59,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Enable it after {@link QueueCapacity} and instead of PrioritySort, with the same arguments in every profile.
  */
 public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlugin, FilterPlugin, PostFilterPlugin, PostBindPlugin,
-    PreemptionExtensions, EnqueueExtensions, RelevancePlugin {
+    PodGroupPostFilterPlugin, PreemptionExtensions, EnqueueExtensions, RelevancePlugin {
   /** The plugin's name in a profile. */
   public static final String NAME = "FairShare";
 
@@ -200,6 +202,17 @@ public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlu
     String refusal = !mayAsk(pod) ? "" : requireNonNullElse(shared.backlog.add(pod), "");
     return CompletableFuture.completedStage(
         refusal.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusal));
+  }
+
+  /** Enters all members for the next round of reclaims, and reports the last round's answer. */
+  @Override
+  public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    if (members.stream().anyMatch(member -> shared.reclaims.of(member) != null)) {
+      return new PostFilterResult(Status.of(Code.SUCCESS, "reclaim: waiting for room"), NominatingInfo.NOOP);
+    }
+    List<String> refusals = members.stream().filter(this::mayAsk).map(member -> requireNonNullElse(shared.backlog.add(member), ""))
+        .filter(refusal -> !refusal.isEmpty()).toList();
+    return refusals.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusals.get(0));
   }
 
   /** Does nothing: a reclaim ends when the watch shows the binding. */

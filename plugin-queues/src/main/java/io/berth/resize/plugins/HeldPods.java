@@ -33,6 +33,7 @@ final class HeldPods {
   private final Handle handle;
   private final QueueAccounting accounting;
   private final PlannedUsage planned;
+  private final Gangs gangs;
   private final Comparator<Held> wakeOrder;
   private final Map<String, Held> byKey = new HashMap<>();
   private final Map<String, Set<String>> keysByQueue = new HashMap<>();
@@ -44,7 +45,8 @@ final class HeldPods {
 
   private record Held(PodInfo pod, Hold hold, long sequence) {}
 
-  HeldPods(Handle handle, QueueAccounting accounting, PlannedUsage planned, ToIntFunction<PodInfo> priority) {
+  HeldPods(Handle handle, QueueAccounting accounting, PlannedUsage planned, Gangs gangs, ToIntFunction<PodInfo> priority) {
+    this.gangs = gangs;
     this.wakeOrder = Comparator.comparingInt((Held held) -> priority.applyAsInt(held.pod())).reversed().thenComparingLong(Held::sequence);
     this.planned = planned;
     this.handle = handle;
@@ -115,7 +117,7 @@ final class HeldPods {
         set(held.pod(), null);
         continue;
       }
-      Hold hold = alone.hold(pod);
+      Hold hold = gangs.hold(alone, held.pod(), pod);
       if (hold == null && rationed && held.hold().isOverBound()) { // any other pod is as good as new
         String ration = rationPerLeaf ? accounting.membership(pod).queue() : "";
         CapacityCheck together = rations.computeIfAbsent(ration, unused -> planned.newCapacityCheck());

@@ -138,7 +138,8 @@ final class LimitPreemption {
     }
     Object shape = List.of(queue, queues.priority(pod), queues.accounting().demand(counted, ""), PodShape.of(pod.pod()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
-    if (refused.contains(shape) || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
+    if (refused.contains(shape) || handle.podGroups().needsGroupCycle(pod)
+        || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return;
     }
     List<PodInfo> candidates = lower.stream().flatMap(Set::stream).map(key -> queues.info(requireNonNull(queues.accounting().pod(key))))

@@ -6,6 +6,7 @@ import io.berth.framework.Code;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.Placement;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
@@ -73,19 +74,22 @@ final class PodReclaim {
     if (donors.isEmpty() && leaving.isEmpty()) {
       return null;
     }
-    List<String> names =
-        asker.isResize() ? List.of(asker.pod().nodeName()) : round.snapshot().nodes().stream().map(NodeInfo::name).toList();
+    Placement ofGang = round.placement(); // the member of a gang also needs a node if it fits, since it waits for the others
+    List<String> names = ofGang != null
+        ? ofGang.nodes()
+        : asker.isResize() ? List.of(asker.pod().nodeName()) : round.snapshot().nodes().stream().map(NodeInfo::name).toList();
     Map<String, Status> statuses = queues.nodeTrial(trial -> trial.fits(asker.pod(), names));
     round.spend(names.size() / 10);
     List<String> withRoom = names.stream().filter(name -> requireNonNull(statuses.get(name)).isSuccess()).toList();
     CapacityCheck capacity = queues.planned().newCapacityCheck();
-    fitsAlready = withRoom.stream().anyMatch(name -> asker.isResize() || capacity.hold(asker.counted(), name) == null);
+    fitsAlready = ofGang == null
+        && withRoom.stream().anyMatch(name -> asker.isResize() || capacity.hold(asker.counted(), name) == null);
     if (fitsAlready) {
       return null;
     }
     Set<String> nodes = new LinkedHashSet<>(List.of(asker.pod().nominatedNodeName()));
     leaving.forEach(pod -> nodes.add(pod.nodeName()));
-    withRoom.stream().limit(COMPARED_NODES).forEach(nodes::add);
+    withRoom.stream().limit(ofGang == null ? COMPARED_NODES : withRoom.size()).forEach(nodes::add);
     Predicate<String> usable = name -> statuses.containsKey(name) && statuses.get(name).code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
     for (String name : nodes) {
       if (usable.test(name) && on(name).find(List.of()) != null) {

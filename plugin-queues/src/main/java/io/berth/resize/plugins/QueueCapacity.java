@@ -31,6 +31,7 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Places a pod only while its queue and all ancestors stay within their limits and, for a non-preemptible pod, their quotas. Pods
- * without a queue (see {@link JobRules}) are not checked.
+ * without a queue (see {@link JobRules}) are not checked. A gang needs room for its whole minimum.
  *
  * <p>A pod without room is held before the active queue, and preempts only with the argument {@code preemptAtLimit}.
  * When a pod has room in its queue
@@ -174,7 +175,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
       return Status.SUCCESS;
     }
     QueuePod pending = pending(pod);
-    Hold hold = pending == null ? null : capacity.hold(pending);
+    Hold hold = pending == null ? null : queues.gangs().hold(capacity, pod, pending);
     held.set(pod, hold);
     if (hold != null) {
       queues.mayPreemptAtLimit(pod);
@@ -210,7 +211,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   /** Explanations and trials run PreFilter too, and must leave no trace. */
   private boolean isInItsCycle(PodInfo pod) {
     PodWait wait = handle.podWait(pod.uid());
-    return wait != null && wait.stage() == PodWait.Stage.SCHEDULING;
+    return wait != null && wait.stage() == PodWait.Stage.SCHEDULING && !handle.planning().isInTrial();
   }
 
   /** Runs only for pods whose number of GPUs depends on the node, and for those that compete with fractions of GPUs. */
@@ -280,7 +281,8 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   @Override
   public @Nullable VictimGroup groupOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
-    if (counted == null || !queues.mayBeGroup(counted, pod.namespace())) {
+    PodGroupState gang = handle.podGroups().of(pod); // the scheduler's own rule knows subgroups
+    if (counted == null || !queues.mayBeGroup(counted, pod.namespace()) || (gang != null && !gang.root().children().isEmpty())) {
       return null;
     }
     VictimGroup group = new RunningJobs(queues, handle).of(counted).group();

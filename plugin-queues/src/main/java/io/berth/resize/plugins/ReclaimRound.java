@@ -1,5 +1,7 @@
 package io.berth.resize.plugins;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Snapshot;
@@ -9,6 +11,9 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.Placement;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
@@ -18,11 +23,13 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -37,6 +44,8 @@ final class ReclaimRound {
   /** The work after which the other pods wait for the next round. A unit is about one set of victims examined. */
   private static final int MAX_WORK = 20_000;
 
+  private static final int COMPARED_PLACEMENTS = 8;
+
   private final SharedFairShare shared;
   private final QueueAccounting accounting;
   private final Handle handle;
@@ -47,6 +56,7 @@ final class ReclaimRound {
   private final List<Reclaim> assumed = new ArrayList<>();
   private @Nullable Snapshot snapshot;
   private @Nullable Candidates candidates;
+  private @Nullable Placement placement;
   private Set<String> spared = Set.of();
   private int reclaims;
   private int work;
@@ -86,6 +96,10 @@ final class ReclaimRound {
   }
 
   private void serveNext(Deque<Asker> askers) {
+    if (handle.podGroups().needsGroupCycle(askers.element().pod())) {
+      serveGang(askers, requireNonNull(handle.podGroups().of(askers.element().pod())));
+      return;
+    }
     QueuePod next = askers.element().counted();
     int missing = next.placed() || shared.queues.planned().isReserved(next) ? 1 : missingMembers(next);
     if (missing <= 1) {
@@ -111,11 +125,78 @@ final class ReclaimRound {
   /** A PodGroup below its minimum reclaims only if a dry run finds room for all missing members. */
   private void serveGroup(List<Asker> members, int missing) {
     List<String> reasons = new ArrayList<>();
-    List<Reclaim> planned = dryRun(members, missing, reasons);
-    if (planned.size() < missing) {
+    openOrRefuse(members, plan(members, missing, reasons), reasons);
+  }
+
+  private void openOrRefuse(List<Asker> members, List<Reclaim> planned, List<String> reasons) {
+    if (planned.isEmpty()) {
       String reason = reasons.isEmpty() ? "too few of its pods wait" : reasons.get(0);
       members.forEach(member -> refusals.accept(member.pod(), reason.isEmpty() ? "" : "its PodGroup cannot reach minMember: " + reason));
+    } else {
+      open(planned, members.get(0).handle());
+    }
+  }
+
+  /** A gang that is placed whole has a dry run in each of its placements, and takes the one with the fewest victims. */
+  private void serveGang(Deque<Asker> askers, PodGroupState gang) {
+    Set<String> pending = gang.pending().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    List<Asker> members = askers.stream().filter(asker -> pending.contains(asker.pod().uid())).toList();
+    askers.removeIf(asker -> pending.contains(asker.pod().uid()));
+    spend(askers.size() / 100);
+    Set<String> missing =
+        gang.hasMinimum() ? Set.of(members.get(0).pod().uid()) : gang.missingCore().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    List<Asker> core = members.stream().filter(member -> missing.contains(member.pod().uid())).toList();
+    List<String> reasons = new ArrayList<>();
+    List<List<Reclaim>> options = new ArrayList<>();
+    if (core.isEmpty() || core.size() < missing.size()) {
+      openOrRefuse(members, List.of(), reasons);
       return;
+    }
+    if (shared.queues.gangs().hold(shared.queues.planned().newCapacityCheck(), core.get(0).pod(), core.get(0).counted()) == null
+        && shared.queues.nodeTrial(trial -> gang.search(trial, core.stream().map(Asker::pod).toList(), node -> 0)).status().isSuccess()) {
+      openOrRefuse(members, List.of(), List.of("")); // it fits already
+      return;
+    }
+    for (Placement each : shared.queues.nodeTrial(gang::placements)) {
+      if (options.isEmpty() || (options.size() < COMPARED_PLACEMENTS && !isExhausted())) {
+        placement = each;
+        refusalsByShape.clear();
+        List<Reclaim> planned = plan(core, core.size(), reasons);
+        placement = null;
+        Optional.of(planned.isEmpty() ? planned : confirmed(gang, planned, reasons)).filter(it -> !it.isEmpty()).ifPresent(options::add);
+      }
+    }
+    reasons.add("it has no placement");
+    openOrRefuse(members, options.stream().min(Comparator.comparingInt(option -> victims(option).size())).orElse(List.of()), reasons);
+  }
+
+  /** Returns the reclaims with the nodes that the gang's own search finds without their victims; none if that search fails. */
+  private List<Reclaim> confirmed(PodGroupState gang, List<Reclaim> planned, List<String> reasons) {
+    Set<String> nodes = planned.stream().map(Reclaim::node).collect(Collectors.toSet());
+    PodGroupFit fit = shared.queues.nodeTrial(trial -> {
+      shared.queues.planned().leaving().forEach(trial::remove);
+      planned.forEach(reclaim -> reclaim.victims().forEach(victim -> trial.remove(victim.pod())));
+      return gang.search(trial, planned.stream().map(Reclaim::pod).toList(), node -> nodes.contains(node) ? 0 : 1);
+    });
+    spend(planned.size());
+    Map<String, String> found = fit.placed().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
+    if (!fit.status().isSuccess() || found.size() < planned.size()) {
+      reasons.add("the allowed evictions do not make room for all of them");
+      return List.of();
+    }
+    return planned.stream().map(it -> new Reclaim(it.pod(), it.queue(), requireNonNull(found.get(it.pod().uid())), it.victims())).toList();
+  }
+
+  /** Returns the placement of the gang whose dry run is in progress, or {@code null}. */
+  @Nullable Placement placement() {
+    return placement;
+  }
+
+  /** Returns reclaims for this many members, or none. */
+  private List<Reclaim> plan(List<Asker> members, int missing, List<String> reasons) {
+    List<Reclaim> planned = dryRun(members, missing, reasons);
+    if (planned.size() < missing) {
+      return List.of();
     }
     // The last victims may be a large job whose room is enough for the earlier members too.
     List<Reclaim> evicting = planned.stream().filter(reclaim -> !reclaim.victims().isEmpty()).toList();
@@ -127,7 +208,7 @@ final class ReclaimRound {
         planned = other;
       }
     }
-    open(planned, members.get(0).handle());
+    return planned;
   }
 
   private List<Reclaim> dryRun(List<Asker> members, int missing, List<String> reasons) {

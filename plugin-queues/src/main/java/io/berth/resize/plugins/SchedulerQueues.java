@@ -27,6 +27,7 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +54,8 @@ final class SchedulerQueues implements QueueListener {
   private final Informer<KaiQueue> queues;
   /** By the key of a PodGroup, until the group or one of its pods changes. */
   private final Map<String, Boolean> hasLeader = new HashMap<>();
+  private final Gangs gangs;
+  private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final HeldPods held;
   private final UnqueuedWorkloads unqueued;
   private final QueueMetrics metrics;
@@ -67,7 +71,8 @@ final class SchedulerQueues implements QueueListener {
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
     queues = handle.informer(KaiQueue.KIND);
-    held = new HeldPods(handle, accounting, planned, this::priority);
+    gangs = new Gangs(handle, this);
+    held = new HeldPods(handle, accounting, planned, gangs, this::priority);
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
     retried = new Batch(handle, Duration.ZERO, this::retry);
@@ -88,12 +93,14 @@ final class SchedulerQueues implements QueueListener {
       @Override
       public void held(Reservation reservation, RoomRequest.Placement placement) {
         planned.reserve(placement.pod(), placement.node(), placement.standIn());
+        gangs.invalidate();
         held.podChanged(placement.pod().key());
       }
 
       @Override
       public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
         planned.release(placement.pod());
+        gangs.invalidate();
         retryAtLimit();
         if (!bound) {
           accounting.tree().path(job(placement.pod()).membership().queue()).forEach(queue -> held.roomReleased(queue.name()));
@@ -112,6 +119,15 @@ final class SchedulerQueues implements QueueListener {
 
   HeldPods held() {
     return held;
+  }
+
+  Gangs gangs() {
+    return gangs;
+  }
+
+  /** Adds a callback for pods whose job changes because of another object. */
+  void onJobChange(Consumer<PodInfo> callback) {
+    jobListeners.add(callback);
   }
 
   PlannedUsage planned() {
@@ -268,6 +284,7 @@ final class SchedulerQueues implements QueueListener {
   /** An edit can change the paths of other queues and make them leaves or inner queues. Edits are rare, so everything is checked. */
   @Override
   public void specChanged(String queue) {
+    gangs.invalidate();
     planned.queuesEdited();
     listener.specChanged(queue);
     held.queuesEdited();
@@ -289,6 +306,7 @@ final class SchedulerQueues implements QueueListener {
 
   @Override
   public void podChanged(String pod) {
+    gangs.invalidate();
     listener.podChanged(pod);
     planned.podChanged(pod);
     held.podChanged(pod);
@@ -303,6 +321,9 @@ final class SchedulerQueues implements QueueListener {
   public void jobChanged(QueuePod pod) {
     listener.jobChanged(pod);
     Charge<QueuePod> known = books == null ? null : books.charge(pod.uid());
+    if (known != null) {
+      jobListeners.forEach(callback -> callback.accept(known.pod()));
+    }
     if (known != null && !pod.placed()) {
       handle.queueOrder().keysChanged(List.of(pod.uid()));
       if (!held.contains(known.pod()) || accounting.pod(pod.key()) == null) { // otherwise its queue wakes it

@@ -186,10 +186,14 @@ final class SharedFairShare implements QueueListener {
     ticker.request();
   }
 
-  /** Returns what the pod would add to its queues. */
+  /** Returns what the pod, or the core of its gang, would add to its queues. */
   ShareAmounts demandOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
-    return counted == null || counted.placed() ? ShareAmounts.ZERO : ShareAmounts.of(queues.accounting().demand(counted, ""));
+    if (counted == null || counted.placed()) {
+      return ShareAmounts.ZERO;
+    }
+    QueueAmounts ofGang = queues.gangs().demand(pod);
+    return ShareAmounts.of(ofGang == null ? queues.accounting().demand(counted, "") : ofGang);
   }
 
   private void rankAgain(String queue) {

@@ -1,10 +1,17 @@
 package io.berth.resize.queues;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.resize.kai.KaiPodGroup;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +65,7 @@ public final class CapacityCheck {
           .plus(assumed.getOrDefault(queue.name(), QueueUsage.ZERO));
       for (Breach breach : Breach.ofPlacement(queue, usage, demand, member.preemptible())) {
         if (breach.bound() == Bound.LIMIT) {
-          return Hold.of(breach);
+          return Hold.of(breach, 1);
         }
         overQuota = requireNonNullElse(overQuota, breach);
       }
@@ -67,7 +74,32 @@ public final class CapacityCheck {
             .findFirst().orElse(null);
       }
     }
-    return overQuota == null ? null : Hold.of(overQuota);
+    return overQuota == null ? null : Hold.of(overQuota, 1);
+  }
+
+  /** Returns the first bound that pending pods exceed together, or {@code null}. A claim that they share counts once. */
+  public @Nullable Hold holdTogether(List<QueuePod> pods) {
+    Map<String, QueueUsage> sums = new LinkedHashMap<>();
+    Set<String> claims = new HashSet<>();
+    for (QueuePod pod : pods) {
+      Membership member = accounting.membership(pod);
+      QueueAmounts demand = accounting.demand(pod, "");
+      for (String claim : pod.gpus().claims()) {
+        demand = claims.add(claim) ? demand : demand.plusGpus(accounting.gpus().claimed(claim, "").negate());
+      }
+      QueueUsage usage = QueueUsage.placed(demand, member.preemptible());
+      tree.path(member.queue()).forEach(queue -> sums.merge(queue.name(), usage, QueueUsage::plus));
+    }
+    List<Breach> breaches = new ArrayList<>();
+    sums.forEach((name, sum) -> {
+      QueueUsage usage = tree.usage(name).plus(reserved.apply(pods.get(0), name));
+      for (Bound bound : Bound.values()) {
+        Breach.ofPlacement(requireNonNull(tree.queue(name)), usage, bound.used(sum), false).stream()
+            .filter(breach -> breach.bound() == bound).forEach(breaches::add);
+      }
+    });
+    return breaches.stream().min(Comparator.comparing(breach -> breach.bound() != Bound.LIMIT))
+        .map(breach -> Hold.of(breach, pods.size())).orElse(null);
   }
 
   /** Counts a pending pod as placed in later checks on this object. */

@@ -20,8 +20,10 @@ final class GroupFindings {
   static List<Finding> of(PodGroups.Group group, List<QueuePod> pods, QueueAccounting accounting) {
     var checks = new GroupFindings(group);
     checks.queue(accounting.tree());
-    checks.ignoredFields();
-    checks.minMember(pods);
+    if (!accounting.placesGangsWhole()) {
+      checks.ignoredFields();
+      checks.minMember(pods);
+    }
     checks.preemptibility(pods, accounting);
     checks.infeasibleResizes(pods);
     return checks.findings;
@@ -54,7 +56,7 @@ final class GroupFindings {
     if (min > 1 && !pods.isEmpty() && placed < min) {
       add("BelowMinMember", "minMember is " + min + ", but only " + placed + " of its " + pods.size() + " pods are placed; pods are placed"
           + " one by one and keep their room, so " + (pods.size() < min ? "create the missing pods" : "make room for the pending pods")
-          + " or delete the job");
+          + " or delete the job. The plugin KaiPodGroups places a gang whole");
     }
   }
 

@@ -9,12 +9,13 @@ public final class Hold {
   private final Object cause;
 
   /** The text is built on demand, because most holds are only compared with the previous one. */
-  private record OverBound(String queue, QueueResource resource, Bound bound, BigDecimal request, BigDecimal max) {
+  private record OverBound(String queue, QueueResource resource, Bound bound, BigDecimal request, BigDecimal max, int pods) {
     @Override
     public String toString() {
       String wayOut = request.compareTo(max) > 0 ? "lower the request" : "wait for other pods to end";
-      return bound.reason() + ": the pod's " + resource + " request of "
-          + resource.format(request) + " would take queue " + queue + " over its " + resource + " " + bound + " of " + resource.format(max)
+      return bound.reason() + (pods > 1 ? ": the gang's " : ": the pod's ") + resource + " request of "
+          + resource.format(request) + (pods > 1 ? " for " + pods + " pods" : "") + " would take queue " + queue
+          + " over its " + resource + " " + bound + " of " + resource.format(max)
           + "; " + wayOut + (bound == Bound.QUOTA ? ", make the job preemptible" : "") + " or raise spec.resources." + resource.key() + "."
           + bound + (max.signum() <= 0 ? " (unset means 0, -1 means unlimited)" : "");
     }
@@ -25,9 +26,9 @@ public final class Hold {
     this.cause = cause;
   }
 
-  static Hold of(Breach breach) {
+  static Hold of(Breach breach, int pods) {
     QueueInfo queue = breach.queue();
-    return new Hold(queue.name(), new OverBound(queue.toString(), breach.resource(), breach.bound(), breach.added(), breach.max()));
+    return new Hold(queue.name(), new OverBound(queue.toString(), breach.resource(), breach.bound(), breach.added(), breach.max(), pods));
   }
 
   static Hold of(String queue, String message) {

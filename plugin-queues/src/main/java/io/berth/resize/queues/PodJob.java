@@ -73,6 +73,26 @@ public final class PodJob {
     return owners.owners().isEmpty() ? Map.of() : owners.top().annotations();
   }
 
+  /** Returns the highest owner with the annotation {@value KaiPodGroup#MIN_MEMBER}, but for a CronJob its Job; or {@code null}. */
+  public @Nullable OwnerRef gangOwner() {
+    int at = gangOwnerIndex();
+    return at < 0 ? null : owners.owners().get(at > 0 && owners.owners().get(at).ref().kind().equals("CronJob") ? at - 1 : at).ref();
+  }
+
+  /** Returns the annotations of the owner that makes the job a gang; empty if there is none. */
+  public Map<String, String> gangAnnotations() {
+    int at = gangOwnerIndex();
+    return at < 0 ? Map.of() : owners.owners().get(at).annotations();
+  }
+
+  private int gangOwnerIndex() {
+    int at = owners.owners().size() - 1;
+    while (at >= 0 && !owners.owners().get(at).annotations().containsKey(KaiPodGroup.MIN_MEMBER)) {
+      at--;
+    }
+    return at;
+  }
+
   /** Returns whether an owner is still being looked up. The other values are provisional then, and the pod is held. */
   public boolean awaitsOwner() {
     return owners.incomplete();
@@ -112,7 +132,8 @@ public final class PodJob {
 
   boolean isScheduledLike(PodJob other) {
     return membership.equals(other.membership) && priority == other.priority && role == other.role && usesQueues() == other.usesQueues()
-        && awaitsOwner() == other.awaitsOwner() && topOwnerAnnotations().equals(other.topOwnerAnnotations());
+        && awaitsOwner() == other.awaitsOwner() && topOwnerAnnotations().equals(other.topOwnerAnnotations())
+        && gangAnnotations().equals(other.gangAnnotations());
   }
 
   @Override

@@ -54,6 +54,7 @@ public final class QueueAccounting {
   private final PodIndex byGpuNode = new PodIndex();
   private final ClaimPayers payers = new ClaimPayers();
   private int placedFractions;
+  private boolean gangsWhole;
   private JobRules rules = JobRules.defaults();
 
   private record Charge(QueuePod pod, PodJob job, QueueUsage usage, Inputs inputs) {
@@ -117,6 +118,15 @@ public final class QueueAccounting {
   public void setRules(JobRules rules) {
     this.rules = rules;
     recharge(List.copyOf(charges.keySet()));
+  }
+
+  /** Records that the scheduler places gangs whole, which changes the findings about PodGroups. */
+  public void placeGangsWhole() {
+    gangsWhole = true;
+  }
+
+  boolean placesGangsWhole() {
+    return gangsWhole;
   }
 
   Owners owners() {

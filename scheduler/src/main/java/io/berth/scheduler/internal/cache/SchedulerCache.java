@@ -45,6 +45,7 @@ public final class SchedulerCache {
   private final Map<String, PodInfo> assumed = new LinkedHashMap<>();
   private final SnapshotBuilder snapshots = new SnapshotBuilder();
   private Consumer<PodInfo> podChanged = pod -> {};
+  private long topologyVersion;
   private final SchedulerMetrics metrics;
 
   /** Creates an empty cache, which publishes its size after each change. */
@@ -163,12 +164,19 @@ public final class SchedulerCache {
     return tree.size();
   }
 
+  /** Returns a number that grows when a node is added, removed or labelled. */
+  public long topologyVersion() {
+    return topologyVersion;
+  }
+
   /** A node is new or has changed. */
   public void setNode(Node node) {
     String name = node.getMetadata().getName();
     NodeEntry entry = entry(name);
     countImages(nodeOf(entry), node);
+    Map<String, String> labels = entry.zone == null ? null : entry.info.labels();
     entry.info = entry.info.withNode(node);
+    topologyVersion += entry.info.labels().equals(labels) ? 0 : 1;
     touch(entry);
     String zone = entry.info.zone();
     if (!zone.equals(entry.zone)) {
@@ -190,6 +198,7 @@ public final class SchedulerCache {
       return;
     }
     countImages(nodeOf(entry), null);
+    topologyVersion++;
     tree.remove(entry, entry.zone);
     entry.zone = null;
     entry.info = entry.info.withoutNode();
@@ -286,6 +295,7 @@ public final class SchedulerCache {
     private void change(PodInfo pod, BiConsumer<NodeEntry, PodInfo> step, BiConsumer<NodeEntry, PodInfo> inverse) {
       NodeEntry entry = Objects.requireNonNull(entries.get(pod.nodeName()), "a known node has an entry");
       NodeInfo before = entry.info;
+      boolean wasHeld = entry.held;
       step.accept(entry, pod);
       entry.held = true;
       touch(entry);
@@ -293,7 +303,7 @@ public final class SchedulerCache {
           () -> {
             inverse.accept(entry, pod);
             entry.info = before;
-            entry.held = false;
+            entry.held = wasHeld;
             touch(entry);
           });
     }
@@ -301,8 +311,13 @@ public final class SchedulerCache {
     /** Restores the very node objects from before the changes, so that results cached for them stay valid. */
     public void rollBack() {
       while (!undo.isEmpty()) {
-        undo.pop().run();
+        undoLast();
       }
+    }
+
+    /** Takes back the latest change. */
+    public void undoLast() {
+      undo.pop().run();
     }
   }
 }

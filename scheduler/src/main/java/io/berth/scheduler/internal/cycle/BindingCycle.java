@@ -1,11 +1,15 @@
 package io.berth.scheduler.internal.cycle;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Cancellation;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.scheduler.internal.queue.QueueEvents;
 import io.berth.scheduler.internal.runtime.BindingCall;
 import io.berth.scheduler.internal.runtime.GoDuration;
@@ -35,9 +39,12 @@ final class BindingCycle implements BindingCall.Progress {
   private final CycleContext context;
   private final Attempt attempt;
   private final PodInfo pod;
+  private final @Nullable BindBarrier barrier;
   private PreBindPods.@Nullable Entry preBinding;
+  private boolean atBarrier;
 
-  BindingCycle(BindingCycles cycles, Attempt attempt, PodInfo assumed) {
+  BindingCycle(BindingCycles cycles, Attempt attempt, PodInfo assumed, @Nullable BindBarrier barrier) {
+    this.barrier = barrier;
     this.cycles = cycles;
     this.context = cycles.context;
     this.attempt = attempt;
@@ -49,7 +56,7 @@ final class BindingCycle implements BindingCall.Progress {
   }
 
   PodWait asWait() {
-    return PodWait.queued(pod, PodWait.Stage.BIND, attempt.queued().timestamp(), List.of());
+    return PodWait.queued(pod, PodWait.Stage.BIND, attempt.queued().queuedAt(), List.of());
   }
 
   void begin(Map<String, Duration> waits) {
@@ -94,10 +101,12 @@ final class BindingCycle implements BindingCall.Progress {
   }
 
   private void permitted(PreBindOutcome preFlight) {
-    // From here on the pod cannot be unschedulable any more, so that no event of the meantime matters to it.
-    context.queue().done(attempt.uid());
-    if (!preFlight.status().isSuccess()) {
-      bind();
+    if (barrier == null) {
+      // From here on the pod cannot be unschedulable any more, so that no event of the meantime matters to it.
+      context.queue().done(attempt.uid());
+    }
+    if (!preFlight.status().isSuccess() || (barrier != null && barrier.failure() != null)) {
+      prepared();
       return;
     }
     PreBindPods.Entry entry = context.preBindPods().add(pod.uid());
@@ -105,18 +114,67 @@ final class BindingCycle implements BindingCall.Progress {
     Cancellation cancellation = entry.cancellation();
     BindingCall call = new BindingCall(attempt.state(), pod, pod.nodeName(), cancellation, this);
     PreBindDeadline deadline = new PreBindDeadline(context);
-    Runnable abandon = attempt.profile().runPreBindPlugins(call, preFlight, status -> preBound(status, entry, deadline));
+    Runnable abandon = attempt.profile().runPreBindPlugins(call, preFlight, status -> preBound(status, deadline));
     deadline.start(entry, abandon);
   }
 
-  private void preBound(Status status, PreBindPods.Entry entry, PreBindDeadline deadline) {
+  private void preBound(Status status, PreBindDeadline deadline) {
     deadline.stop();
     if (!status.isSuccess()) {
       fail(CycleFailure.error(status));
-    } else if (!entry.markPrebound()) {
-      fail(CycleFailure.error(Status.error(String.valueOf(entry.cancellation().reason()))));
     } else {
+      prepared();
+    }
+  }
+
+  /** A member of a pod group waits in its PreBind phase, so that a deletion or a preemption can still cancel it. */
+  private void prepared() {
+    if (barrier == null || barrier.isReleased()) {
+      proceed();
+      return;
+    }
+    PreBindPods.Entry entry = preBinding == null ? context.preBindPods().add(pod.uid()) : preBinding;
+    preBinding = entry;
+    atBarrier = true;
+    barrier.arrived(this);
+    if (atBarrier) {
+      hold(PodWait.Stage.PRE_BIND, List.of(PodGroupSource.GATE), plugin -> "waiting for the other members of its gang");
+      entry.cancellation().onCancel(() -> context.thread().execute(() -> {
+        if (atBarrier) {
+          proceed();
+        }
+      }));
+    }
+  }
+
+  boolean isAtBarrier() {
+    return atBarrier;
+  }
+
+  /** Ends the phase in which the pod can be cancelled, and returns whether it was not. */
+  boolean endPreBind() {
+    return preBinding == null || preBinding.markPrebound();
+  }
+
+  /** Binds the pod, unless it was cancelled. */
+  void proceed() {
+    atBarrier = false;
+    if (barrier != null) {
+      context.queue().done(attempt.uid());
+    }
+    if (endPreBind()) {
       bind();
+    } else {
+      fail(CycleFailure.error(Status.error(String.valueOf(requireNonNull(preBinding).cancellation().reason()))));
+    }
+  }
+
+  /** Stops the cycle because its group has failed: at once at the barrier, or else when its plugins have reacted. */
+  void abort(CycleFailure failure) {
+    if (atBarrier) {
+      fail(failure);
+    } else if (!context.waitingPods().reject(pod.uid()) && preBinding != null) {
+      preBinding.cancelPod(failure.message());
     }
   }
 
@@ -164,7 +222,9 @@ final class BindingCycle implements BindingCall.Progress {
     }
   }
 
-  private void fail(CycleFailure failure) {
+  private void fail(CycleFailure own) {
+    CycleFailure failure = barrier == null ? own : requireNonNullElse(barrier.failure(), own);
+    atBarrier = false;
     end();
     if (cycles.isClosed()) {
       return; // what is reserved is left to the scheduler that comes next, which may be binding the pod by now
@@ -174,11 +234,15 @@ final class BindingCycle implements BindingCall.Progress {
       // The pod itself is done with and goes to backoff whatever happens.
       context.queue().moveAllToActiveOrBackoffQueue(QueueEvents.ASSIGNED_POD_DELETE, pod, null, null);
     }
-    cycles.failures.failed(attempt, failure, NominatingInfo.CLEAR);
+    boolean siblingsBind = barrier != null && barrier.isReleased();
+    cycles.failures.failed(attempt, failure, siblingsBind ? NominatingInfo.override(pod.nodeName()) : NominatingInfo.CLEAR);
     if (forgotten && failure.unschedulable()) {
       // Only now, so that the event does not count as one that the pod has missed.
       context.queue().moveAllToActiveOrBackoffQueue(
           QueueEvents.ASSIGNED_POD_DELETE, pod, null, other -> !other.uid().equals(pod.uid()));
+    }
+    if (barrier != null) {
+      barrier.failed(pod, own);
     }
   }
 

@@ -35,7 +35,14 @@ public final class BindingCycles {
   }
 
   void begin(Attempt attempt, PodInfo assumed, Map<String, Duration> waits) {
-    BindingCycle cycle = new BindingCycle(this, attempt, assumed);
+    begin(attempt, assumed, waits, null);
+  }
+
+  void begin(Attempt attempt, PodInfo assumed, Map<String, Duration> waits, @Nullable BindBarrier barrier) {
+    BindingCycle cycle = new BindingCycle(this, attempt, assumed, barrier);
+    if (barrier != null) {
+      barrier.join(cycle);
+    }
     cycles.put(assumed.uid(), cycle);
     cycle.begin(waits);
   }

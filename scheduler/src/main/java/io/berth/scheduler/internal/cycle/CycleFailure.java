@@ -1,8 +1,12 @@
 package io.berth.scheduler.internal.cycle;
 
+import io.berth.framework.Code;
 import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.queue.Rejection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,5 +40,20 @@ record CycleFailure(boolean unschedulable, String message, Rejection rejection, 
     Diagnosis diagnosis = new Diagnosis(ClusterSnapshot.EMPTY);
     diagnosis.nodes().set(0, status);
     return unfit(diagnosis, 1);
+  }
+
+  Status asStatus() {
+    return unschedulable ? Status.unschedulable(message) : new Status(Code.ERROR, List.of(message), null, cause);
+  }
+
+  /** Returns the failure of the other members of a pod group, which this failure of one member has stopped. */
+  CycleFailure ofSibling(PodInfo member, PodGroupInfo group) {
+    return new CycleFailure(unschedulable, "gang " + group.name() + " is not bound, because of pod " + member.name() + ": " + message,
+        withBackoff().rejection, null);
+  }
+
+  /** Returns this failure without the plugins' wish for an immediate retry, which a gang's own Unreserve would grant again and again. */
+  CycleFailure withBackoff() {
+    return new CycleFailure(unschedulable, message, Rejection.by(rejection.unschedulablePlugins()), cause);
   }
 }

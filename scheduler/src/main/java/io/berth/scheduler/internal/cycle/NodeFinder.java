@@ -11,6 +11,7 @@ import io.berth.scheduler.internal.runtime.NodeFilter;
 import io.berth.scheduler.internal.runtime.NodeResultCache;
 import io.berth.scheduler.internal.runtime.PreFilterOutcome;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,21 @@ final class NodeFinder {
   }
 
   NodeSearch find(ProfileRunner profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot) {
-    return new Search(profile, state, pod, snapshot).run();
+    return new Search(profile, state, pod, snapshot, null).run();
+  }
+
+  /**
+   * The limits of the search for a member of a pod group.
+   *
+   * @param nodes the places in the snapshot of the nodes to look at
+   * @param first the node to try before the others, or the empty string
+   * @param wanted how many nodes to find, in the given order; 0 for the usual share, starting where the last search stopped
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+  record Scope(int[] nodes, String first, int wanted) {}
+
+  NodeSearch find(ProfileRunner profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot, Scope scope) {
+    return new Search(profile, state, pod, snapshot, scope).run();
   }
 
   /** After so many nodes that fit, no more are looked for. */
@@ -61,9 +76,11 @@ final class NodeFinder {
     private final CycleState state;
     private final PodInfo pod;
     private final ClusterSnapshot snapshot;
+    private final @Nullable Scope scope;
     private final Diagnosis diagnosis;
 
-    Search(ProfileRunner profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot) {
+    Search(ProfileRunner profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot, @Nullable Scope scope) {
+      this.scope = scope;
       this.profile = profile;
       this.state = state;
       this.pod = pod;
@@ -81,8 +98,10 @@ final class NodeFinder {
         diagnosis.rejectedByPreFilter(preFilter.status());
         return new NodeSearch(Status.SUCCESS, List.of(), diagnosis);
       }
-      String nominated = pod.nominatedNodeName();
-      int index = nominated.isEmpty() || preFilter.excludesNominatedNode() ? -1 : snapshot.indexOf(nominated);
+      String nominated = scope == null ? pod.nominatedNodeName() : scope.first;
+      Set<String> names = preFilter.nodes();
+      boolean excluded = scope == null ? preFilter.excludesNominatedNode() : names != null && !names.contains(nominated);
+      int index = nominated.isEmpty() || excluded ? -1 : snapshot.indexOf(nominated);
       if (index >= 0 && fits(index)) {
         return new NodeSearch(Status.SUCCESS, List.of(snapshot.nodes().get(index)), diagnosis);
       }
@@ -102,13 +121,19 @@ final class NodeFinder {
 
     private NodeSearch findAmong(PreFilterOutcome preFilter) {
       Set<String> names = preFilter.nodes();
-      int[] only = null;
+      int[] only = scope == null ? null : scope.nodes;
       if (names != null) {
-        only = names.stream().mapToInt(snapshot::indexOf).filter(index -> index >= 0).sorted().toArray();
+        only = only == null
+            ? names.stream().mapToInt(snapshot::indexOf).filter(index -> index >= 0).sorted().toArray()
+            : Arrays.stream(only).filter(index -> names.contains(snapshot.nodes().get(index).name())).toArray();
         diagnosis.nodes().setAbsent(preFilter.excluded());
       }
       int count = only == null ? snapshot.nodes().size() : only.length;
       int wanted = profile.hasScorePlugins() ? numFeasibleNodesToFind(profile, count) : Math.min(1, count);
+      if (scope != null && scope.wanted > 0) {
+        wanted = Math.min(scope.wanted, count);
+        nextStartNodeIndex = 0;
+      }
       FeasibleNodes feasible = new FeasibleNodes(snapshot, cache, wanted);
       Status status = filter(only, count, wanted, feasible);
       int processed = feasible.size() + diagnosis.nodes().size();

@@ -114,6 +114,16 @@ public final class SchedulingCycle {
     }
   }
 
+  /** Runs the part of a group cycle in which plugins must not change the snapshot. */
+  void pinningSnapshot(Runnable steps) {
+    running = true;
+    try {
+      steps.run();
+    } finally {
+      running = false;
+    }
+  }
+
   /** A pod that is being deleted, or is assumed by an earlier attempt, is left alone. */
   private boolean skip(PodInfo pod, ProfileRunner profile) {
     if (pod.terminating()) {

@@ -48,6 +48,7 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
       known = null;
     }
     if (pod.terminal()) {
+      pods.ended(pod.key(), pod);
       if (known != null) {
         remove(known, false);
       }
@@ -69,7 +70,9 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
 
   @Override
   public void deleted(Pod last, boolean finalStateUnknown) {
-    PodInfo known = pods.get(key(last));
+    String key = key(last);
+    pods.ended(key, null);
+    PodInfo known = pods.get(key);
     if (known == null || !Objects.equals(known.pod().getMetadata().getUid(), last.getMetadata().getUid())) {
       return; // gone before
     }

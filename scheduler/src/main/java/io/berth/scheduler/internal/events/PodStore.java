@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ public final class PodStore {
   private final Map<String, PodInfo> pods = new HashMap<>();
   private Consumer<PodInfo> changed = pod -> {};
   private Consumer<PodInfo> changedLast = pod -> {};
+  private BiConsumer<String, @Nullable PodInfo> ended = (key, pod) -> {};
 
   /** Sets the callback that runs after a pod is added, replaced or removed. */
   public void onChange(Consumer<PodInfo> callback) {
@@ -25,6 +27,15 @@ public final class PodStore {
   /** Sets a second callback, which runs after that of {@link #onChange}. */
   public void afterChange(Consumer<PodInfo> callback) {
     changedLast = callback;
+  }
+
+  /** Sets the callback for a pod that has ended, by its key. It is called with {@code null} when any pod is deleted. */
+  public void onEnded(BiConsumer<String, @Nullable PodInfo> callback) {
+    ended = callback;
+  }
+
+  void ended(String key, @Nullable PodInfo pod) {
+    ended.accept(key, pod);
   }
 
   /** The pod with this {@code namespace/name}, or {@code null}. */

@@ -5,18 +5,22 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.planning.Trial;
 import io.berth.framework.planning.TrialExtensions;
+import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.cache.SchedulerCache;
+import io.berth.scheduler.internal.cycle.SearchTrial;
 import io.berth.scheduler.internal.runtime.PreFilterOutcome;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.scheduler.internal.runtime.RunnerServices;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * A trial on a draft of the cache. Its steps reach plugins as ordinary snapshot deltas, so every index and every PreFilter sees them, and
  * a step costs what binding or deleting a pod costs.
  */
-final class CacheTrial implements Trial {
+final class CacheTrial implements SearchTrial {
   private static final Logger LOG = LoggerFactory.getLogger(CacheTrial.class);
 
   private final PlanningService.Parts parts;
@@ -36,13 +40,25 @@ final class CacheTrial implements Trial {
   private final Map<String, ProfileRunner> runners = new HashMap<>();
   /** The pods that the trial has touched, by UID; a removed pod has no node name. */
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
+  private final List<Step> steps = new ArrayList<>();
   private boolean over;
 
-  CacheTrial(PlanningService.Parts parts) {
+  /**
+   * One change.
+   *
+   * @param before the pod's earlier entry in {@link #changed}
+   * @param announce the call of the extensions; {@code null} if no node has changed
+   * @param reserved the state with which Reserve has run, if it has
+   */
+  private record Step(PodInfo pod, @Nullable PodInfo before, @Nullable Consumer<TrialExtensions> announce, @Nullable CycleState reserved) {}
+
+  CacheTrial(PlanningService.Parts parts, boolean groupCycle) {
     this.parts = parts;
     this.draft = parts.cache().draft();
     this.extensions = parts.profiles().values().stream().flatMap(profile -> profile.plugins().trialExtensions().stream()).toList();
-    this.services = parts.quiet().inTrial(new RemainingNominations(parts.quiet().nominator(), changed.keySet()), changed.keySet());
+    var remaining = new RemainingNominations(parts.quiet().nominator(), changed.keySet());
+    this.services =
+        groupCycle ? parts.quiet().inGroupCycle(remaining, changed.keySet()) : parts.quiet().inTrial(remaining, changed.keySet());
   }
 
   static Status unknownNode(String name) {
@@ -50,7 +66,7 @@ final class CacheTrial implements Trial {
   }
 
   @Override
-  public Snapshot snapshot() {
+  public ClusterSnapshot snapshot() {
     checkOpen();
     return parts.snapshots().update();
   }
@@ -59,11 +75,12 @@ final class CacheTrial implements Trial {
   public void remove(PodInfo pod) {
     checkOpen();
     PodInfo placed = placed(pod);
+    Consumer<TrialExtensions> announce = placed == null ? null : plugin -> plugin.removedInTrial(placed);
     if (placed != null) {
       draft.remove(placed);
-      extensions.forEach(plugin -> plugin.removedInTrial(placed));
+      extensions.forEach(announce);
     }
-    record(pod.withNodeName(""));
+    record(pod.withNodeName(""), announce, null);
   }
 
   @Override
@@ -80,12 +97,72 @@ final class CacheTrial implements Trial {
     CycleState state = new CycleState();
     Status status = prepare(state, pending(pod)).apply(nodeName);
     if (status.isSuccess()) {
-      PodInfo placed = pod.withNodeName(nodeName);
-      draft.add(placed);
-      record(placed);
-      extensions.forEach(plugin -> plugin.placedInTrial(state, placed));
+      put(state, pod.withNodeName(nodeName), false);
     }
     return status;
+  }
+
+  private void put(CycleState state, PodInfo placed, boolean reserves) {
+    Consumer<TrialExtensions> announce = plugin -> plugin.placedInTrial(state, placed);
+    draft.add(placed);
+    record(placed, announce, reserves ? state : null);
+    extensions.forEach(announce);
+  }
+
+  @Override
+  public Status reserve(CycleState state, PodInfo placed) {
+    int mark = mark();
+    put(state, placed, true);
+    Status status = runnerOf(placed).reserveInSearch(state, placed);
+    if (!status.isSuccess()) {
+      rollBackTo(mark);
+    }
+    return status;
+  }
+
+  @Override
+  public ProfileRunner runnerOf(PodInfo pod) {
+    return runners.computeIfAbsent(pod.schedulerName(), name -> parts.profileOf(pod).quiet(services));
+  }
+
+  @Override
+  public Status readiness(ProfileRunner runner) {
+    return parts.readiness(runner);
+  }
+
+  @Override
+  public int mark() {
+    return steps.size();
+  }
+
+  /** Plugins can only discard a whole trial, so the steps before the mark are replayed for them. */
+  @Override
+  public void rollBackTo(int mark) {
+    if (mark == steps.size()) {
+      return;
+    }
+    while (steps.size() > mark) {
+      Step step = steps.remove(steps.size() - 1);
+      unreserve(step);
+      if (step.announce != null) {
+        draft.undoLast();
+      }
+      if (step.before == null) {
+        changed.remove(step.pod.uid());
+        parts.usage().refresh(step.pod);
+      } else {
+        changed.put(step.pod.uid(), step.before);
+        parts.usage().put(step.before);
+      }
+    }
+    discardInPlugins();
+    steps.stream().map(Step::announce).filter(Objects::nonNull).forEach(extensions::forEach);
+  }
+
+  private void unreserve(Step step) {
+    if (step.reserved != null) {
+      runnerOf(step.pod).unreserveInSearch(step.reserved, step.pod);
+    }
   }
 
   private PodInfo pending(PodInfo pod) {
@@ -99,7 +176,7 @@ final class CacheTrial implements Trial {
   /** Runs PreFilter, and returns the function that filters a node by its name. */
   private Function<String, Status> prepare(CycleState state, PodInfo pod) {
     Snapshot snapshot = snapshot();
-    ProfileRunner runner = runners.computeIfAbsent(pod.schedulerName(), name -> parts.profileOf(pod).quiet(services));
+    ProfileRunner runner = runnerOf(pod);
     Status readiness = parts.readiness(runner);
     if (!readiness.isSuccess()) {
       return name -> readiness;
@@ -126,8 +203,8 @@ final class CacheTrial implements Trial {
     return inTrial.nodeName().isEmpty() ? null : inTrial;
   }
 
-  private void record(PodInfo pod) {
-    changed.put(pod.uid(), pod);
+  private void record(PodInfo pod, @Nullable Consumer<TrialExtensions> announce, @Nullable CycleState reserved) {
+    steps.add(new Step(pod, changed.put(pod.uid(), pod), announce, reserved));
     parts.usage().put(pod);
   }
 
@@ -139,8 +216,15 @@ final class CacheTrial implements Trial {
 
   void rollBack() {
     over = true;
+    for (int i = steps.size() - 1; i >= 0; i--) {
+      unreserve(steps.get(i));
+    }
     draft.rollBack();
     changed.values().forEach(parts.usage()::refresh);
+    discardInPlugins();
+  }
+
+  private void discardInPlugins() {
     parts.snapshots().update();
     for (TrialExtensions plugin : extensions) {
       try {

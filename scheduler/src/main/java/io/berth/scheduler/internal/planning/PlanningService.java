@@ -7,7 +7,9 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
 import io.berth.framework.planning.Trial;
 import io.berth.scheduler.internal.cache.SchedulerCache;
+import io.berth.scheduler.internal.cycle.PodGroupCycle;
 import io.berth.scheduler.internal.cycle.SchedulingCycle;
+import io.berth.scheduler.internal.cycle.SearchTrial;
 import io.berth.scheduler.internal.cycle.SnapshotFeed;
 import io.berth.scheduler.internal.events.RequiredKinds;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
@@ -17,12 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The implementation of {@link Planning} that all profiles share. Owned by the scheduler's thread. */
-public final class PlanningService {
+public final class PlanningService implements PodGroupCycle.Trials {
   private final Parts parts;
   private final BooleanSupplier settled;
   private final BooleanSupplier running;
@@ -92,8 +95,25 @@ public final class PlanningService {
   /** Implements {@link Planning#trial}. */
   public <T> T trial(Function<Trial, T> steps) {
     checkAvailable();
-    CacheTrial trial = new CacheTrial(parts);
+    CacheTrial trial = new CacheTrial(parts, false);
     return temporarily(() -> steps.apply(trial), trial::rollBack);
+  }
+
+  @Override
+  public <T> T groupTrial(Function<SearchTrial, T> steps) {
+    checkAvailable();
+    CacheTrial trial = new CacheTrial(parts, true);
+    return temporarily(() -> steps.apply(trial), trial::rollBack);
+  }
+
+  @Override
+  public ProfileRunner ignoring(Set<String> uids, ProfileRunner profile) {
+    return profile.quiet(parts.quiet().inGroupCycle(new RemainingNominations(parts.quiet().nominator(), uids), uids));
+  }
+
+  /** Implements {@link Planning#isInTrial}. */
+  public boolean isInTrial() {
+    return inTrial;
   }
 
   /** Answers a question while usage books count the pod as pending. */

@@ -19,6 +19,7 @@ public final class UsageFeed {
   private final SchedulerCache cache;
   private final PodStore pods;
   private final List<UsageBooks<?>> books = new ArrayList<>();
+  private Consumer<PodInfo> follower = pod -> {};
 
   /** Creates a feed that does nothing until books are added. */
   public UsageFeed(SchedulerCache cache, PodStore pods) {
@@ -29,11 +30,25 @@ public final class UsageFeed {
   /** Fills the books with the known pods, and updates them from now on. */
   public <K> Usage<K> add(UsageBooks<K> added) {
     books.add(added);
-    cache.onPodChange(this::refresh);
-    pods.onChange(this::refresh);
+    listen();
     pods.all().stream().sorted(Comparator.comparing(PodInfo::key)).forEach(this::refresh);
     cache.assumedPods().forEach(this::refresh);
     return added;
+  }
+
+  /** Sets a callback for each pod that changes in the cache or in the cluster. It does not follow trials. */
+  public void alsoNotify(Consumer<PodInfo> callback) {
+    follower = callback;
+    listen();
+  }
+
+  private void listen() {
+    Consumer<PodInfo> changed = pod -> {
+      follower.accept(pod);
+      refresh(pod);
+    };
+    cache.onPodChange(changed);
+    pods.onChange(changed);
   }
 
   /** Counts the pod with this UID as it is now. */

@@ -55,7 +55,7 @@ final class BackoffQueue {
   }
 
   void add(QueuedPod pod) {
-    pod.inErrorBackoff = !pod.hasRejectors();
+    pod.inErrorBackoff = !pod.mayPopEarly();
     (pod.inErrorBackoff ? failed : rejected).add(pod);
   }
 
@@ -125,7 +125,7 @@ final class BackoffQueue {
       if (end(pod) == null) {
         found.add("backoff queue: " + pod + " has no backoff to wait for");
       }
-      if (pod.inErrorBackoff == pod.hasRejectors()) {
+      if (pod.inErrorBackoff == pod.mayPopEarly()) {
         found.add("backoff queue: " + pod + " waits among the wrong kind");
       }
     }
@@ -139,7 +139,7 @@ final class BackoffQueue {
     }
     Instant end = pod.backoffEnd;
     if (end == null) {
-      Instant expiration = pod.timestamp().plusNanos(backoffNanos(count));
+      Instant expiration = pod.queuedAt().plusNanos(backoffNanos(count));
       // The expiration itself is still backoff: its whole second, or its one instant.
       end = windows ? expiration.truncatedTo(ChronoUnit.SECONDS).plus(WINDOW) : expiration.plusNanos(1);
       pod.backoffEnd = end;

@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class Places {
   private final QueueMetrics metrics;
   private final SchedulingObserver observer;
   private final boolean popFromBackoff;
+  private @Nullable Function<PodInfo, Role> roles;
   private long sequence;
   private boolean drained;
 
@@ -91,6 +93,7 @@ final class Places {
       return;
     }
     pool.remove(pod);
+    classify(pod);
     pod.enteredActive(timers.now());
     pod.setPlace(QueuePlace.ACTIVE);
     pod.sequence = sequence++;
@@ -105,11 +108,33 @@ final class Places {
       return;
     }
     pool.remove(pod);
+    classify(pod);
     pod.setPlace(QueuePlace.BACKOFF);
     pod.sequence = sequence++;
     backoff.add(pod);
     metrics.incoming(QueueMetrics.BACKOFF, event);
     notifyObserver(pod, PendingPod.Place.BACKOFF, event);
+  }
+
+  void classifyBy(Function<PodInfo, Role> function) {
+    roles = function;
+  }
+
+  private void classify(QueuedPod pod) {
+    if (roles != null && !pod.isResize()) {
+      pod.role = roles.apply(pod.pod());
+    }
+  }
+
+  /** Runs PreEnqueue for a pod in any place, and returns whether it passes. A gated pod moves to the pool; any other stays where it is. */
+  boolean passesGates(QueuedPod pod, String event) {
+    gatekeeper.check(pod);
+    if (pool.contains(pod)) {
+      pool.reindex(pod);
+    } else if (pod.gated() && (active.remove(pod) || backoff.remove(pod))) {
+      addToPool(pod, event);
+    }
+    return !pod.gated();
   }
 
   private boolean isGated(QueuedPod pod, String event) {

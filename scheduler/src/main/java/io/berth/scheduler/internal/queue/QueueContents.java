@@ -106,7 +106,7 @@ public final class QueueContents {
         pod.unschedulablePlugins(),
         pod.pendingPlugins(),
         pod.gatingPlugin(),
-        pod.timestamp(),
+        pod.queuedAt(),
         retryAt);
   }
 }

@@ -2,10 +2,10 @@ package io.berth.scheduler.internal.queue;
 
 import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.model.annotation.Group;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +31,8 @@ public final class QueuedPod implements QueuedPodInfo {
   /** Where the pod is; {@code null} once it is gone. Written by {@link #setPlace} only. */
   @Nullable QueuePlace place;
 
-  /** For a deferred resize, the queue's count of such pods in each place; {@code null} for a pod without a node. */
-  @Nullable Map<QueuePlace, Integer> resizeCounts;
+  /** Changes only while the pod is in no heap. */
+  Role role = Role.SINGLE;
 
   /** A version with a deferred resize that arrived during the attempt; it is queued when the attempt is done. */
   @Nullable PodInfo nextResize;
@@ -52,7 +52,7 @@ public final class QueuedPod implements QueuedPodInfo {
   /** When the backoff ends, or {@code null} when that has not been worked out. */
   @Nullable Instant backoffEnd;
 
-  /** Whether the pod waits in the backoff queue for errors. */
+  /** Whether the pod waits among those that are never popped early. */
   boolean inErrorBackoff;
 
   /** When the pod leaves the unschedulable pool at the latest. */
@@ -75,7 +75,12 @@ public final class QueuedPod implements QueuedPodInfo {
   }
 
   boolean isResize() {
-    return resizeCounts != null;
+    return role instanceof Role.Resize;
+  }
+
+  /** Returns whether the pod may be taken out of its backoff when no other pod waits. */
+  boolean mayPopEarly() {
+    return hasRejectors() && !(role instanceof Role.Member member && !member.broken());
   }
 
   void setPlace(@Nullable QueuePlace next) {
@@ -85,8 +90,8 @@ public final class QueuedPod implements QueuedPodInfo {
   }
 
   private void countResize(int difference) {
-    if (resizeCounts != null && place != null) {
-      resizeCounts.merge(place, difference, Integer::sum);
+    if (role instanceof Role.Resize resize && place != null) {
+      resize.counts().merge(place, difference, Integer::sum);
     }
   }
 
@@ -95,8 +100,14 @@ public final class QueuedPod implements QueuedPodInfo {
     return pod.uid();
   }
 
+  /** Returns the time by which QueueSort plugins order equal priorities. */
   @Override
   public Instant timestamp() {
+    return role instanceof Role.Member member && member.broken() ? Instant.EPOCH : timestamp;
+  }
+
+  /** Returns when the pod was last added to the queue. */
+  public Instant queuedAt() {
     return timestamp;
   }
 

@@ -9,8 +9,10 @@ import io.berth.framework.Timers;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safety: owned by the scheduler's own thread; there are no locks. Plugins that are called from here may call back.
  *
- * <p>Source: pkg/scheduler/backend/queue/scheduling_queue.go and active_queue.go, v1.38.0-rc.0, without pod groups.
+ * <p>Source: pkg/scheduler/backend/queue/scheduling_queue.go and active_queue.go, v1.38.0-rc.0. A pod group has no entry of its own.
  */
 public final class SchedulingQueue implements PodActivator, QueueOrder {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulingQueue.class);
@@ -86,7 +88,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     } else {
       nominator.addNominatedPod(pod, NominatingInfo.NOOP);
       QueuedPod fresh = new QueuedPod(pod, timers.now());
-      fresh.resizeCounts = pod.resizeDeferred() ? places.resizeCounts : null;
+      fresh.role = pod.resizeDeferred() ? new Role.Resize(places.resizeCounts) : Role.SINGLE;
       places.remember(fresh);
       places.moveToActive(fresh, (fresh.isResize() ? QueueEvents.ASSIGNED_POD_RESIZE : QueueEvents.UNSCHEDULED_POD_ADD).label(), false);
     }
@@ -182,14 +184,43 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   public @Nullable QueuedPod pop() {
     QueuedPod pod = places.poll();
     if (pod != null) {
-      pod.setPlace(QueuePlace.IN_FLIGHT);
-      pod.nextResize = null;
-      pod.startAttempt();
-      places.inFlight.begin(pod);
       metrics.unblocked(pod);
-      settle();
+      beginAttempt(pod);
     }
     return pod;
+  }
+
+  private void beginAttempt(QueuedPod pod) {
+    pod.setPlace(QueuePlace.IN_FLIGHT);
+    pod.nextResize = null;
+    pod.startAttempt();
+    places.inFlight.begin(pod);
+    settle();
+  }
+
+  /** Sets the function that tells the members of pod groups from single pods. It is asked whenever a pod becomes active or backs off. */
+  public void classifyBy(Function<PodInfo, Role> roles) {
+    places.classifyBy(roles);
+  }
+
+  /** Runs PreEnqueue again for those of the pods that are queued, and returns the ones that pass. The others are gated. */
+  public List<QueuedPod> ungated(List<PodInfo> pods) {
+    List<QueuedPod> ready = new ArrayList<>();
+    for (PodInfo pod : pods) {
+      QueuedPod queued = places.known.find(pod.uid());
+      if (queued != null && places.passesGates(queued, QueueEvents.UNSCHEDULED_POD_UPDATE.label())) {
+        ready.add(queued);
+      }
+    }
+    settle();
+    return ready;
+  }
+
+  /** Begins the attempt of an {@linkplain #ungated ungated} pod, wherever it waits, because another member of its group was popped. */
+  public void popSibling(QueuedPod pod) {
+    places.forget(pod);
+    pod.enteredActive(timers.now());
+    beginAttempt(pod);
   }
 
   /** The attempt that was opened with this UID has ended. Does nothing the second time. */

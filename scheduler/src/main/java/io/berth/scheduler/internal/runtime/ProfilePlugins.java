@@ -21,6 +21,7 @@ import io.berth.framework.ScorePlugin;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.planning.TrialExtensions;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,12 +43,14 @@ public final class ProfilePlugins {
   final List<ScorePlugin> score;
   final List<Integer> scoreWeights;
   final List<ReservePlugin> reserve;
+  final List<ReservePlugin> reserveInSearch;
   final List<PermitPlugin> permit;
   final List<PreBindPlugin> preBind;
   final List<BindPlugin> bind;
   final List<PostBindPlugin> postBind;
   final List<PreemptionExtensions> preemptionExtensions;
 
+  private final List<PodGroupPostFilterPlugin> podGroupPostFilter;
   private final Map<String, Plugin> byName;
   private final Map<String, Integer> weights;
 
@@ -64,6 +67,8 @@ public final class ProfilePlugins {
     this.score = at(profile, ExtensionPoint.SCORE, ScorePlugin.class);
     this.scoreWeights = score.stream().map(plugin -> weights.getOrDefault(plugin.name(), 1)).toList();
     this.reserve = at(profile, ExtensionPoint.RESERVE, ReservePlugin.class);
+    this.reserveInSearch = reserve.stream().filter(ReservePlugin::reservesInPodGroupSearch).toList();
+    this.podGroupPostFilter = at(profile, ExtensionPoint.POST_FILTER, PodGroupPostFilterPlugin.class);
     this.permit = at(profile, ExtensionPoint.PERMIT, PermitPlugin.class);
     this.preBind = at(profile, ExtensionPoint.PRE_BIND, PreBindPlugin.class);
     this.bind = at(profile, ExtensionPoint.BIND, BindPlugin.class);
@@ -96,6 +101,19 @@ public final class ProfilePlugins {
           "profile " + profile.schedulerName() + ": " + String.join("; ", problems));
     }
     return new ProfilePlugins(profile, byName);
+  }
+
+  /** Returns these plugins and one that the engine adds to the profile, unless its name is taken. */
+  public ProfilePlugins with(Profile profile, Plugin builtIn) {
+    Map<String, Plugin> more = new LinkedHashMap<>(byName);
+    if (more.putIfAbsent(builtIn.name(), builtIn) != null || !profile.enabledAt(ExtensionPoint.PRE_ENQUEUE, builtIn.name())) {
+      throw new IllegalArgumentException("profile " + profile.schedulerName() + ": pod groups need the scheduler's own plugin "
+          + builtIn.name() + "; do not disable it, and give your plugins other names");
+    }
+    Profile.Builder extended = profile.toBuilder();
+    more.values().stream().filter(plugin -> !extended.isEnabled(plugin.name()))
+        .forEach(plugin -> extended.enable(plugin.name(), handle -> plugin));
+    return new ProfilePlugins(extended.build(), more);
   }
 
   private static Plugin create(Profile.EnabledPlugin enabled, Handle handle) {
@@ -153,7 +171,18 @@ public final class ProfilePlugins {
     return queueSort.get(0);
   }
 
-  private <T extends Plugin> List<T> of(Class<T> type) {
+  /** Returns the plugins that may help a pod group, in the order of PostFilter. */
+  public List<PodGroupPostFilterPlugin> podGroupPostFilter() {
+    return podGroupPostFilter;
+  }
+
+  /** Returns the weight of a plugin's scores. */
+  public int weight(Plugin plugin) {
+    return weights.getOrDefault(plugin.name(), 1);
+  }
+
+  /** Returns the plugins of this type, in the profile's order. */
+  public <T extends Plugin> List<T> of(Class<T> type) {
     return byName.values().stream().filter(type::isInstance).map(type::cast).toList();
   }
 

@@ -40,6 +40,7 @@ public final class ProfileRunner implements PluginsRunner {
   private final PreScoreRunner preScore;
   private final ScoreRunner score;
   private final ReserveRunner reserve;
+  private final ReserveRunner reserveInSearch;
   private final PermitRunner permit;
   private final PreBindRunner preBind;
   private final ResizeRunner resize;
@@ -59,6 +60,7 @@ public final class ProfileRunner implements PluginsRunner {
     this.preScore = new PreScoreRunner(plugins.preScore, meter);
     this.score = new ScoreRunner(plugins.score, plugins.scoreWeights, meter);
     this.reserve = new ReserveRunner(plugins.reserve, meter);
+    this.reserveInSearch = new ReserveRunner(plugins.reserveInSearch, meter);
     this.permit = new PermitRunner(plugins.permit, meter);
     this.preBind = new PreBindRunner(plugins.preBind, services.thread(), meter);
     this.nomination = new NominationRunner(plugins);
@@ -236,6 +238,16 @@ public final class ProfileRunner implements PluginsRunner {
   /** A nomination is lost; all that hold something for it let go. */
   public void runNominationExtensionsRemoveNominatedPod(PodInfo pod, String nodeName, NominationLoss loss) {
     nomination.removeNomination(pod, nodeName, loss);
+  }
+
+  /** Runs the Reserve plugins that follow the search for a pod group. */
+  public Status reserveInSearch(CycleState state, PodInfo placed) {
+    return reserveInSearch.reserve(state, placed, placed.nodeName());
+  }
+
+  /** Takes back {@link #reserveInSearch}. */
+  public void unreserveInSearch(CycleState state, PodInfo placed) {
+    reserveInSearch.unreserve(state, placed, placed.nodeName());
   }
 
   /** All Permit plugins. */

@@ -47,6 +47,16 @@ public final class RoomFilter {
     return new RoomFilter(held, snapshot, changedUids, false);
   }
 
+  /** Returns the view of a group cycle: that of any cycle, without the room of the pods with these UIDs. The set is read live. */
+  public RoomFilter ignoring(Set<String> uids) {
+    return new RoomFilter(held, snapshot, uids, true);
+  }
+
+  /** Returns whether this is the trial of a search for victims, which leaves more room alone than a cycle. */
+  private boolean isSearching() {
+    return changedInTrial != null && !retries;
+  }
+
   /** Returns whether Filter's answers may depend on more than nominations, so that they must not be cached. */
   boolean isActive() {
     return changedInTrial != null || !held.isEmpty();
@@ -54,7 +64,7 @@ public final class RoomFilter {
 
   /** Returns the holds on the node, except those of the pods that the pod's priority makes it count anyway. */
   List<HeldRoom.Hold> beyond(List<PodInfo> counted, PodInfo pod, NodeInfo node) {
-    List<HeldRoom.Hold> holds = isActive() ? held.on(node.name(), pod, changedInTrial != null) : List.of();
+    List<HeldRoom.Hold> holds = isActive() ? held.on(node.name(), pod, isSearching()) : List.of();
     return holds.isEmpty() ? holds : holds.stream()
         .filter(hold -> !isIgnored(hold.winner().uid()) && counted.stream().noneMatch(other -> other.uid().equals(hold.winner().uid())))
         .toList();
@@ -71,7 +81,7 @@ public final class RoomFilter {
     }
     Map<String, Map<String, HeldRoom.Hold>> domains = state.find(DOMAINS);
     if (domains == null) {
-      domains = held.domains(pod, snapshot.get(), changedInTrial != null, this::isIgnored);
+      domains = held.domains(pod, snapshot.get(), isSearching(), this::isIgnored);
       state.write(DOMAINS, domains);
     }
     for (Map.Entry<String, Map<String, HeldRoom.Hold>> byKey : domains.entrySet()) {

@@ -26,4 +26,9 @@ public record RunnerServices(
   public RunnerServices inTrial(PodNominator remaining, Set<String> changedUids) {
     return new RunnerServices(remaining, room.inTrial(changedUids), waitingPods, thread, timers, metrics);
   }
+
+  /** Returns a copy for a group cycle, which reads other nominations and ignores the room of the pods with these UIDs. */
+  public RunnerServices inGroupCycle(PodNominator remaining, Set<String> uids) {
+    return new RunnerServices(remaining, room.ignoring(uids), waitingPods, thread, timers, metrics);
+  }
 }

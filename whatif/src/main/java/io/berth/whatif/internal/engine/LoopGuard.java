@@ -160,6 +160,11 @@ final class LoopGuard implements SimulationFeature {
     }
 
     @Override
+    public boolean reservesInPodGroupSearch() {
+      return false;
+    }
+
+    @Override
     public void unreserve(CycleState state, PodInfo pod, String nodeName) {
       failuresOf(pod).unreserved++;
       givenBack.put(pod.key(), nodeName);

@@ -1,0 +1,136 @@
+package io.berth.conformance.gangs;
+
+import static io.berth.conformance.gangs.Gangs.SETTLE;
+import static io.berth.conformance.gangs.Gangs.bound;
+import static io.berth.conformance.gangs.Gangs.condition;
+import static io.berth.conformance.gangs.Gangs.evicted;
+import static io.berth.conformance.gangs.Gangs.group;
+import static io.berth.conformance.gangs.Gangs.members;
+import static io.berth.conformance.gangs.Gangs.nodes;
+import static io.berth.conformance.gangs.Gangs.upstream;
+import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.Fixtures.pod;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.Cancellation;
+import io.berth.framework.CycleState;
+import io.berth.framework.PermitDecision;
+import io.berth.framework.PermitPlugin;
+import io.berth.framework.PreBindPlugin;
+import io.berth.framework.PreFlightDecision;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.scenario.Scenario;
+import io.berth.scenario.Stage;
+import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.faults.WriteFault;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The barrier before Bind. */
+class GangBindingScenarioTest {
+  private final CompletableFuture<Status> answer = new CompletableFuture<>();
+
+  /** Pod {@code g-1} waits for the answer in PreBind. */
+  private final class SlowMember implements PreBindPlugin {
+    @Override
+    public String name() {
+      return "SlowMember";
+    }
+
+    @Override
+    public PreFlightDecision preBindPreFlight(CycleState state, PodInfo pod, String nodeName) {
+      return pod.name().equals("g-1") ? new PreFlightDecision.Run(true) : new PreFlightDecision.Skip(true);
+    }
+
+    @Override
+    public CompletionStage<Status> preBind(CycleState state, PodInfo pod, String nodeName, Cancellation cancellation) {
+      CompletableFuture<Status> result = answer.copy();
+      cancellation.onCancel(() -> result.complete(Status.error("cancelled")));
+      return result;
+    }
+  }
+
+  private Scenario waitingForOne(int members) {
+    return upstream(nodes(1, 1, 1, 1)).inThisOrderOnly().using(new SlowMember()).with(group("g", 3)).arrives(members("g", members))
+        .after(SETTLE).then(bound("g", 0));
+  }
+
+  private static Consumer<Stage> reserved(int pods) {
+    return stage -> assertThat(requireNonNull(stage.world().scheduler()).updateSnapshot().podCount()).isEqualTo(pods);
+  }
+
+  @Test
+  void noMemberBindsBeforeTheWholeCoreHasPassedPreBind() {
+    waitingForOne(3).then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("waiting for the other members of its gang"))
+        .arrives(pod("g-elastic").podGroupName("g").cpu("1")).then(bound("g", 0))
+        .when("PreBind ends", stage -> answer.complete(Status.SUCCESS)).then(bound("g", 4)).then(condition("g", "True")).run();
+  }
+
+  @Test
+  void aFailedPreBindUnreservesAllMembers() {
+    waitingForOne(4).when("PreBind fails", stage -> answer.complete(Status.error("no disk"))).then(reserved(0))
+        .then(condition("g", "False")).then(stage -> assertThat(stage.pod("g-0")).isNotNominated())
+        .after(Duration.ofMinutes(1)).then(bound("g", 0)).run();
+  }
+
+  @Test
+  void aMemberThatIsDeletedAtTheBarrierUnreservesTheOthers() {
+    waitingForOne(3).when("a member is deleted", stage -> stage.delete("g-0")).then(reserved(0))
+        .when("PreBind would pass", stage -> answer.complete(Status.SUCCESS)).after(SETTLE).then(bound("g", 0))
+        .arrives(pod("g-3").podGroupName("g").cpu("1")).after(SETTLE).then(bound("g", 3)).run();
+  }
+
+  @Test
+  void anElasticMemberThatIsDeletedAtTheBarrierStopsNoOther() {
+    waitingForOne(4).when("it is deleted", stage -> stage.delete("g-3")).then(reserved(3))
+        .when("PreBind ends", stage -> answer.complete(Status.SUCCESS)).then(bound("g", 3)).run();
+  }
+
+  @Test
+  void aMinimumThatGrowsBeforeBindIsObserved() {
+    waitingForOne(3).when("the minimum grows", stage -> stage.update(group("g", 4)))
+        .when("PreBind ends", stage -> answer.complete(Status.SUCCESS)).after(SETTLE).then(bound("g", 0)).then(reserved(0)).run();
+  }
+
+  @Test
+  void aPreBindThatNeverEndsGivesTheRoomBackAfterFifteenMinutes() {
+    waitingForOne(3).after(Duration.ofMinutes(15).minus(SETTLE)).then(reserved(0)).run();
+  }
+
+  @Test
+  void aPreemptorTakesAWaitingGangBackWithoutADeletion() {
+    waitingForOne(3).arrives(pod("filler").priority(5).cpu("1")).arrives(pod("high").priority(10).cpu("1")).after(SETTLE)
+        .then(bound("high", 1)).then(evicted()).then(reserved(2)).run();
+  }
+
+  @Test
+  void aMemberThatPermitRejectsStopsAll() {
+    PermitPlugin refusal = new PermitPlugin() {
+      @Override
+      public String name() {
+        return "Refusal";
+      }
+
+      @Override
+      public PermitDecision permit(CycleState state, PodInfo pod, String nodeName) {
+        return pod.name().equals("g-1") ? new PermitDecision.Reject(Status.unschedulable("not approved")) : new PermitDecision.Allow();
+      }
+    };
+    upstream(nodes(3)).using(refusal).with(group("g", 3)).arrives(members("g", 3)).then(bound("g", 0)).then(reserved(0))
+        .then(stage -> assertThat(stage.pod("g-2")).isPendingBecause("gang default/g is not bound, because of pod g-1", "not approved"))
+        .run();
+  }
+
+  @Test
+  void aMemberWhoseBindFailsKeepsItsNodeAndIsRetriedAfterItsBackoff() {
+    upstream(nodes(1, 1)).with(group("g", 2))
+        .when("one binding fails", stage -> stage.faults().arm(WriteFault.failing().on(Verb.BIND).atMost(1)))
+        .arrives(members("g", 2)).then(bound("g", 1)).arrives(pod("other").cpu("1")).then(bound("other", 0))
+        .after(Duration.ofSeconds(3)).then(bound("g", 2)).run();
+  }
+}

@@ -1,0 +1,46 @@
+package io.berth.framework.podgroup;
+
+import io.berth.framework.Plugin;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A plugin that assigns the pods of its profile to pod groups. With a source in a profile, the engine adds the plugin {@value #GATE}, which
+ * holds members until enough of them exist. A pod that two sources claim is held. Called on the scheduler's thread; an exception holds
+ * the pod with its message.
+ */
+public interface PodGroupSource extends Plugin {
+  /** The name of the engine's plugin that holds members, and applies the {@linkplain PodGroupInfo#disruption rules for evictions}. */
+  String GATE = "GangScheduling";
+
+  /** A source's answer for one pod. */
+  sealed interface Resolution {
+    /** The answer for a pod that is in no group. */
+    Resolution NONE = new None();
+
+    /** The pod is scheduled by itself. */
+    record None() implements Resolution {}
+
+    /** The pod belongs to a leaf of a tree. For a flat group, both are the same. */
+    record Member(PodGroupInfo root, PodGroupInfo leaf) implements Resolution {}
+
+    /** The pod must wait, because its group is missing or invalid. The reason should name a way out. */
+    record Blocked(String reason) implements Resolution {}
+  }
+
+  /**
+   * Returns a key for the objects that decide the pod's group, such as the {@code namespace/name} of the PodGroup that it names; or
+   * {@code null} if the pod cannot be a member. Must depend on the pod alone. Report changes of those objects to {@link PodGroups#changed}.
+   */
+  @Nullable String linkOf(PodInfo pod);
+
+  /** Returns the group of a pod that has a link. Called for each version of the pod, and after its link is reported as changed. */
+  Resolution resolve(PodInfo pod);
+
+  /**
+   * Called for a node of a tree when its minimum is bound, with success, and when a group cycle leaves it below its minimum. Must not
+   * block.
+   */
+  default void statusChanged(PodGroupInfo group, Status status) {}
+}

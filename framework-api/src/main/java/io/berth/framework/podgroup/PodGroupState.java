@@ -1,0 +1,40 @@
+package io.berth.framework.podgroup;
+
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * A pod group with its members, as the cluster has them and with reserved pods; trials do not show. Succeeded pods count towards the
+ * minimum, and terminating pods do not. Valid during one task of the scheduler's thread; only Berth implements it.
+ */
+public interface PodGroupState {
+  /** Returns the group's tree. */
+  PodGroupInfo root();
+
+  /** Returns the members without a node: the highest priority first, then the oldest. */
+  List<PodInfo> pending();
+
+  /** Returns the members that are bound or reserved, in the same order. */
+  List<PodInfo> placed();
+
+  /** Returns whether the placed and succeeded members make up the minimum. */
+  boolean hasMinimum();
+
+  /** Returns pending members that would complete the minimum, the smallest if there is a choice. Empty if too few exist. */
+  List<PodInfo> missingCore();
+
+  /** Returns the placements that the root's required keys and the plugins allow in a trial, also those without room. */
+  List<Placement> placements(Trial trial);
+
+  /**
+   * Searches nodes for the missing core in a trial, as the group cycle does. For a group that has its minimum, it searches for one further
+   * pod or subgroup. The members are taken out of the trial again.
+   *
+   * @param members the pending members to choose from
+   * @param nodeCost the cost of using a node, by name. Each member takes the cheapest node that fits, except that room which the last
+   *     group cycle found free comes first. The placement with the lowest sum wins
+   */
+  PodGroupFit search(Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost);
+}

@@ -1,0 +1,288 @@
+package io.berth.preemption;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Code;
+import io.berth.framework.FeatureGates;
+import io.berth.framework.Handle;
+import io.berth.framework.NominatingInfo;
+import io.berth.framework.PostFilterResult;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.VictimOrder;
+import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Makes room for the core of a pod group. It searches nodes in a trial without all possible victims, and then reprieves as many of them as
+ * it can. No pod is evicted unless the whole core then fits, and the room of all members is held as one reservation.
+ *
+ * <p>Source: pkg/scheduler/framework/preemption/podgrouppreemption.go, v1.38.0-rc.0.
+ */
+final class GangPreemption {
+  private static final String PREFIX = "pod group preemption: ";
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
+  /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
+  private static final long VIOLATION = 1L << 36;
+  private static final long PRIORITY = 1L << 20;
+
+  private final Handle handle;
+  private final PreemptionExtensions ownRules;
+  private final VictimOrder order;
+  private final DisruptionBudgets budgets;
+
+  GangPreemption(Handle handle, PreemptionExtensions ownRules, VictimOrder order) {
+    this.handle = handle;
+    this.ownRules = ownRules;
+    this.order = order;
+    this.budgets = DisruptionBudgets.of(handle);
+  }
+
+  PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
+    List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
+    if (earlier.stream().anyMatch(it -> it.state() != Reservation.State.FREE || !it.request().cause().isPreemption())) {
+      return result(Code.SUCCESS, "ongoing preemption on nominated nodes", Set.of());
+    }
+    earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
+    if (members.stream().anyMatch(PodInfo::neverPreempts)) {
+      return result(Code.UNSCHEDULABLE, "not eligible due to preemptionPolicy=Never.", Set.of());
+    }
+    VictimRules ranks = handle.room().victimRules(EvictionCause.PREEMPTION, members.get(0), ownRules);
+    List<PodInfo> core = group.hasMinimum() ? members : group.missingCore();
+    PodInfo weakest = Collections.min(core, Comparator.comparingInt(member -> ranks.rankOf(member).priority()));
+    VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, weakest, ownRules);
+    if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
+      return result(Code.UNSCHEDULABLE, not.reason(), rules.refusedBy());
+    }
+    handle.metrics().preemptionAttempt();
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    var attempt = new Attempt(weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order, snapshot);
+    return new Search(group, members, attempt).run();
+  }
+
+  private static PostFilterResult result(Code code, String message, Set<String> waitsFor) {
+    return new PostFilterResult(Status.of(code, PREFIX + message), NominatingInfo.NOOP, waitsFor);
+  }
+
+  /** A search for one group. Its sets of pods hold possible victims, and pods that are leaving anyway. */
+  private final class Search {
+    private final PodGroupState group;
+    private final List<PodInfo> members;
+    private final Attempt attempt;
+    private final Snapshot snapshot = handle.planning().currentSnapshot();
+    /** By UID, in the order of their reprieve. */
+    private final Map<String, PodInfo> removable = new LinkedHashMap<>();
+    private final Set<String> leaving = new HashSet<>();
+    private final Set<String> overBudget = new HashSet<>();
+    private List<PodInfo> placed = List.of();
+
+    Search(PodGroupState group, List<PodInfo> members, Attempt attempt) {
+      this.group = group;
+      this.members = members;
+      this.attempt = attempt;
+    }
+
+    PostFilterResult run() {
+      findRemovable();
+      Map<String, Long> costs = nodeCosts();
+      PodGroupFit fit = removable.isEmpty() ? null : handle.planning().trial(trial -> {
+        removable.values().forEach(trial::remove);
+        return group.search(trial, members, node -> costs.getOrDefault(node, 0L));
+      });
+      if (fit != null && fit.status().isError()) {
+        return new PostFilterResult(fit.status(), NominatingInfo.NOOP);
+      }
+      if (fit == null || !fit.status().isSuccess()) {
+        return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
+      }
+      placed = fit.placed();
+      return open(reprieve());
+    }
+
+    private void findRemovable() {
+      Set<String> own = group.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
+      Predicate<PodInfo> keepsDevices = keepsDevices();
+      Map<String, PodInfo> allowed = new LinkedHashMap<>();
+      List<PodInfo> going = new ArrayList<>();
+      for (NodeInfo node : snapshot.nodes()) {
+        node.pods().stream().filter(handle.room()::isLeaving).forEach(going::add);
+        attempt.possibleVictims(node).stream()
+            .filter(pod -> !pod.terminating() && !handle.room().isVictim(pod) && !own.contains(pod.uid()) && !keepsDevices.test(pod))
+            .filter(pod -> attempt.rules.mayEvict(pod, node) instanceof PreemptionEligibility.Eligible)
+            .forEach(pod -> allowed.put(pod.uid(), pod));
+      }
+      // A group with a protected member can lose only its surplus.
+      Map<String, Set<String>> mayLose = new HashMap<>();
+      List<PodInfo> victims = new ArrayList<>(allowed.values());
+      victims.removeIf(pod -> {
+        VictimGroup others = attempt.rules.groupOf(pod);
+        return others != null && !mayLose.computeIfAbsent(others.name(), name -> {
+          List<String> uids = others.members().stream().map(PodInfo::uid).toList();
+          return new HashSet<>(allowed.keySet().containsAll(uids) ? uids : uids.subList(uids.size() - others.surplus(), uids.size()));
+        }).contains(pod.uid());
+      });
+      victims.sort(Comparator.comparingInt((PodInfo pod) -> -attempt.rules.rankOf(pod).priority())
+          .thenComparingInt(pod -> -weight(pod)).thenComparing(attempt::compareImportance));
+      DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
+      victims.stream().filter(pod -> account.take(pod) != null).forEach(pod -> overBudget.add(pod.uid()));
+      victims.sort(Comparator.comparing(pod -> !overBudget.contains(pod.uid())));
+      victims.forEach(pod -> removable.put(pod.uid(), pod));
+      going.forEach(pod -> removable.put(pod.uid(), pod));
+      going.forEach(pod -> leaving.add(pod.uid()));
+    }
+
+    /** A trial frees the devices of every pod. Without a hold on them, the gang could lose them and would evict again. */
+    private Predicate<PodInfo> keepsDevices() {
+      boolean claims = members.stream().anyMatch(GangPreemption::hasClaims) && !handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION);
+      boolean extended = members.stream().flatMap(pod -> pod.resources().onNode().names().stream())
+          .anyMatch(name -> name.toString().contains("/")) || members.stream().anyMatch(GangPreemption::hasClaims);
+      return pod -> (claims && hasClaims(pod))
+          || (extended && pod.pod().getStatus() != null && pod.pod().getStatus().getExtendedResourceClaimStatus() != null);
+    }
+
+    /** Returns the number of pods that leave with this one, if it is the first of its group. */
+    private int weight(PodInfo pod) {
+      VictimGroup others = attempt.rules.groupOf(pod);
+      return others == null || (others.surplus() > 0 && !others.isLeader(pod)) ? 1 : others.members().size();
+    }
+
+    private Map<String, Long> nodeCosts() {
+      List<PodInfo> victims = removable.values().stream().filter(pod -> !leaving.contains(pod.uid())).toList();
+      List<Integer> priorities = victims.stream().map(pod -> attempt.rules.rankOf(pod).priority()).distinct().sorted().toList();
+      Map<String, Long> costs = new HashMap<>();
+      victims.stream().collect(Collectors.groupingBy(PodInfo::nodeName)).forEach((node, pods) -> costs.put(node,
+          VIOLATION * pods.stream().filter(pod -> overBudget.contains(pod.uid())).count()
+              + PRIORITY * (1 + pods.stream().mapToInt(pod -> Collections.binarySearch(priorities, attempt.rules.rankOf(pod).priority()))
+                  .max().orElse(0))
+              + pods.stream().mapToLong(this::weight).sum()));
+      return costs;
+    }
+
+    /** Returns the pods that must leave. A group that falls below its minimum frees more, so the others get a second chance. */
+    private List<PodInfo> reprieve() {
+      Set<String> nodes = placed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+      List<PodInfo> near = removable.values().stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
+      List<PodInfo> needed = fewest(fitsWithout(near, placed) ? near : List.copyOf(removable.values()), List.of());
+      List<PodInfo> whole = needed.stream().filter(pod -> !leaving.contains(pod.uid()) && attempt.rules.groupOf(pod) != null)
+          .collect(Collectors.groupingBy(pod -> requireNonNull(attempt.rules.groupOf(pod)).name(), TreeMap::new, Collectors.toList()))
+          .values().stream().flatMap(lost -> {
+            VictimGroup others = requireNonNull(attempt.rules.groupOf(lost.get(0)));
+            boolean breaks = lost.size() > others.surplus() || lost.stream().anyMatch(others::isLeader);
+            return breaks ? others.members().stream().map(pod -> requireNonNull(removable.get(pod.uid()))) : Stream.<PodInfo>empty();
+          }).toList();
+      Set<PodInfo> lost = new HashSet<>(whole);
+      return whole.isEmpty() ? needed : concat(whole, fewest(needed.stream().filter(pod -> !lost.contains(pod)).toList(), whole));
+    }
+
+    /** Tries each node by itself first. That is much cheaper, and right unless pods on other nodes matter. */
+    private List<PodInfo> fewest(List<PodInfo> pods, List<PodInfo> gone) {
+      Map<String, List<PodInfo>> membersOn = placed.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
+      Map<String, List<PodInfo>> goneFrom = gone.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
+      Set<PodInfo> needed = new HashSet<>();
+      pods.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList())).forEach((node, here) ->
+          needed.addAll(spare(here, goneFrom.getOrDefault(node, List.of()), membersOn.getOrDefault(node, List.of()))));
+      List<PodInfo> byNode = pods.stream().filter(needed::contains).toList();
+      boolean local = placed.stream().allMatch(pod -> pod.requiredAffinityTerms().isEmpty() && pod.topologySpreadConstraints().isEmpty());
+      return local && fitsWithout(concat(byNode, gone), placed) ? byNode : spare(pods, gone, placed);
+    }
+
+    /** Returns those of the pods that cannot stay, sparing the first ones first. All of them and {@code gone} leaving is enough. */
+    private List<PodInfo> spare(List<PodInfo> pods, List<PodInfo> gone, List<PodInfo> arriving) {
+      if (pods.isEmpty() || arriving.isEmpty() || fitsWithout(gone, arriving)) {
+        return List.of();
+      }
+      if (pods.size() == 1) {
+        return pods;
+      }
+      List<PodInfo> later = pods.subList(pods.size() / 2, pods.size());
+      List<PodInfo> first = spare(pods.subList(0, pods.size() / 2), concat(gone, later), arriving);
+      return concat(first, spare(later, concat(gone, first), arriving));
+    }
+
+    private boolean fitsWithout(List<PodInfo> gone, List<PodInfo> arriving) {
+      return handle.planning().trial(trial -> {
+        gone.forEach(trial::remove);
+        return arriving.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
+      });
+    }
+
+    private PostFilterResult open(List<PodInfo> gone) {
+      RoomRequest.Builder builder = RoomRequest.builder(ownRules.name(), EvictionCause.PREEMPTION);
+      placed.forEach(pod -> builder.place(pod.withNodeName(""), pod.nodeName()));
+      for (PodInfo pod : gone) {
+        if (leaving.contains(pod.uid())) {
+          builder.await(pod);
+        } else {
+          builder.evict(pod, "Preempted by gang " + group.root().name() + " on node " + pod.nodeName());
+        }
+      }
+      RoomRequest request = builder.build();
+      if (handle.room().open(request, new AllOrNothing()) instanceof RoomService.Opening.Refused refused) {
+        return result(Code.UNSCHEDULABLE, refused.status().message(), Set.of());
+      }
+      handle.metrics().preemptionVictims(request.victims().size());
+      if (gone.isEmpty()) { // this search has found room that the cycle missed, so no deletion will wake the members
+        retryLater(members);
+      }
+      return result(Code.SUCCESS, "found a placement for podgroup, preempting " + request.victims().size() + " victims", Set.of());
+    }
+  }
+
+  /** Gives up the room of all members with that of one, and has them search again. */
+  private final class AllOrNothing implements RoomListener {
+    @Override
+    public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
+      if (!bound) {
+        handle.schedulingExecutor().execute(() -> reservation.abandon("pod " + placement.pod().key() + " has lost its room"));
+      }
+    }
+
+    @Override
+    public void ended(Reservation reservation) {
+      if (reservation.state() == Reservation.State.ABANDONED) {
+        retryLater(reservation.request().placements().stream().map(RoomRequest.Placement::pod).toList());
+      }
+    }
+  }
+
+  private void retryLater(List<PodInfo> members) {
+    handle.timers().schedule(RETRY, () -> handle.schedulingExecutor().execute(() -> handle.activator().activate(members)));
+  }
+
+  private static boolean hasClaims(PodInfo pod) {
+    return !requireNonNullElse(pod.pod().getSpec().getResourceClaims(), List.of()).isEmpty();
+  }
+
+  private static List<PodInfo> concat(List<PodInfo> first, List<PodInfo> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}

@@ -1,0 +1,121 @@
+package io.berth.scheduler.internal.cycle;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Code;
+import io.berth.framework.Plugin;
+import io.berth.framework.PluginFailedException;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PlacementFeasiblePlugin;
+import io.berth.framework.podgroup.PlacementGeneratePlugin;
+import io.berth.framework.podgroup.PlacementScorePlugin;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.scheduler.internal.cache.ClusterSnapshot;
+import io.berth.scheduler.internal.runtime.PluginFailure;
+import io.berth.scheduler.internal.runtime.ProfilePlugins;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Runs the extension points for placements of one search, with the engine's own parts: topology keys, and two scores.
+ *
+ * <p>Source: pkg/scheduler/algorithm_podgroup.go and the plugins TopologyPlacementGenerator, PodGroupPodsCount and NodeResourcesFit,
+ * v1.38.0-rc.0.
+ */
+final class PlacementRunner {
+  static final long MAX_SCORE = 100;
+  private static final int MIN_PERCENTAGE = 5;
+
+  private final ProfilePlugins profile;
+  private final List<PlacementGeneratePlugin> generators;
+  private final List<PlacementFeasiblePlugin> judges;
+  private final List<PlacementScorePlugin> scorers;
+
+  PlacementRunner(ProfilePlugins profile) {
+    this.profile = profile;
+    generators = profile.of(PlacementGeneratePlugin.class);
+    judges = profile.of(PlacementFeasiblePlugin.class);
+    scorers = profile.of(PlacementScorePlugin.class);
+  }
+
+  /** Returns the plugins whose events may bring a new placement. */
+  List<String> generatorsOf(PodGroupInfo group) {
+    return Stream.concat(generators.stream().map(Plugin::name), group.hasTopology() ? Stream.of(PodGroupSource.GATE) : Stream.empty())
+        .toList();
+  }
+
+  /** Returns the group's placements within the parent, for its required keys and this many of its preferred keys. */
+  List<Domain> generate(PodGroupInfo group, int preferred, Domain parent, Snapshot snapshot) {
+    List<Domain> domains =
+        parent.split(Stream.concat(group.requiredKeys().stream(), group.preferredKeys().stream().limit(preferred)).toList());
+    for (PlacementGeneratePlugin plugin : generators) {
+      domains = domains.stream()
+          .flatMap(domain -> call(plugin, () -> plugin.generatePlacements(group, domain.asPlacement(), snapshot)).stream()
+              .map(domain::intersect))
+          .filter(domain -> domain.nodes.length > 0).toList();
+    }
+    return domains;
+  }
+
+  /** Returns after how many feasible placements no more are tried. */
+  static int enough(List<Domain> domains) {
+    long nodes = domains.stream().mapToLong(domain -> domain.nodes.length).sum();
+    return (int) ((domains.size() * Math.max(MIN_PERCENTAGE, 100 - 9 * nodes / 500) + 99) / 100);
+  }
+
+  Status feasible(PodGroupInfo group, Domain domain, List<PodInfo> placed) {
+    for (PlacementFeasiblePlugin plugin : judges) {
+      Status status = call(plugin, () -> plugin.placementFeasible(group, domain.asPlacement(), placed)).withPlugin(plugin.name());
+      if (status.isError()) {
+        throw new PluginFailedException(status);
+      }
+      if (status.isRejected()) {
+        return status;
+      }
+    }
+    return Status.SUCCESS;
+  }
+
+  /** Returns the score without the part for the number of members, which depends on the other placements. */
+  long score(PodGroupInfo group, Domain domain, List<PodInfo> placed, ClusterSnapshot snapshot) {
+    long total = fullness(domain, placed, snapshot);
+    for (PlacementScorePlugin plugin : scorers) {
+      total += profile.weight(plugin) * call(plugin, () -> {
+        long score = plugin.scorePlacement(group, domain.asPlacement(), placed, snapshot);
+        if (score < 0 || score > MAX_SCORE) {
+          throw new IllegalStateException("the score " + score + " is not between 0 and " + MAX_SCORE);
+        }
+        return score;
+      });
+    }
+    return total;
+  }
+
+  /** MostAllocated over the whole placement, for the resources that the members request. */
+  private static long fullness(Domain domain, List<PodInfo> placed, ClusterSnapshot snapshot) {
+    return (long) placed.stream().flatMap(pod -> pod.resources().onNode().names().stream()).distinct().mapToDouble(name -> {
+      double requested = 0;
+      double allocatable = 0;
+      for (int index : domain.nodes) {
+        NodeInfo node = snapshot.nodes().get(index);
+        requested += (double) node.requested(name);
+        allocatable += (double) node.allocatable().get(name);
+      }
+      return allocatable == 0 ? 0 : MAX_SCORE * Math.min(1, requested / allocatable);
+    }).average().orElse(0);
+  }
+
+  private static <T> T call(Plugin plugin, Supplier<T> call) {
+    try {
+      return requireNonNull(call.get(), "it returned null");
+    } catch (RuntimeException e) {
+      String message = "running placement plugin \"" + plugin.name() + "\": " + PluginFailure.of(e).message();
+      throw new PluginFailedException(new Status(Code.ERROR, List.of(message), plugin.name(), e));
+    }
+  }
+}

@@ -1,0 +1,357 @@
+package io.berth.scheduler.internal.cycle;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Code;
+import io.berth.framework.CycleState;
+import io.berth.framework.NominatingInfo;
+import io.berth.framework.NominationLoss;
+import io.berth.framework.PodWait;
+import io.berth.framework.PostFilterResult;
+import io.berth.framework.Status;
+import io.berth.framework.metrics.Counter;
+import io.berth.framework.metrics.Histogram;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.Placement;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.scheduler.internal.cache.ClusterSnapshot;
+import io.berth.scheduler.internal.podgroups.IndexedGroup;
+import io.berth.scheduler.internal.podgroups.PodGroupIndex;
+import io.berth.scheduler.internal.queue.QueuedPod;
+import io.berth.scheduler.internal.queue.Rejection;
+import io.berth.scheduler.internal.runtime.PermitOutcome;
+import io.berth.scheduler.internal.runtime.PluginFailure;
+import io.berth.scheduler.internal.runtime.ProfileRunner;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Places the pending members of a pod group together. It searches in a trial, so a failure leaves nothing behind. In the same task each
+ * member is then filtered on its chosen node alone and reserved for real, and waits at a {@link BindBarrier}.
+ *
+ * <p>Source: pkg/scheduler/schedule_one_podgroup.go, v1.38.0-rc.0.
+ */
+public final class PodGroupCycle implements PodGroupIndex.Searcher {
+  private static final double[] DURATION_BUCKETS = IntStream.range(0, 15).mapToDouble(i -> 0.001 * (1 << i)).toArray();
+
+  private final Parts parts;
+  private final CycleContext context;
+  private final BindingCycles bindings;
+  private final NodeFinder finder;
+  private final Map<String, BindBarrier> barriers = new HashMap<>();
+  private final Counter attemptCount;
+  private final Histogram attemptDuration;
+  private @Nullable Domain cluster;
+  private long topologyVersion;
+
+  /** The trials and runners that the planning service provides. */
+  public interface Trials {
+    /** Runs the function in a trial that sees held room as a cycle does. */
+    <T> T groupTrial(Function<SearchTrial, T> steps);
+
+    /** Returns a runner of the profile that ignores the nominations and the held room of the pods with these UIDs. */
+    ProfileRunner ignoring(Set<String> uids, ProfileRunner profile);
+  }
+
+  /** The parts of the engine that a group cycle uses. */
+  public record Parts(
+      SchedulingCycle cycle,
+      PodGroupIndex index,
+      Trials trials,
+      Map<String, ProfileRunner> profiles,
+      SnapshotFeed snapshots,
+      RandomGenerator random,
+      int percentageOfNodesToScore) {}
+
+  /** Creates the cycle of a scheduler that has sources. */
+  public PodGroupCycle(Parts parts) {
+    this.parts = parts;
+    bindings = parts.cycle.bindings();
+    context = bindings.context;
+    finder = new NodeFinder(parts.percentageOfNodesToScore, null);
+    attemptCount = context.metrics().counter(
+        "scheduler_podgroup_schedule_attempts_total", "Number of attempts to schedule pod groups, by result.", "result", "profile");
+    attemptDuration = context.metrics().histogram("scheduler_podgroup_scheduling_algorithm_duration_seconds",
+        "Duration of the search for a pod group, with its PostFilter.", DURATION_BUCKETS);
+  }
+
+  /** Runs the cycle of the popped pod's group and returns true, or returns false if the pod is scheduled by itself. */
+  public boolean run(QueuedPod head) {
+    PodInfo pod = head.pod();
+    if (!parts.index.isPending(pod)) {
+      return false;
+    }
+    if (parts.index.whyHeld(pod) != null) { // its group has changed since PreEnqueue
+      putBack(head);
+      return true;
+    }
+    IndexedGroup group = parts.index.of(pod);
+    if (group == null || (!parts.index.needsGroupCycle(pod) && !barriers.containsKey(group.id()))) {
+      return false;
+    }
+    List<PodInfo> pending = group.pending();
+    Map<String, QueuedPod> ready = new HashMap<>(Map.of(head.uid(), head));
+    context.queue().ungated(pending).forEach(sibling -> ready.put(sibling.uid(), sibling));
+    List<PodInfo> members = pending.stream().filter(member -> ready.containsKey(member.uid())).toList();
+    String obstacle = whyNotNow(group, members);
+    if (obstacle != null) {
+      group.whileHeld(obstacle, () -> {
+        putBack(head);
+        context.queue().ungated(members);
+      });
+      return true;
+    }
+    Map<String, Attempt> attempts = new LinkedHashMap<>();
+    members.forEach(member -> attempts.put(member.uid(), begin(requireNonNull(ready.get(member.uid())), head)));
+    schedule(group, members, attempts);
+    return true;
+  }
+
+  private void putBack(QueuedPod head) {
+    context.queue().done(head.uid());
+    context.queue().add(head.pod());
+  }
+
+  private @Nullable String whyNotNow(IndexedGroup group, List<PodInfo> ready) {
+    BindBarrier barrier = barriers.get(group.id());
+    if (barrier != null && barrier.failure() != null) {
+      return "waiting for the other members of " + group.root() + " to be unreserved";
+    }
+    Map<PodGroupInfo, List<PodInfo>> byLeaf = group.byLeaf(ready);
+    if (group.root().hasMinimum(leaf -> group.placedIn(leaf) + byLeaf.getOrDefault(leaf, List.of()).size())) {
+      return null;
+    }
+    Set<PodInfo> ungated = new HashSet<>(ready);
+    return group.pending().stream().filter(member -> !ungated.contains(member)).findFirst()
+        .map(gated -> "waiting for pod " + gated.name() + " of " + group.root() + ", which is held").orElse(null);
+  }
+
+  private Attempt begin(QueuedPod member, QueuedPod head) {
+    if (!member.equals(head)) {
+      context.queue().popSibling(member);
+    }
+    PodInfo pod = member.pod();
+    context.observer().cycleBegins(pod, member.attempts());
+    return new Attempt(member, pod, profileOf(pod), new CycleState(), context.timers().nanoTime());
+  }
+
+  private ProfileRunner profileOf(PodInfo pod) {
+    return requireNonNull(parts.profiles.get(pod.schedulerName()));
+  }
+
+  private void schedule(IndexedGroup group, List<PodInfo> members, Map<String, Attempt> attempts) {
+    long start = context.timers().nanoTime();
+    PodGroupSearch.Result result = parts.trials.groupTrial(trial ->
+        new PodGroupSearch(trial, group, members, settings(trial, finder, parts.random, nominations(members), null)).run());
+    String outcome = "scheduled";
+    CycleFailure failure = result.failure();
+    if (failure == null) {
+      parts.cycle.pinningSnapshot(() -> commit(group, result.seats(), attempts));
+    } else {
+      group.failed(failure.asStatus(), result.asFit().placed());
+      CycleFailure told = failure.unschedulable() ? postFilter(group, members, failure) : failure;
+      attempts.values().forEach(attempt -> bindings.failures.failed(attempt, told, NominatingInfo.CLEAR));
+      boolean hasRoom = members.stream().anyMatch(member -> context.room().reservationOf(member) != null);
+      outcome = !failure.unschedulable() ? "error" : hasRoom ? "waiting_on_preemption" : "unschedulable";
+    }
+    attemptCount.increment(outcome, members.get(0).schedulerName());
+    attemptDuration.observe((context.timers().nanoTime() - start) / 1e9);
+  }
+
+  private Map<String, String> nominations(List<PodInfo> members) {
+    Map<String, String> nodes = new HashMap<>();
+    members.forEach(member -> nodes.compute(member.uid(), (uid, none) -> context.queue().nominator().nominatedNode(uid)));
+    return nodes;
+  }
+
+  private PodGroupSearch.Settings settings(
+      SearchTrial trial, NodeFinder nodes, RandomGenerator random, Map<String, String> preferred, @Nullable ToLongFunction<String> cost) {
+    return new PodGroupSearch.Settings(cluster(trial), nodes, random, preferred, cost);
+  }
+
+  private Domain cluster(SearchTrial trial) {
+    if (cluster == null || topologyVersion != context.cache().topologyVersion()) {
+      cluster = Domain.cluster(trial.snapshot());
+      topologyVersion = context.cache().topologyVersion();
+    }
+    return cluster;
+  }
+
+  private static SearchTrial own(Trial trial) {
+    if (trial instanceof SearchTrial own) {
+      return own;
+    }
+    throw new IllegalArgumentException("a pod group needs the trial that Planning.trial passes, not a " + trial.getClass().getName());
+  }
+
+  @Override
+  public List<Placement> placements(IndexedGroup group, Trial trial) {
+    List<PodInfo> placed = group.placed().stream().filter(pod -> trial.snapshot().node(pod.nodeName()) != null).toList();
+    return group.pending().stream().limit(1)
+        .flatMap(pod -> new PlacementRunner(profileOf(pod).plugins()).generate(group.root(), 0, cluster(own(trial)), trial.snapshot())
+            .stream())
+        .filter(domain -> placed.stream().map(PodInfo::nodeName).allMatch(domain::contains)).map(Domain::asPlacement).toList();
+  }
+
+  @Override
+  public PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost) {
+    if (members.isEmpty()) {
+      throw new IllegalArgumentException("the search for a pod group needs at least one member");
+    }
+    SearchTrial own = own(trial);
+    Map<String, String> free = group.lastFit().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
+    return new PodGroupSearch(own, group, members, settings(own, new NodeFinder(100, null), new Random(0), free, nodeCost)).run().asFit();
+  }
+
+  /** Returns what a cycle would find for all pending members of the pod's group, or {@code null} if it has none. Leaves no trace. */
+  public @Nullable PodGroupFit explain(PodInfo pod) {
+    IndexedGroup group = parts.index.of(pod);
+    List<PodInfo> members = group == null ? List.of() : group.pending();
+    return group == null || members.isEmpty() ? null : parts.trials.groupTrial(trial -> new PodGroupSearch(
+        trial, group, members, settings(trial, new NodeFinder(100, null), new Random(0), nominations(members), null)).run().asFit());
+  }
+
+  private CycleFailure postFilter(IndexedGroup group, List<PodInfo> members, CycleFailure failure) {
+    StringBuilder message = new StringBuilder(failure.message());
+    Set<String> rejectors = new TreeSet<>(failure.rejection().unschedulablePlugins());
+    for (PodGroupPostFilterPlugin plugin : profileOf(members.get(0)).plugins().podGroupPostFilter()) {
+      Status status;
+      try {
+        PostFilterResult result = requireNonNull(plugin.podGroupPostFilter(group, members), "it returned null");
+        rejectors.addAll(result.waitsFor());
+        status = result.status();
+      } catch (RuntimeException e) {
+        status = PluginFailure.of(e);
+      }
+      if (status.isError()) {
+        LoggerFactory.getLogger(PodGroupCycle.class)
+            .error("PodGroupPostFilter of {} failed for {}: {}", plugin.name(), group.root(), status.message(), status.cause());
+      }
+      message.append(status.message().isEmpty() ? "" : " " + status.message());
+      if (status.code() != Code.UNSCHEDULABLE) {
+        break;
+      }
+    }
+    return new CycleFailure(true, message.toString(), new Rejection(rejectors, failure.rejection().pendingPlugins()), null);
+  }
+
+  /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */
+  private void commit(IndexedGroup group, List<Seating.Seat> seats, Map<String, Attempt> attempts) {
+    Map<ProfileRunner, ProfileRunner> runners = new HashMap<>();
+    Set<String> uids = Set.copyOf(attempts.keySet());
+    List<Seating.Seat> reserved = new ArrayList<>();
+    for (Seating.Seat seat : seats) {
+      Attempt attempt = requireNonNull(attempts.get(seat.pod().uid()));
+      CycleFailure failure =
+          reserve(attempt, seat.pod().nodeName(), runners.computeIfAbsent(attempt.profile(), it -> parts.trials.ignoring(uids, it)));
+      if (failure == null) {
+        reserved.add(seat);
+        continue;
+      }
+      attempts.remove(attempt.uid());
+      bindings.failures.failed(attempt, failure.withBackoff(), NominatingInfo.CLEAR);
+      if (seat.core() || reserved.isEmpty()) {
+        CycleFailure shared = failure.ofSibling(attempt.pod(), group.root());
+        group.failed(shared.asStatus(), List.of());
+        takeBack(reserved, attempts, shared);
+        return;
+      }
+    }
+    permit(group, reserved, attempts);
+  }
+
+  private @Nullable CycleFailure reserve(Attempt attempt, String node, ProfileRunner filters) {
+    ClusterSnapshot snapshot = parts.snapshots.update();
+    var scope = new NodeFinder.Scope(new int[] {snapshot.indexOf(node)}, "", 1);
+    NodeSearch search = new NodeFinder(100, null).find(filters, attempt.state(), attempt.pod(), snapshot, scope);
+    if (search.feasible().isEmpty()) {
+      return search.status().isSuccess() ? CycleFailure.unfit(search.diagnosis(), 1) : CycleFailure.error(search.status());
+    }
+    PodInfo assumed = attempt.pod().withNodeName(node);
+    Status status = context.cache().assume(assumed);
+    if (!status.isSuccess()) {
+      return CycleFailure.error(status);
+    }
+    context.queue().nominator().deleteNominatedPodIfExists(assumed, NominationLoss.BOUND);
+    status = attempt.profile().runReservePluginsReserve(attempt.state(), assumed, node);
+    if (!status.isSuccess()) {
+      bindings.unreserveAndForget(attempt, assumed);
+      return CycleFailure.onNode(status);
+    }
+    return null;
+  }
+
+  /** Unreserves these members, and ends all attempts that are left. */
+  private void takeBack(List<Seating.Seat> reserved, Map<String, Attempt> attempts, CycleFailure failure) {
+    for (int i = reserved.size() - 1; i >= 0; i--) {
+      PodInfo pod = reserved.get(i).pod();
+      bindings.unreserveAndForget(requireNonNull(attempts.get(pod.uid())), pod);
+    }
+    attempts.values().forEach(attempt -> bindings.failures.failed(attempt, failure, NominatingInfo.CLEAR));
+  }
+
+  private void permit(IndexedGroup group, List<Seating.Seat> reserved, Map<String, Attempt> attempts) {
+    BindBarrier barrier = barriers.computeIfAbsent(group.id(), id -> newBarrier(group));
+    reserved.stream().filter(Seating.Seat::core).forEach(seat -> barrier.await(seat.pod().uid()));
+    for (int i = 0; i < reserved.size(); i++) {
+      PodInfo pod = reserved.get(i).pod();
+      Attempt attempt = requireNonNull(attempts.remove(pod.uid()));
+      PermitOutcome permit = attempt.profile().runPermitPlugins(attempt.state(), pod, pod.nodeName());
+      if (permit.status().isSuccess() || permit.status().isWait()) {
+        bindings.begin(attempt, pod, permit.waits(), barrier);
+      } else {
+        CycleFailure failure = CycleFailure.onNode(permit.status()).withBackoff();
+        bindings.unreserveAndForget(attempt, pod);
+        bindings.failures.failed(attempt, failure, NominatingInfo.CLEAR);
+        barrier.failed(pod, failure);
+      }
+      CycleFailure shared = barrier.failure();
+      if (shared != null) {
+        takeBack(reserved.subList(i + 1, reserved.size()), attempts, shared);
+        return;
+      }
+    }
+    barrier.startClock();
+    // Elastic members without a node get a cycle of their own at once, in which they may preempt.
+    var leftOver = new CycleFailure(
+        true, "gang " + group.root().name() + " is placed without this elastic member", Rejection.by(PodGroupSource.GATE), null);
+    attempts.values().forEach(attempt -> bindings.failures.failed(attempt, leftOver, NominatingInfo.NOOP));
+    context.queue().activate(attempts.values().stream().map(Attempt::pod).toList());
+  }
+
+  private BindBarrier newBarrier(IndexedGroup group) {
+    return new BindBarrier(context, group, () -> parts.index.current(group).hasMinimum(), () -> {
+      barriers.remove(group.id());
+      List<PodInfo> held = parts.index.current(group).pending().stream().filter(this::isGated).toList();
+      context.thread().execute(() -> context.queue().activate(held));
+    });
+  }
+
+  private boolean isGated(PodInfo pod) {
+    PodWait wait = context.holds().find(pod.uid());
+    return wait != null && wait.isHeldBy(PodGroupSource.GATE);
+  }
+
+  /** Cancels the time limits of the barriers. */
+  public void close() {
+    List.copyOf(barriers.values()).forEach(BindBarrier::end);
+  }
+}

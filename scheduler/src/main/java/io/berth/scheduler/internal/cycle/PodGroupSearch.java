@@ -1,0 +1,291 @@
+package io.berth.scheduler.internal.cycle;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.PluginFailedException;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.scheduler.internal.podgroups.IndexedGroup;
+import io.berth.scheduler.internal.queue.Rejection;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One search for the nodes of a pod group, in a trial. Each node of the tree chooses among its placements, from the narrowest preferred
+ * level outwards. All cores are placed before any elastic member. Siblings choose their placements one after the other, without
+ * backtracking. If the greedy pass fails for unequal members, a second pass backtracks within each placement.
+ *
+ * <p>Source of the first pass: pkg/scheduler/algorithm_podgroup.go, v1.38.0-rc.0.
+ */
+final class PodGroupSearch {
+  private final SearchTrial trial;
+  private final PodGroupInfo root;
+  private final List<PodInfo> members;
+  private final Settings settings;
+  private final PlacementRunner placements;
+  private final Seating seating;
+  private final Set<String> placementPlugins = new TreeSet<>();
+  private boolean careful;
+  private String rootPlacement = "";
+  private @Nullable Result bestFailure;
+
+  /**
+   * The surroundings of a search.
+   *
+   * @param cluster the domain of all nodes
+   * @param preferredNodes by UID, the node that a member tries first
+   * @param nodeCost if present, it replaces all scores, and the search ends with the minimum
+   */
+  record Settings(
+      Domain cluster,
+      NodeFinder finder,
+      RandomGenerator random,
+      Map<String, String> preferredNodes,
+      @Nullable ToLongFunction<String> nodeCost) {}
+
+  /**
+   * The outcome.
+   *
+   * @param seats the placed members; after a failure, the most that fit together
+   * @param failure why the search failed, or {@code null}
+   */
+  record Result(List<Seating.Seat> seats, String placement, @Nullable CycleFailure failure) {
+    PodGroupFit asFit() {
+      return new PodGroupFit(failure == null ? Status.SUCCESS : failure.asStatus(), pods(seats), placement);
+    }
+  }
+
+  private record Candidate(Domain domain, List<Seating.Seat> seats, long score) {}
+
+  PodGroupSearch(SearchTrial trial, IndexedGroup group, List<PodInfo> members, Settings settings) {
+    this.trial = trial;
+    this.root = group.root();
+    this.members = members;
+    this.settings = settings;
+    this.placements = new PlacementRunner(trial.runnerOf(members.get(0)).plugins());
+    this.seating = new Seating(trial, group, members, settings);
+  }
+
+  /** Searches, and leaves the trial as it was. */
+  Result run() {
+    int mark = trial.mark();
+    try {
+      return settings.cluster.nodes.length == 0 ? new Result(List.of(), "", CycleFailure.NO_NODES) : search();
+    } catch (PluginFailedException e) {
+      return new Result(List.of(), "", CycleFailure.error(e.status()));
+    } finally {
+      trial.rollBackTo(mark);
+    }
+  }
+
+  private Result search() {
+    members.forEach(trial::remove); // the members must not keep each other out of the room that is held for them
+    boolean found = reachMinimum(root, settings.cluster);
+    if (!found && seating.hasUnequalMembers()) {
+      careful = true;
+      found = reachMinimum(root, settings.cluster);
+    }
+    if (found) {
+      return new Result(seating.since(0), rootPlacement, null);
+    }
+    Result best = requireNonNull(bestFailure);
+    CycleFailure failure = requireNonNull(best.failure);
+    Rejection rejection = failure.rejection();
+    if (rejection.isEmpty()) {
+      placementPlugins.addAll(seating.rejectors());
+      rejection = Rejection.by(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GATE) : placementPlugins);
+    }
+    return new Result(best.seats, best.placement, new CycleFailure(true, failure.message(), rejection, null));
+  }
+
+  private static List<PodInfo> pods(List<Seating.Seat> seats) {
+    return seats.stream().map(Seating.Seat::pod).toList();
+  }
+
+  private boolean hasMinimum(PodGroupInfo node) {
+    return node.hasMinimum(seating::countIn);
+  }
+
+  private boolean reachMinimum(PodGroupInfo node, Domain parent) {
+    return inBestPlacement(node, parent, domain -> fill(node, domain));
+  }
+
+  /** Runs the step in the node's placements, keeps its members in the best of them, and returns whether there was one. */
+  private boolean inBestPlacement(PodGroupInfo node, Domain parent, Predicate<Domain> step) {
+    placementPlugins.addAll(placements.generatorsOf(node));
+    for (int level = node.preferredKeys().size(); level >= 0; level--) {
+      List<Domain> all = placements.generate(node, level, parent, trial.snapshot());
+      Set<String> used = all.equals(List.of(parent)) ? Set.of() : seating.nodesOf(node);
+      List<Domain> domains = all.stream().filter(domain -> used.stream().allMatch(domain::contains)).toList();
+      if (domains.isEmpty() && level == 0) {
+        String keys = String.join(" and ", node.requiredKeys());
+        String unlabelled = parent.split(node.requiredKeys()).isEmpty() ? "no node has the label " + keys : "plugins propose none";
+        failed(parent, describe(node) + " has no placement: " + (all.isEmpty() ? unlabelled : "its placed members are not in one domain"
+            + (keys.isEmpty() ? "" : " of " + keys)), Rejection.NONE);
+      } else if (choose(node, domains, step)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean choose(PodGroupInfo node, List<Domain> domains, Predicate<Domain> step) {
+    if (domains.size() <= 1) {
+      return !domains.isEmpty() && attempt(node, domains.get(0), step);
+    }
+    boolean byCost = settings.nodeCost != null;
+    List<String> nominated = byCost ? List.of() : seating.preferredNodesOf(node);
+    if (!nominated.isEmpty()
+        && domains.stream().anyMatch(domain -> nominated.stream().allMatch(domain::contains) && attempt(node, domain, step))) {
+      return true;
+    }
+    int mark = seating.size();
+    int enough = byCost ? domains.size() : PlacementRunner.enough(domains);
+    int start = enough < domains.size() ? settings.random.nextInt(domains.size()) : 0;
+    List<Candidate> feasible = new ArrayList<>();
+    for (int i = 0; i < domains.size() && feasible.size() < enough; i++) {
+      Domain domain = domains.get((start + i) % domains.size());
+      if (attempt(node, domain, step)) {
+        List<Seating.Seat> seats = seating.since(mark);
+        feasible.add(new Candidate(
+            domain, seats, byCost ? -seating.costOf(seats) : placements.score(node, domain, pods(seats), trial.snapshot())));
+        seating.rollBackTo(mark);
+      }
+    }
+    long most = feasible.stream().mapToLong(candidate -> candidate.seats.size()).max().orElse(0);
+    ToLongFunction<Candidate> total = it -> it.score + (byCost || most == 0 ? 0 : PlacementRunner.MAX_SCORE * it.seats.size() / most);
+    return feasible.stream().sorted(Comparator.comparingLong(total).reversed())
+        .anyMatch(best -> attempt(node, best.domain, domain -> seating.replay(best.seats)));
+  }
+
+  private boolean attempt(PodGroupInfo node, Domain domain, Predicate<Domain> step) {
+    int mark = seating.size();
+    if (!step.test(domain)) {
+      seating.rollBackTo(mark);
+      return false;
+    }
+    rootPlacement = node.equals(root) ? domain.name : rootPlacement;
+    return true;
+  }
+
+  /** Gives the node its minimum within the domain. The root goes on with elastic members. */
+  private boolean fill(PodGroupInfo node, Domain domain) {
+    int mark = seating.size();
+    seating.obstacle = null;
+    if (careful && node.children().isEmpty()) {
+      seating.placeCarefully(List.of(node), domain);
+    } else {
+      fillChildren(node, domain);
+      if (node.children().stream().filter(this::hasMinimum).count() >= node.minChildren()) {
+        grow(node, domain, true, () -> node.count(seating::countIn) >= node.minPods());
+      }
+    }
+    if (!hasMinimum(node)) {
+      return failed(node, domain, shortage(node));
+    }
+    if (node.equals(root)) {
+      grow(node, domain, false, () -> settings.nodeCost != null && seating.size() > 0);
+      if (seating.size() == 0) {
+        return failed(node, domain, "has its minimum, and no further member fits");
+      }
+    }
+    Status status = placements.feasible(node, domain, pods(seating.since(mark)));
+    if (!status.isSuccess()) {
+      placementPlugins.add(requireNonNull(status.plugin()));
+      failed(domain, describe(node) + " is rejected" + in(domain) + ": " + status.message(), Rejection.NONE);
+    }
+    return status.isSuccess();
+  }
+
+  private void fillChildren(PodGroupInfo node, Domain domain) {
+    List<PodGroupInfo> lacking = new ArrayList<>(node.children().stream().filter(child -> !hasMinimum(child))
+        .sorted(Comparator.comparing(child -> child.count(seating::countIn) == 0)).toList());
+    int missing = node.minChildren() - (node.children().size() - lacking.size());
+    // Leaves that are all needed and have no placements of their own can backtrack together.
+    List<PodGroupInfo> together = careful && missing == lacking.size()
+        ? lacking.stream().filter(child -> child.children().isEmpty() && placements.generatorsOf(child).isEmpty()).toList()
+        : List.of();
+    lacking.removeAll(together);
+    missing -= together.size();
+    for (int i = 0; missing > 0 && lacking.size() - i >= missing; i++) {
+      missing -= reachMinimum(lacking.get(i), domain) ? 1 : 0;
+    }
+    int mark = seating.size();
+    if (missing == 0 && !together.isEmpty() && seating.placeCarefully(together, domain)
+        && !together.stream().allMatch(leaf -> placements.feasible(leaf, domain, podsOf(leaf, mark)).isSuccess())) {
+      seating.rollBackTo(mark);
+    }
+  }
+
+  private List<PodInfo> podsOf(PodGroupInfo leaf, int mark) {
+    return pods(seating.since(mark).stream().filter(seat -> seat.leaf().equals(leaf)).toList());
+  }
+
+  /** Adds members and whole children to a node until the goal is reached, and returns whether it has added any. */
+  private boolean grow(PodGroupInfo node, Domain domain, boolean core, BooleanSupplier done) {
+    int before = seating.size();
+    if (node.children().isEmpty()) {
+      seating.placeGreedily(node, domain, core, done);
+    }
+    for (PodGroupInfo child : node.children()) {
+      if (!done.getAsBoolean() && !hasMinimum(child) && hasWaiting(child)) {
+        reachMinimum(child, domain);
+      }
+    }
+    for (PodGroupInfo child : node.children()) {
+      boolean more = hasMinimum(child);
+      while (more && !done.getAsBoolean() && hasWaiting(child)) { // each round may widen a preferred domain
+        more = inBestPlacement(child, domain, part -> grow(child, part, core, done)) && !child.preferredKeys().isEmpty();
+      }
+    }
+    return seating.size() > before;
+  }
+
+  private boolean hasWaiting(PodGroupInfo node) {
+    return node.tree().anyMatch(leaf -> !seating.waiting(leaf).isEmpty());
+  }
+
+  private String shortage(PodGroupInfo node) {
+    long children = node.children().stream().filter(this::hasMinimum).count();
+    long fit = children < node.minChildren() ? children : node.count(seating::countIn);
+    int needed = children < node.minChildren() ? node.minChildren() : node.minPods();
+    return "needs " + needed + (children < node.minChildren() ? " child group" : " pod") + (needed == 1 ? "" : "s") + ", but "
+        + (fit == 0 ? "none fits" : "only " + fit + (fit == 1 ? " fits" : " fit"));
+  }
+
+  private String describe(PodGroupInfo node) {
+    return (node.equals(root) ? "" : node + " of ") + "gang " + root.name();
+  }
+
+  private static String in(Domain domain) {
+    return domain.name.isEmpty() ? "" : " in " + domain.name;
+  }
+
+  /** A rejection by PreFilter, such as that of a quota, depends on no node, so only that plugin's events can help. */
+  private boolean failed(PodGroupInfo node, Domain domain, String what) {
+    Seating.Obstacle next = seating.obstacle;
+    String why = next == null ? "" : "; pod " + next.pod().name() + ": " + FitMessage.of(next.diagnosis(), next.nodes());
+    boolean byPreFilter = next != null && next.diagnosis().isRejectedByPreFilter() && !seating.hasUnequalMembers();
+    failed(domain, describe(node) + " " + what + in(domain) + why,
+        next != null && byPreFilter ? next.diagnosis().rejection() : Rejection.NONE);
+    return false;
+  }
+
+  private void failed(Domain domain, String message, Rejection rejection) {
+    if (bestFailure == null || seating.size() > bestFailure.seats.size()) {
+      bestFailure = new Result(seating.since(0), domain.name, new CycleFailure(true, message, rejection, null));
+    }
+  }
+}

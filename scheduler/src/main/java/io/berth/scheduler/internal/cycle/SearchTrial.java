@@ -1,0 +1,29 @@
+package io.berth.scheduler.internal.cycle;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.scheduler.internal.cache.ClusterSnapshot;
+import io.berth.scheduler.internal.runtime.ProfileRunner;
+
+/** A trial as the search for a pod group needs it: with a free choice of nodes, and with marks to roll back to. */
+public interface SearchTrial extends Trial {
+  @Override
+  ClusterSnapshot snapshot();
+
+  /** Returns the runner of the pod's profile, which sees the trial's nominations and measures nothing. */
+  ProfileRunner runnerOf(PodInfo pod);
+
+  /** Returns success, or why the runner's plugins cannot judge a pod. */
+  Status readiness(ProfileRunner runner);
+
+  /** Puts the pod on the node that it names, which has passed Filter with this state. Changes nothing if Reserve fails. */
+  Status reserve(CycleState state, PodInfo placed);
+
+  /** Returns a mark for the changes so far. */
+  int mark();
+
+  /** Takes back the changes since the mark. */
+  void rollBackTo(int mark);
+}

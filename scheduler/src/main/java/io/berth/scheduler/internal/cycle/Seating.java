@@ -1,0 +1,289 @@
+package io.berth.scheduler.internal.cycle;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.PluginFailedException;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.resource.ResourceName;
+import io.berth.scheduler.internal.cache.ClusterSnapshot;
+import io.berth.scheduler.internal.podgroups.IndexedGroup;
+import io.berth.scheduler.internal.runtime.ProfileRunner;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Volume;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The members that a search has put on nodes of its trial, as a stack. It places one member at a time, and notes what stops one. */
+final class Seating {
+  /** The steps of backtracking in one placement, beside two for each member. A whole search has twenty times as many. */
+  private static final int STEPS = 500;
+
+  private final SearchTrial trial;
+  private final IndexedGroup group;
+  private final NodeFinder finder;
+  private final NodePicker picker;
+  private final @Nullable ToLongFunction<String> nodeCost;
+  private final Map<String, String> preferredNodes;
+  private final Map<PodGroupInfo, List<PodInfo>> pending;
+  private final Map<PodGroupInfo, List<PodInfo>> running;
+  private final Map<String, Integer> shapes = new HashMap<>();
+  private final Map<Domain, int[]> cheapestFirst = new HashMap<>();
+  private final List<Seat> seats = new ArrayList<>();
+  private final Set<String> seated = new HashSet<>();
+  private final Map<PodGroupInfo, Integer> seatedByLeaf = new HashMap<>();
+  private final Set<String> rejectors = new TreeSet<>();
+  private int stepsHere;
+  private int stepsInAll;
+
+  /** The latest member that found no node, or {@code null}. */
+  @Nullable Obstacle obstacle;
+
+  /**
+   * A member on its node.
+   *
+   * @param core whether the minimum of the group or of a subgroup needs it
+   * @param mark the trial's mark before it
+   */
+  record Seat(PodInfo pod, PodGroupInfo leaf, boolean core, int mark) {}
+
+  /** A member that fits on none of a number of nodes. */
+  record Obstacle(PodInfo pod, Diagnosis diagnosis, int nodes) {}
+
+  Seating(SearchTrial trial, IndexedGroup group, List<PodInfo> members, PodGroupSearch.Settings settings) {
+    this.trial = trial;
+    this.group = group;
+    this.finder = settings.finder();
+    this.picker = new NodePicker(settings.random());
+    this.nodeCost = settings.nodeCost();
+    this.preferredNodes = settings.preferredNodes();
+    this.pending = group.byLeaf(members.stream().sorted(Comparator.comparing(pod -> !preferredNodes.containsKey(pod.uid()))).toList());
+    this.running = group.byLeaf(group.placed());
+    this.stepsInAll = 20 * (STEPS + 2 * members.size());
+    Map<Object, Integer> numbers = new HashMap<>();
+    members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod), unused -> numbers.size())));
+  }
+
+  /** Returns a value that is equal for pods which the default plugins treat alike. */
+  private static Object shape(PodInfo pod) {
+    PodSpec spec = pod.pod().getSpec();
+    return Arrays.asList(pod.resources().onNode(), pod.hostPorts(), spec.getNodeSelector(), spec.getAffinity(), spec.getTolerations(),
+        spec.getTopologySpreadConstraints(), spec.getResourceClaims(),
+        Stream.ofNullable(spec.getVolumes()).flatMap(List::stream).map(Volume::getPersistentVolumeClaim).filter(Objects::nonNull).toList());
+  }
+
+  private int shapeOf(PodInfo pod) {
+    return requireNonNull(shapes.get(pod.uid()));
+  }
+
+  boolean hasUnequalMembers() {
+    return shapes.containsValue(1);
+  }
+
+  int size() {
+    return seats.size();
+  }
+
+  List<Seat> since(int mark) {
+    return List.copyOf(seats.subList(mark, seats.size()));
+  }
+
+  /** Returns the plugins that have rejected a node for any member. Each of them may have kept a member off the node that it needs. */
+  Set<String> rejectors() {
+    return rejectors;
+  }
+
+  /** Returns the number of a leaf's members that count towards the minimum in the trial. */
+  int countIn(PodGroupInfo leaf) {
+    return group.placedIn(leaf) + seatedByLeaf.getOrDefault(leaf, 0);
+  }
+
+  /** Returns the existing nodes of the running and seated members below a node of the tree. */
+  Set<String> nodesOf(PodGroupInfo node) {
+    Set<PodGroupInfo> below = node.tree().collect(Collectors.toSet());
+    Snapshot snapshot = trial.snapshot();
+    return Stream.concat(below.stream().flatMap(leaf -> running.getOrDefault(leaf, List.of()).stream()),
+            seats.stream().filter(seat -> below.contains(seat.leaf)).map(Seat::pod))
+        .map(PodInfo::nodeName).filter(name -> snapshot.node(name) != null).collect(Collectors.toSet());
+  }
+
+  /** Returns the preferred nodes of the members below a node of the tree. */
+  List<String> preferredNodesOf(PodGroupInfo node) {
+    return node.tree().flatMap(leaf -> waiting(leaf).stream()).flatMap(pod -> Stream.ofNullable(preferredNodes.get(pod.uid()))).toList();
+  }
+
+  /** Returns the cost of the seats. A member's preferred node is free. */
+  long costOf(List<Seat> chosen) {
+    return chosen.stream().map(Seat::pod).filter(pod -> !pod.nodeName().equals(preferredNodes.get(pod.uid())))
+        .mapToLong(pod -> requireNonNull(nodeCost).applyAsLong(pod.nodeName())).sum();
+  }
+
+  List<PodInfo> waiting(PodGroupInfo leaf) {
+    return pending.getOrDefault(leaf, List.of()).stream().filter(pod -> !seated.contains(pod.uid())).toList();
+  }
+
+  void rollBackTo(int mark) {
+    if (mark < seats.size()) {
+      trial.rollBackTo(seats.get(mark).mark);
+      List<Seat> taken = seats.subList(mark, seats.size());
+      taken.forEach(seat -> seated.remove(seat.pod.uid()));
+      taken.forEach(seat -> seatedByLeaf.merge(seat.leaf, -1, Integer::sum));
+      taken.clear();
+    }
+  }
+
+  /** Places members again where they were before a rollback, and returns whether all fit. */
+  boolean replay(List<Seat> earlier) {
+    return earlier.stream().allMatch(seat -> place(seat.pod.withNodeName(""), seat.leaf, seat.core,
+        new NodeFinder.Scope(new int[] {trial.snapshot().indexOf(seat.pod.nodeName())}, "", 1)));
+  }
+
+  /** Places a leaf's members in their order, each on its best node, until the goal is reached or none is left that fits. */
+  void placeGreedily(PodGroupInfo leaf, Domain domain, boolean core, BooleanSupplier done) {
+    Obstacle first;
+    int before;
+    do {
+      before = seats.size();
+      first = null;
+      Set<Integer> unfit = new HashSet<>();
+      List<PodInfo> waiting = waiting(leaf);
+      for (int i = 0; i < waiting.size() && !done.getAsBoolean(); i++) {
+        PodInfo pod = waiting.get(i);
+        int missing = leaf.minPods() - countIn(leaf);
+        // A user's plugin may tell equal pods apart, so they are tried as long as they can still complete the minimum.
+        boolean hopeless = unfit.contains(shapeOf(pod)) && (missing <= 0 || missing > waiting.size() - i);
+        String preferred = preferredNodes.getOrDefault(pod.uid(), "");
+        if (!hopeless && !place(pod, leaf, core,
+            new NodeFinder.Scope(order(domain), domain.contains(preferred) ? preferred : "", nodeCost == null ? 0 : 1))) {
+          unfit.add(shapeOf(pod));
+          first = first == null ? obstacle : first;
+        }
+      }
+      // A member may have an affinity to a later one.
+    } while (first != null && seats.size() > before && !first.pod.requiredAffinityTerms().isEmpty() && !done.getAsBoolean());
+    obstacle = first == null ? obstacle : first;
+  }
+
+  /** Gives each leaf its minimum by backtracking, the members with the fewest nodes first. Returns whether that succeeded in time. */
+  boolean placeCarefully(List<PodGroupInfo> leaves, Domain domain) {
+    Map<Integer, Integer> nodesOfShape = new HashMap<>();
+    Map<PodInfo, PodGroupInfo> leafOf = new LinkedHashMap<>();
+    leaves.forEach(leaf -> waiting(leaf).forEach(pod -> leafOf.put(pod, leaf)));
+    leafOf.keySet().forEach(pod -> nodesOfShape.computeIfAbsent(shapeOf(pod), shape -> {
+      int nodes = find(pod, new CycleState(), new NodeFinder.Scope(domain.nodes, "", Integer.MAX_VALUE)).feasible().size();
+      return nodes == 0 && !pod.requiredAffinityTerms().isEmpty() ? Integer.MAX_VALUE : nodes;
+    }));
+    List<PodInfo> members = new ArrayList<>(leafOf.keySet());
+    members.sort(Comparator.comparing((PodInfo pod) -> requireNonNull(nodesOfShape.get(shapeOf(pod))))
+        .thenComparing(pod -> -pod.resources().onNode().get(ResourceName.CPU)).thenComparing(this::shapeOf));
+    List<Turn> turns = new ArrayList<>();
+    Map<PodGroupInfo, Integer> left = new HashMap<>();
+    leafOf.values().forEach(leaf -> left.merge(leaf, 1, Integer::sum));
+    for (PodInfo pod : members) {
+      PodGroupInfo leaf = requireNonNull(leafOf.get(pod));
+      turns.add(new Turn(pod, leaf, left.merge(leaf, -1, Integer::sum)));
+    }
+    stepsHere = STEPS + 2 * members.size();
+    return backtrack(turns, 0, order(domain), 0, leaves.stream().mapToInt(leaf -> Math.max(0, leaf.minPods() - countIn(leaf))).sum());
+  }
+
+  /** A member, and how many of its leaf come after it. */
+  private record Turn(PodInfo pod, PodGroupInfo leaf, int later) {}
+
+  private boolean backtrack(List<Turn> turns, int at, int[] nodes, int from, int missing) {
+    if (missing == 0 || at == turns.size()) {
+      return missing == 0;
+    }
+    Turn turn = turns.get(at);
+    int needed = turn.leaf.minPods() - countIn(turn.leaf);
+    // Equal neighbours are interchangeable, so the next one need not try the nodes before this one's.
+    boolean symmetric = at + 1 < turns.size() && shapeOf(turns.get(at + 1).pod) == shapeOf(turn.pod)
+        && turn.pod.requiredAffinityTerms().isEmpty() && turn.pod.topologySpreadConstraints().isEmpty();
+    int mark = seats.size();
+    for (int next = from; needed > 0 && next < nodes.length; next++) {
+      if (--stepsHere < 0 || --stepsInAll < 0) {
+        return false;
+      }
+      if (!place(turn.pod, turn.leaf, true, new NodeFinder.Scope(Arrays.copyOfRange(nodes, next, nodes.length), "", 1))) {
+        break;
+      }
+      int chosen = trial.snapshot().indexOf(seats.get(mark).pod.nodeName());
+      while (nodes[next] != chosen) {
+        next++;
+      }
+      if (backtrack(turns, at + 1, nodes, symmetric ? next : 0, missing - 1)) {
+        return true;
+      }
+      rollBackTo(mark);
+    }
+    return turn.later >= needed && backtrack(turns, at + 1, nodes, symmetric ? from : 0, missing);
+  }
+
+  private int[] order(Domain domain) {
+    ToLongFunction<String> cost = nodeCost;
+    return cost == null ? domain.nodes : cheapestFirst.computeIfAbsent(domain, unused -> {
+      List<NodeInfo> nodes = trial.snapshot().nodes();
+      return Arrays.stream(domain.nodes).boxed().sorted(Comparator.comparingLong(index -> cost.applyAsLong(nodes.get(index).name())))
+          .mapToInt(index -> index).toArray();
+    });
+  }
+
+  private boolean place(PodInfo pod, PodGroupInfo leaf, boolean core, NodeFinder.Scope scope) {
+    CycleState state = new CycleState();
+    NodeSearch search = find(pod, state, scope);
+    if (search.feasible().isEmpty()) {
+      obstacle = new Obstacle(pod, search.diagnosis(), scope.nodes().length);
+      return false;
+    }
+    NodePicker.Choice choice = picker.pick(trial.runnerOf(pod), state, pod, search.feasible());
+    throwOnError(choice.status());
+    var seat = new Seat(pod.withNodeName(requireNonNull(choice.node()).name()), leaf, core, trial.mark());
+    Status reserved = trial.reserve(state, seat.pod);
+    if (reserved.isRejected()) {
+      var diagnosis = new Diagnosis(ClusterSnapshot.EMPTY);
+      diagnosis.nodes().set(0, reserved);
+      rejectors.addAll(diagnosis.rejection().unschedulablePlugins());
+      obstacle = new Obstacle(pod, diagnosis, 1);
+      return false;
+    }
+    throwOnError(reserved);
+    seats.add(seat);
+    seated.add(pod.uid());
+    seatedByLeaf.merge(leaf, 1, Integer::sum);
+    return true;
+  }
+
+  private NodeSearch find(PodInfo pod, CycleState state, NodeFinder.Scope scope) {
+    ClusterSnapshot snapshot = trial.snapshot();
+    ProfileRunner runner = trial.runnerOf(pod);
+    throwOnError(trial.readiness(runner));
+    NodeSearch search = finder.find(runner, state, pod, snapshot, scope);
+    throwOnError(search.status());
+    rejectors.addAll(search.diagnosis().rejection().unschedulablePlugins());
+    return search;
+  }
+
+  private static void throwOnError(Status status) {
+    if (!status.isSuccess()) {
+      throw new PluginFailedException(status);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.berth.scheduler.internal.podgroups;
+
+import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.Handle;
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.Status;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
+import io.berth.framework.event.QueueingHint;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The plugin that the engine adds to each profile with a source of pod groups. It holds members until enough of them exist, and tells
+ * searches for victims which members must leave together.
+ *
+ * <p>Source of the gate: pkg/scheduler/framework/plugins/gangscheduling/gangscheduling.go, v1.38.0-rc.0.
+ */
+public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions {
+  private static final PreemptionEligibility NOT_ALONE = PreemptionEligibility.notEligible("not eligible without the rest of its gang.");
+  private static final PreemptionEligibility.NotEligible NEEDED =
+      new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group", PodGroupSource.GATE);
+  private static final PreemptionEligibility.NotEligible IN_DOMAIN =
+      new PreemptionEligibility.NotEligible("pods belong to a group with a topology constraint", PodGroupSource.GATE);
+
+  private final Handle handle;
+  private final PodGroupIndex index;
+
+  /** Creates the plugin of one profile. */
+  public GangScheduling(Handle handle, PodGroupIndex index) {
+    this.handle = handle;
+    this.index = index;
+  }
+
+  @Override
+  public String name() {
+    return PodGroupSource.GATE;
+  }
+
+  @Override
+  public Status preEnqueue(PodInfo pod) {
+    String reason = index.whyHeld(pod);
+    return reason == null ? Status.SUCCESS : Status.unresolvable(reason);
+  }
+
+  /** The events that change placements. Held members are activated directly. */
+  @Override
+  public List<ClusterEventWithHint<?>> eventsToRegister() {
+    return List.of(ClusterEventWithHint.of(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL).or(ActionType.DELETE),
+        (pod, before, after) -> {
+          IndexedGroup group = index.of(pod);
+          return group != null && group.root().tree().anyMatch(PodGroupInfo::hasTopology) ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
+        }));
+  }
+
+  /** A plan places pods one by one. */
+  @Override
+  public PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {
+    return cause.isPlan() && index.needsGroupCycle(preemptor) ? NOT_ALONE : PreemptionEligibility.ELIGIBLE;
+  }
+
+  /** A move is an eviction, so it spares a core even if preemption need not. The room service adds the groups of {@link #groupOf}. */
+  @Override
+  public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
+    IndexedGroup group = index.of(pod);
+    if (group == null) {
+      return List.of();
+    }
+    if (group.pathOf(pod).stream().anyMatch(PodGroupInfo::hasTopology)) {
+      return List.of(IN_DOMAIN);
+    }
+    VictimGroup core = unitOf(group, pod) == null ? victimGroup(group, group.root(), false) : null;
+    return core == null || core.isElastic(pod) ? List.of() : List.of(NEEDED);
+  }
+
+  @Override
+  public @Nullable VictimGroup groupOf(PodInfo pod) {
+    IndexedGroup group = index.of(pod);
+    PodGroupInfo unit = group == null ? null : unitOf(group, pod);
+    return group == null || unit == null ? null : victimGroup(group, unit, unit.disruption() == PodGroupInfo.Disruption.ALL);
+  }
+
+  private static @Nullable PodGroupInfo unitOf(IndexedGroup group, PodInfo pod) {
+    return group.pathOf(pod).stream().filter(node -> node.disruption() != PodGroupInfo.Disruption.SINGLE).findFirst().orElse(null);
+  }
+
+  /** In a tree the oldest members of each leaf are the leaders, so that only the surplus of a leaf can leave alone. */
+  private @Nullable VictimGroup victimGroup(IndexedGroup group, PodGroupInfo unit, boolean whole) {
+    List<PodInfo> running =
+        group.placed().stream().filter(pod -> group.pathOf(pod).contains(unit) && !handle.room().isVictim(pod)).toList();
+    ToIntFunction<PodGroupInfo> needed =
+        node -> Math.max(0, node.minPods() - node.count(leaf -> group.count(leaf, Member.Phase.SUCCEEDED)));
+    Set<PodInfo> ordered = new LinkedHashSet<>();
+    if (!whole && !unit.children().isEmpty()) {
+      group.byLeaf(running).forEach((leaf, pods) -> pods.stream().limit(needed.applyAsInt(leaf)).forEach(ordered::add));
+    }
+    int leaders = ordered.size();
+    ordered.addAll(running);
+    int minimum = whole ? running.size() : Math.max(leaders, needed.applyAsInt(unit));
+    return minimum > 1 || leaders > 0 ? new VictimGroup(group.source.name() + " " + unit, List.copyOf(ordered), minimum, leaders) : null;
+  }
+}

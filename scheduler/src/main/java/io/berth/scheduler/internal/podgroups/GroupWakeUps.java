@@ -1,0 +1,118 @@
+package io.berth.scheduler.internal.podgroups;
+
+import io.berth.framework.PodActivator;
+import io.berth.framework.Timers;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+/** Retries the pending members of groups whose tree or members have changed. No cluster event shows these changes. */
+final class GroupWakeUps {
+  /** The reasons of members without a quorum are renewed this late, so that creating n members does not cost n² checks. */
+  private static final Duration REASON_DELAY = Duration.ofSeconds(1);
+
+  private final Timers timers;
+  private final Executor executor;
+  private final Runnable resolve;
+  private final Map<IndexedGroup, Change> changes = new LinkedHashMap<>();
+  private final Set<IndexedGroup> withOldReasons = new LinkedHashSet<>();
+  private final List<PodInfo> regrouped = new ArrayList<>();
+  private PodActivator activator = pods -> {};
+  private boolean posted;
+
+  /** A group before its changes, and the kinds of those. */
+  private static final class Change {
+    final boolean hadQuorum;
+    final boolean wasBound;
+    boolean tree;
+    boolean members;
+
+    Change(IndexedGroup group) {
+      hadQuorum = group.hasQuorum();
+      wasBound = group.hasBoundMinimum();
+    }
+  }
+
+  GroupWakeUps(Timers timers, Executor executor, Runnable resolve) {
+    this.timers = timers;
+    this.executor = executor;
+    this.resolve = resolve;
+  }
+
+  void activateBy(PodActivator queue) {
+    activator = queue;
+  }
+
+  void post() {
+    if (!posted) {
+      posted = true;
+      executor.execute(this::run);
+    }
+  }
+
+  /** Must be called before a group changes. */
+  void changing(IndexedGroup group) {
+    changes.computeIfAbsent(group, Change::new);
+  }
+
+  void treeChanged(IndexedGroup group) {
+    changes.computeIfAbsent(group, Change::new).tree = true;
+  }
+
+  /** Reports that a member has left, or was bound by another client. */
+  void memberChanged(IndexedGroup group) {
+    changes.computeIfAbsent(group, Change::new).members = true;
+  }
+
+  void regrouped(PodInfo pending) {
+    regrouped.add(pending);
+  }
+
+  private void run() {
+    resolve.run();
+    posted = false;
+    List<PodInfo> woken = new ArrayList<>(regrouped);
+    Map<IndexedGroup, Change> changed = new LinkedHashMap<>(changes);
+    regrouped.clear();
+    changes.clear();
+    changed.forEach((group, change) -> {
+      group.reportBound();
+      if (group.hasQuorum() && mayHelp(group, change)) {
+        woken.addAll(group.pending());
+      } else if (!group.hasQuorum() || !group.root().children().isEmpty()) {
+        renewReasonsLater(group);
+      }
+    });
+    if (!woken.isEmpty()) {
+      activator.activate(woken);
+    }
+  }
+
+  /** A member that leaves may have tied the group to a domain. */
+  private static boolean mayHelp(IndexedGroup group, Change change) {
+    return !change.hadQuorum || change.tree
+        || (change.members && (!change.wasBound || group.root().tree().anyMatch(PodGroupInfo::hasTopology)));
+  }
+
+  private void renewReasonsLater(IndexedGroup group) {
+    if (withOldReasons.isEmpty()) {
+      timers.schedule(REASON_DELAY, () -> executor.execute(this::renewReasons));
+    }
+    withOldReasons.add(group);
+  }
+
+  private void renewReasons() {
+    resolve.run();
+    List<PodInfo> lacking =
+        withOldReasons.stream().flatMap(group -> group.pending().stream().filter(pod -> group.missingQuorum(pod) != null)).toList();
+    withOldReasons.clear();
+    activator.activate(lacking);
+  }
+}

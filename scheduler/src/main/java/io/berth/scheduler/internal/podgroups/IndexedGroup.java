@@ -1,0 +1,275 @@
+package io.berth.scheduler.internal.podgroups;
+
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.Placement;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** One pod group with its members, counted by leaf. Owned by the scheduler's thread. */
+public final class IndexedGroup implements PodGroupState {
+  private static final Comparator<PodInfo> SMALLEST_FIRST = Comparator.comparingLong(IndexedGroup::otherResources)
+      .thenComparingLong(pod -> pod.resources().onNode().get(ResourceName.CPU))
+      .thenComparingLong(pod -> pod.resources().onNode().get(ResourceName.MEMORY));
+
+  final String id;
+  final PodGroupSource source;
+  private final PodGroupIndex index;
+  private final Map<String, Member> members = new LinkedHashMap<>();
+  private final Map<String, int[]> countsByLeaf = new HashMap<>();
+  private final Map<String, List<PodGroupInfo>> paths = new HashMap<>();
+  private final Set<String> reportedBound = new HashSet<>();
+  private PodGroupInfo root;
+  private @Nullable List<PodInfo> missingCore;
+  private List<PodInfo> lastFit = List.of();
+
+  /** The reason with which the gate refuses all members just now, or {@code null}. */
+  @Nullable String hold;
+
+  IndexedGroup(PodGroupIndex index, String id, PodGroupSource source, PodGroupInfo root) {
+    this.index = index;
+    this.id = id;
+    this.source = source;
+    this.root = root;
+  }
+
+  /** Returns a key that no other group of the scheduler has. */
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public PodGroupInfo root() {
+    return root;
+  }
+
+  /** Takes a version of the tree, and returns whether it differs. */
+  boolean setRoot(PodGroupInfo latest) {
+    boolean changed = !root.equals(latest);
+    root = latest;
+    if (changed) {
+      paths.clear();
+      missingCore = null;
+    }
+    return changed;
+  }
+
+  void add(Member member) {
+    members.put(member.pod.uid(), member);
+    tally(member, 1);
+  }
+
+  void remove(Member member) {
+    members.remove(member.pod.uid());
+    tally(member, -1);
+  }
+
+  private void tally(Member member, int difference) {
+    countsByLeaf.computeIfAbsent(member.leaf, leaf -> new int[Member.Phase.values().length])[member.phase.ordinal()] += difference;
+    missingCore = null;
+  }
+
+  boolean isEmpty() {
+    return members.isEmpty();
+  }
+
+  int count(PodGroupInfo leaf, Member.Phase phase) {
+    int[] counts = countsByLeaf.get(leaf.toString());
+    return counts == null ? 0 : counts[phase.ordinal()];
+  }
+
+  private int boundIn(PodGroupInfo leaf) {
+    return count(leaf, Member.Phase.BOUND) + count(leaf, Member.Phase.SUCCEEDED);
+  }
+
+  /** Returns the number of a leaf's members that count towards the minimum. */
+  public int placedIn(PodGroupInfo leaf) {
+    return boundIn(leaf) + count(leaf, Member.Phase.ASSUMED);
+  }
+
+  private int existingIn(PodGroupInfo leaf) {
+    return placedIn(leaf) + count(leaf, Member.Phase.PENDING);
+  }
+
+  /** Returns the nodes of the tree from the root to the member's leaf; empty for other pods. */
+  public List<PodGroupInfo> pathOf(PodInfo pod) {
+    if (paths.isEmpty()) {
+      addPaths(List.of(root));
+    }
+    Member member = members.get(pod.uid());
+    return member == null ? List.of() : paths.getOrDefault(member.leaf, List.of());
+  }
+
+  private void addPaths(List<PodGroupInfo> path) {
+    PodGroupInfo last = path.get(path.size() - 1);
+    paths.put(last.toString(), path);
+    last.children().forEach(child -> addPaths(Stream.concat(path.stream(), Stream.of(child)).toList()));
+  }
+
+  /** Returns the members among these pods by their leaves, in the given order. */
+  public Map<PodGroupInfo, List<PodInfo>> byLeaf(List<PodInfo> pods) {
+    Map<PodGroupInfo, List<PodInfo>> byLeaf = new LinkedHashMap<>();
+    for (PodInfo pod : pods) {
+      List<PodGroupInfo> path = pathOf(pod);
+      if (!path.isEmpty()) {
+        byLeaf.computeIfAbsent(path.get(path.size() - 1), leaf -> new ArrayList<>()).add(pod);
+      }
+    }
+    return byLeaf;
+  }
+
+  @Override
+  public List<PodInfo> pending() {
+    return pods(member -> member.phase == Member.Phase.PENDING);
+  }
+
+  @Override
+  public List<PodInfo> placed() {
+    return pods(Member::isPlaced);
+  }
+
+  private List<PodInfo> pods(Predicate<Member> which) {
+    return members.values().stream().filter(which).map(member -> member.pod).sorted(Member.ORDER).toList();
+  }
+
+  @Override
+  public boolean hasMinimum() {
+    return root.hasMinimum(this::placedIn);
+  }
+
+  boolean hasBoundMinimum() {
+    return root.hasMinimum(this::boundIn);
+  }
+
+  boolean hasQuorum() {
+    return root.hasMinimum(this::existingIn);
+  }
+
+  /** Returns whether members run although the group lacks its minimum. */
+  boolean isBroken() {
+    return !hasMinimum() && root.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0;
+  }
+
+  /** Returns whether the pending member completes each minimum above it by itself, and may go to any node. */
+  boolean canGoAlone(PodInfo pod) {
+    List<PodGroupInfo> path = pathOf(pod);
+    return path.stream().allMatch(
+        node -> !node.hasTopology() && node.hasMinimum(leaf -> placedIn(leaf) + (leaf.equals(path.get(path.size() - 1)) ? 1 : 0)));
+  }
+
+  /** Returns why too few pods exist for the member to be placed, or {@code null} if there are enough. */
+  @Nullable String missingQuorum(PodInfo pod) {
+    return pathOf(pod).stream().filter(node -> !node.hasMinimum(this::existingIn)).findFirst()
+        .map(node -> "waiting for " + root + " to meet its quorum: " + shortage(node)).orElse(null);
+  }
+
+  private String shortage(PodGroupInfo node) {
+    String where = node.equals(root) ? "" : " in " + node;
+    if (node.children().size() < node.minChildren()) {
+      return node.children().size() + " of " + node.minChildren() + " child groups exist" + where;
+    }
+    int pods = node.count(this::existingIn);
+    return pods < node.minPods()
+        ? pods + " of " + node.minPods() + " members " + (pods == 1 ? "exists" : "exist") + where
+        : shortage(node.children().stream().filter(child -> !child.hasMinimum(this::existingIn)).findFirst().orElseThrow());
+  }
+
+  @Override
+  public List<PodInfo> missingCore() {
+    if (missingCore == null) {
+      List<PodInfo> core = new ArrayList<>();
+      if (!hasMinimum() && hasQuorum()) {
+        complete(root, byLeaf(pending().stream().sorted(SMALLEST_FIRST).toList()), new HashMap<>(), core);
+      }
+      missingCore = List.copyOf(core);
+    }
+    return missingCore;
+  }
+
+  private void complete(PodGroupInfo node, Map<PodGroupInfo, List<PodInfo>> pending, Map<PodGroupInfo, Integer> taken, List<PodInfo> core) {
+    ToIntFunction<PodGroupInfo> pods = leaf -> placedIn(leaf) + taken.getOrDefault(leaf, 0);
+    long missing = node.minChildren() - node.children().stream().filter(child -> child.hasMinimum(pods)).count();
+    node.children().stream().filter(child -> !child.hasMinimum(pods) && child.hasMinimum(this::existingIn)).limit(Math.max(0, missing))
+        .toList().forEach(child -> complete(child, pending, taken, core));
+    int lacking = node.minPods() - node.count(pods);
+    for (PodGroupInfo leaf : node.tree().toList()) {
+      List<PodInfo> waiting = pending.getOrDefault(leaf, List.of());
+      for (int i = taken.getOrDefault(leaf, 0); lacking > 0 && i < waiting.size(); i++, lacking--) {
+        core.add(waiting.get(i));
+        taken.put(leaf, i + 1);
+      }
+    }
+  }
+
+  private static long otherResources(PodInfo pod) {
+    Resources requests = pod.resources().onNode();
+    return requests.names().stream().filter(name -> !name.equals(ResourceName.CPU) && !name.equals(ResourceName.MEMORY))
+        .mapToLong(requests::get).sum();
+  }
+
+  @Override
+  public PodGroupFit search(Trial trial, List<PodInfo> candidates, ToLongFunction<String> nodeCost) {
+    return index.searcher().search(this, trial, candidates, nodeCost);
+  }
+
+  @Override
+  public List<Placement> placements(Trial trial) {
+    return index.searcher().placements(this, trial);
+  }
+
+  /** Returns the members that fitted together in the last failed cycle, with their nodes. */
+  public List<PodInfo> lastFit() {
+    return lastFit;
+  }
+
+  /** Records a failed cycle, and passes it to the source for each node of the tree that lacks its minimum. */
+  public void failed(Status status, List<PodInfo> fitted) {
+    lastFit = fitted;
+    root.tree().filter(node -> !node.hasMinimum(this::boundIn)).forEach(node -> report(node, status));
+  }
+
+  void reportBound() {
+    if (hasBoundMinimum()) {
+      lastFit = List.of();
+      root.tree().filter(node -> node.hasMinimum(this::boundIn) && reportedBound.add(node.toString()))
+          .forEach(node -> report(node, Status.SUCCESS));
+    }
+  }
+
+  private void report(PodGroupInfo node, Status status) {
+    try {
+      source.statusChanged(node, status);
+    } catch (RuntimeException e) {
+      LoggerFactory.getLogger(IndexedGroup.class).error("plugin {} failed to take the status of {}", source.name(), node, e);
+    }
+  }
+
+  /** Runs the action while the gate refuses all members for this reason. They stay gated until they are checked again. */
+  public void whileHeld(String reason, Runnable action) {
+    hold = reason;
+    try {
+      action.run();
+    } finally {
+      hold = null;
+    }
+  }
+}

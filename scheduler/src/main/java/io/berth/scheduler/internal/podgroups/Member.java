@@ -1,0 +1,45 @@
+package io.berth.scheduler.internal.podgroups;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.model.PodInfo;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A pod that a source has a link for, with the answer of the sources. Changed by {@link PodGroupIndex} only. */
+final class Member {
+  /** The order in which members are tried. Source: pkg/scheduler/framework/types.go, v1.38.0-rc.0, without the number of attempts. */
+  static final Comparator<PodInfo> ORDER = Comparator.comparingInt(PodInfo::priority).reversed()
+      .thenComparing(pod -> requireNonNullElse(pod.pod().getMetadata().getCreationTimestamp(), "")).thenComparing(PodInfo::key);
+
+  enum Phase {
+    PENDING,
+    ASSUMED,
+    BOUND,
+    SUCCEEDED,
+    /** Terminating or gone. */
+    LEAVING
+  }
+
+  record Link(String source, String key) {}
+
+  PodInfo pod;
+  Phase phase = Phase.LEAVING;
+  boolean succeeded;
+  boolean resolved;
+  List<Link> links = List.of();
+  @Nullable IndexedGroup group;
+  /** The label of the leaf, which outlives versions of the tree. */
+  String leaf = "";
+  /** The reason why the pod must wait although it has no group; empty if there is none. */
+  String blocked = "";
+
+  Member(PodInfo pod) {
+    this.pod = pod;
+  }
+
+  boolean isPlaced() {
+    return phase == Phase.ASSUMED || phase == Phase.BOUND;
+  }
+}

@@ -1,0 +1,318 @@
+package io.berth.scheduler.internal.podgroups;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.NodeChanges;
+import io.berth.framework.Plugin;
+import io.berth.framework.PodActivator;
+import io.berth.framework.Timers;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.Placement;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroups;
+import io.berth.scheduler.internal.cache.SchedulerCache;
+import io.berth.scheduler.internal.events.PodStore;
+import io.berth.scheduler.internal.queue.Role;
+import io.berth.scheduler.internal.runtime.PluginFailure;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of all pod groups. A change only marks pods; they are resolved before the next read or in a task of their own, when the
+ * sources have seen the whole change. Without sources nothing is recorded. Owned by the scheduler's thread.
+ */
+public final class PodGroupIndex implements PodGroups {
+  private final SchedulerCache cache;
+  private final PodStore pods;
+  private final NodeChanges nodeChanges;
+  private final GroupWakeUps wakeUps;
+  private final Map<String, List<PodGroupSource>> sourcesByProfile = new HashMap<>();
+  private final Set<String> profilesWithPlacementPlugins = new HashSet<>();
+  private final Map<String, Member> byUid = new HashMap<>();
+  private final Map<String, Member> succeededByKey = new HashMap<>();
+  private final Map<Member.Link, Set<Member>> byLink = new HashMap<>();
+  private final Map<String, IndexedGroup> groups = new HashMap<>();
+  private final Set<Member> marked = new LinkedHashSet<>();
+  private @Nullable Searcher searcher;
+
+  /** The methods of {@link PodGroupState} that need a trial. */
+  public interface Searcher {
+    /** Searches nodes for the group's missing core. */
+    PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost);
+
+    /** Returns the placements of the group's root. */
+    List<Placement> placements(IndexedGroup group, Trial trial);
+  }
+
+  /** Creates an index without sources. The executor runs tasks on the scheduler's thread until the scheduler closes. */
+  public PodGroupIndex(SchedulerCache cache, PodStore pods, NodeChanges nodeChanges, Timers timers, Executor executor) {
+    this.cache = cache;
+    this.pods = pods;
+    this.nodeChanges = nodeChanges;
+    this.wakeUps = new GroupWakeUps(timers, executor, this::resolveMarked);
+  }
+
+  /** Adds the sources of a profile. If it has plugins for placements, all its members go through the group cycle. */
+  public void addProfile(String name, List<PodGroupSource> sources, boolean hasPlacementPlugins) {
+    sourcesByProfile.put(name, sources);
+    if (hasPlacementPlugins) {
+      profilesWithPlacementPlugins.add(name);
+    }
+  }
+
+  /** Returns whether any profile has a source. */
+  public boolean hasSources() {
+    return !sourcesByProfile.isEmpty();
+  }
+
+  /** Completes the index with the parts that are created after the plugins. */
+  public void connect(PodActivator activator, Searcher groupSearch) {
+    wakeUps.activateBy(activator);
+    searcher = groupSearch;
+    pods.onEnded(this::podEnded);
+  }
+
+  Searcher searcher() {
+    return requireNonNull(searcher);
+  }
+
+  /** Reports that a pod has changed in the cache or in the cluster. */
+  public void podChanged(PodInfo pod) {
+    Member member = memberFor(pod);
+    if (member != null) {
+      mark(member);
+    }
+  }
+
+  private @Nullable Member memberFor(PodInfo pod) {
+    return byUid.computeIfAbsent(pod.uid(), uid -> linksOf(pod).isEmpty() ? null : new Member(pod));
+  }
+
+  private void podEnded(String key, @Nullable PodInfo pod) {
+    Member before = succeededByKey.remove(key);
+    if (before != null) {
+      before.succeeded = false;
+      mark(before);
+    }
+    Member member = pod != null && "Succeeded".equals(pod.pod().getStatus().getPhase()) ? memberFor(pod) : null;
+    if (pod != null && member != null) {
+      member.pod = pod;
+      member.succeeded = true;
+      succeededByKey.put(key, member);
+      mark(member);
+    }
+  }
+
+  @Override
+  public void changed(String source, String link) {
+    byLink.getOrDefault(new Member.Link(source, link), Set.of()).forEach(this::mark);
+  }
+
+  private void mark(Member member) {
+    marked.add(member);
+    wakeUps.post();
+  }
+
+  @Override
+  public @Nullable IndexedGroup of(PodInfo pod) {
+    Member member = member(pod);
+    return member == null ? null : member.group;
+  }
+
+  /** Returns the group with all changes so far. */
+  public IndexedGroup current(IndexedGroup group) {
+    resolveMarked();
+    return group;
+  }
+
+  private @Nullable Member member(PodInfo pod) {
+    resolveMarked();
+    return byUid.get(pod.uid());
+  }
+
+  @Override
+  public boolean needsGroupCycle(PodInfo pod) {
+    Member member = member(pod);
+    return member != null && member.phase == Member.Phase.PENDING && member.group != null
+        && (!member.group.canGoAlone(pod) || profilesWithPlacementPlugins.contains(pod.schedulerName()));
+  }
+
+  /** Returns whether the pod has a link, and waits for a node. */
+  public boolean isPending(PodInfo pod) {
+    Member member = member(pod);
+    return member != null && member.phase == Member.Phase.PENDING;
+  }
+
+  /** Returns why the pod must not be tried, or {@code null}. */
+  public @Nullable String whyHeld(PodInfo pod) {
+    Member member = member(pod);
+    if (member == null || member.group == null) {
+      return member == null || member.blocked.isEmpty() ? null : member.blocked;
+    }
+    String quorum = member.group.missingQuorum(pod);
+    return quorum == null ? member.group.hold : quorum;
+  }
+
+  /** Returns the pod's role in the queue. */
+  public Role roleOf(PodInfo pod) {
+    IndexedGroup group = of(pod);
+    boolean broken = group != null && group.isBroken();
+    return broken || needsGroupCycle(pod) ? new Role.Member(broken) : Role.SINGLE;
+  }
+
+  private void resolveMarked() {
+    while (!marked.isEmpty()) {
+      List<Member> batch = List.copyOf(marked);
+      marked.clear();
+      batch.forEach(this::update);
+    }
+  }
+
+  private void update(Member member) {
+    IndexedGroup oldGroup = member.group;
+    Member.Phase oldPhase = member.phase;
+    List<String> oldAnswer = List.of(oldGroup == null ? "" : oldGroup.id, member.leaf, member.blocked);
+    if (oldGroup != null) {
+      wakeUps.changing(oldGroup);
+      oldGroup.remove(member);
+    }
+    boolean exists = refresh(member);
+    relink(member, exists ? linksOf(member.pod) : List.of());
+    resolve(member);
+    IndexedGroup group = member.group;
+    boolean moved = !oldAnswer.equals(List.of(group == null ? "" : group.id, member.leaf, member.blocked));
+    if (moved && member.resolved) {
+      regrouped(member);
+    }
+    member.resolved = true;
+    if (oldGroup != null && (moved || (member.phase != oldPhase && member.phase == Member.Phase.LEAVING))) {
+      wakeUps.memberChanged(oldGroup);
+    }
+    if (group != null && (member.phase == Member.Phase.BOUND || member.succeeded) && (moved || oldPhase == Member.Phase.PENDING)) {
+      wakeUps.memberChanged(group);
+    }
+    if (oldGroup != null && oldGroup.isEmpty()) {
+      groups.remove(oldGroup.id);
+    }
+    if (member.links.isEmpty()) {
+      byUid.remove(member.pod.uid());
+    }
+  }
+
+  private void regrouped(Member member) {
+    if (member.phase == Member.Phase.PENDING) {
+      wakeUps.regrouped(member.pod);
+    } else if (member.isPlaced()) {
+      nodeChanges.changed(member.pod.nodeName()); // cached dry runs of preemption depend on groups
+    }
+  }
+
+  /** Reads the member's pod and phase, and returns whether the pod still exists. */
+  private boolean refresh(Member member) {
+    PodInfo latest = member.succeeded ? member.pod : pods.get(member.pod.key());
+    if (latest == null || !latest.uid().equals(member.pod.uid())) {
+      member.phase = Member.Phase.LEAVING;
+      return false;
+    }
+    PodInfo assumed = latest.nodeName().isEmpty() ? cache.pod(latest.uid()) : null;
+    member.pod = assumed == null ? latest : assumed;
+    if (member.succeeded) {
+      member.phase = Member.Phase.SUCCEEDED;
+    } else if (latest.terminating()) {
+      member.phase = Member.Phase.LEAVING;
+    } else if (assumed != null) {
+      member.phase = Member.Phase.ASSUMED;
+    } else {
+      member.phase = latest.nodeName().isEmpty() ? Member.Phase.PENDING : Member.Phase.BOUND;
+    }
+    return true;
+  }
+
+  private List<PodGroupSource> sourcesOf(PodInfo pod) {
+    return sourcesByProfile.getOrDefault(pod.schedulerName(), List.of());
+  }
+
+  private List<Member.Link> linksOf(PodInfo pod) {
+    List<Member.Link> links = new ArrayList<>(0);
+    for (PodGroupSource source : sourcesOf(pod)) {
+      try {
+        String link = source.linkOf(pod);
+        if (link != null) {
+          links.add(new Member.Link(source.name(), link));
+        }
+      } catch (RuntimeException e) { // resolve() meets the exception again, and holds the pod
+        links.add(new Member.Link(source.name(), ""));
+      }
+    }
+    return links;
+  }
+
+  private void relink(Member member, List<Member.Link> links) {
+    if (!links.equals(member.links)) {
+      member.links.forEach(link -> byLink.computeIfPresent(link, (key, all) -> all.remove(member) && all.isEmpty() ? null : all));
+      links.forEach(link -> byLink.computeIfAbsent(link, key -> new LinkedHashSet<>()).add(member));
+      member.links = links;
+    }
+  }
+
+  private void resolve(Member member) {
+    member.group = null;
+    member.leaf = "";
+    member.blocked = "";
+    Map<PodGroupSource, PodGroupSource.Resolution> claims = new LinkedHashMap<>();
+    if (!member.links.isEmpty()) {
+      sourcesOf(member.pod).forEach(source -> claims.put(source, ask(source, member.pod)));
+    }
+    claims.values().removeIf(PodGroupSource.Resolution.None.class::isInstance);
+    if (claims.size() > 1) {
+      member.blocked = "the pod is in pod groups of " + claims.keySet().stream().map(Plugin::name).collect(Collectors.joining(" and "))
+          + "; remove it from all but one";
+      return;
+    }
+    claims.forEach((source, answer) -> {
+      if (answer instanceof PodGroupSource.Resolution.Member found) {
+        join(member, source, found);
+      } else if (answer instanceof PodGroupSource.Resolution.Blocked blocked) {
+        member.blocked = blocked.reason().isEmpty() ? "plugin " + source.name() + " blocks the pod" : blocked.reason();
+      }
+    });
+  }
+
+  private static PodGroupSource.Resolution ask(PodGroupSource source, PodInfo pod) {
+    try {
+      return source.linkOf(pod) == null ? PodGroupSource.Resolution.NONE : requireNonNull(source.resolve(pod), "it returned null");
+    } catch (RuntimeException e) {
+      return new PodGroupSource.Resolution.Blocked("plugin " + source.name() + " failed: " + PluginFailure.of(e).message());
+    }
+  }
+
+  private void join(Member member, PodGroupSource source, PodGroupSource.Resolution.Member found) {
+    IndexedGroup group = groups.computeIfAbsent(source.name() + " " + found.root(), id -> new IndexedGroup(this, id, source, found.root()));
+    wakeUps.changing(group);
+    if (group.setRoot(found.root())) {
+      wakeUps.treeChanged(group);
+      group.placed().forEach(pod -> nodeChanges.changed(pod.nodeName()));
+    }
+    member.leaf = found.leaf().toString();
+    group.add(member);
+    if (found.leaf().children().isEmpty() && !group.pathOf(member.pod).isEmpty()) {
+      member.group = group;
+      return;
+    }
+    group.remove(member);
+    groups.computeIfPresent(group.id, (id, known) -> known.isEmpty() ? null : known);
+    member.blocked = "plugin " + source.name() + " failed: " + found.leaf() + " is not a leaf of " + found.root();
+  }
+}

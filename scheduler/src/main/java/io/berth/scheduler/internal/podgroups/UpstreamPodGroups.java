@@ -1,0 +1,239 @@
+package io.berth.scheduler.internal.podgroups;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.FeatureGates;
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.ResourceEventHandler;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.CompositePodGroup;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PodSchedulingGroup;
+import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The source for the PodGroups and CompositePodGroups of {@code scheduling.k8s.io}. The engine adds it to each profile if the gate
+ * GenericWorkload is on. The policy {@code basic} is a minimum of 1.
+ *
+ * <p>Source: pkg/scheduler/backend/queue/workload_forest.go and pkg/scheduler/schedule_one_podgroup.go, v1.38.0-rc.0.
+ */
+public final class UpstreamPodGroups implements PodGroupSource {
+  /** The plugin's name, which is that of its gate. */
+  public static final String NAME = "GenericWorkload";
+
+  static final ResourceKind<PodGroup> POD_GROUPS = ResourceKind.of(PodGroup.class);
+  private static final int MAX_LEVELS = 5;
+
+  private final Handle handle;
+  private final Informer<PodGroup> leaves;
+  private final @Nullable Informer<CompositePodGroup> composites;
+  private final boolean topology;
+  private final Map<Ref, Spec> specs = new HashMap<>();
+  private final Map<Ref, Set<Ref>> children = new HashMap<>();
+  private final Map<Ref, PodGroupInfo> built = new HashMap<>();
+  private final UpstreamConditions conditions;
+
+  /** The identity of an object of either kind. */
+  record Ref(boolean composite, String namespace, String name) {
+    String kind() {
+      return composite ? "CompositePodGroup" : "PodGroup";
+    }
+
+    String key() {
+      return namespace + "/" + name;
+    }
+  }
+
+  /** The fields that both kinds have. */
+  private record Spec(@Nullable Ref parent, int minimum, List<String> keys, boolean all, @Nullable Integer priority, String created) {}
+
+  /** Creates the source of one profile. */
+  public UpstreamPodGroups(Handle handle) {
+    this.handle = handle;
+    topology = handle.featureGates().enabled(FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING);
+    leaves = handle.informer(POD_GROUPS);
+    composites = handle.featureGates().enabled(FeatureGates.COMPOSITE_POD_GROUP) ? handle.informer(CompositePodGroup.KIND) : null;
+    conditions = new UpstreamConditions(handle, leaves, composites);
+    follow(leaves, false, this::read);
+    if (composites != null) {
+      follow(composites, true, this::read);
+    }
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  /** An API server has these kinds only if it is told to. Pods without a group do not need them. */
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return Set.of(POD_GROUPS, CompositePodGroup.KIND);
+  }
+
+  private <T extends HasMetadata> void follow(Informer<T> informer, boolean composite, Function<T, Spec> read) {
+    informer.addHandler(new ResourceEventHandler<>() {
+      @Override
+      public void onAdd(T object) {
+        set(ref(object), read.apply(object));
+      }
+
+      @Override
+      public void onUpdate(T oldObject, T newObject) {
+        onAdd(newObject);
+      }
+
+      @Override
+      public void onDelete(T object, boolean finalStateUnknown) {
+        set(ref(object), null);
+      }
+
+      private Ref ref(T object) {
+        return new Ref(composite, object.getMetadata().getNamespace(), object.getMetadata().getName());
+      }
+    });
+  }
+
+  private Spec read(PodGroup group) {
+    var spec = Optional.ofNullable(group.getSpec());
+    return spec(group, spec.map(it -> it.getParentCompositePodGroupName()),
+        spec.map(it -> it.getSchedulingPolicy()).map(policy -> policy.getGang()).map(gang -> gang.getMinCount()),
+        spec.map(it -> it.getSchedulingConstraints()).map(it -> it.getTopology()).stream().flatMap(List::stream).map(it -> it.getKey()),
+        spec.map(it -> it.getDisruptionMode()).map(mode -> mode.getAll()).isPresent(), spec.map(it -> it.getPriority()));
+  }
+
+  private Spec read(CompositePodGroup group) {
+    var spec = Optional.ofNullable(group.getSpec());
+    return spec(group, spec.map(it -> it.getParentCompositePodGroupName()),
+        spec.map(it -> it.getSchedulingPolicy()).map(policy -> policy.getGang()).map(gang -> gang.getMinGroupCount()),
+        spec.map(it -> it.getSchedulingConstraints()).map(it -> it.getTopology()).stream().flatMap(List::stream).map(it -> it.getKey()),
+        spec.map(it -> it.getDisruptionMode()).map(mode -> mode.getAll()).isPresent(), spec.map(it -> it.getPriority()));
+  }
+
+  private Spec spec(HasMetadata object, Optional<String> parent, Optional<Integer> minimum, Stream<String> keys, boolean all,
+      Optional<Integer> priority) {
+    ObjectMeta meta = object.getMetadata();
+    return new Spec(parent.filter(name -> composites != null).map(name -> new Ref(true, meta.getNamespace(), name)).orElse(null),
+        Math.max(1, minimum.orElse(1)), keys.filter(key -> topology && key != null).toList(), all, priority.orElse(null),
+        requireNonNullElse(meta.getCreationTimestamp(), ""));
+  }
+
+  private void set(Ref ref, @Nullable Spec spec) {
+    Spec old = specs.get(ref);
+    if (!Objects.equals(old, spec)) {
+      invalidate(ref);
+      if (old != null && old.parent != null) {
+        children.computeIfPresent(old.parent, (parent, all) -> all.remove(ref) && all.isEmpty() ? null : all);
+      }
+      specs.compute(ref, (key, before) -> spec);
+      if (spec != null && spec.parent != null) {
+        children.computeIfAbsent(spec.parent, parent -> new LinkedHashSet<>()).add(ref);
+      }
+      invalidate(ref);
+    }
+    conditions.objectChanged(ref, spec != null);
+  }
+
+  /** Reports all leaves of the object's tree as changed. */
+  private void invalidate(Ref ref) {
+    List<Ref> path = pathUp(ref);
+    Set<Ref> seen = new HashSet<>();
+    Deque<Ref> next = new ArrayDeque<>(List.of(path.get(path.size() - 1)));
+    while (!next.isEmpty()) {
+      Ref node = next.remove();
+      if (seen.add(node)) {
+        built.remove(node);
+        next.addAll(children.getOrDefault(node, Set.of()));
+        if (!node.composite) {
+          handle.podGroups().changed(NAME, node.key());
+        }
+      }
+    }
+  }
+
+  /** Returns the object and its ancestors, up to a root, a missing object, or the end of a circle. */
+  private List<Ref> pathUp(Ref ref) {
+    List<Ref> path = new ArrayList<>();
+    for (Ref node = ref; node != null && !path.contains(node); ) {
+      path.add(node);
+      Spec spec = specs.get(node);
+      node = spec == null ? null : spec.parent;
+    }
+    return path;
+  }
+
+  @Override
+  public @Nullable String linkOf(PodInfo pod) {
+    String name = groupName(pod);
+    return name == null ? null : pod.namespace() + "/" + name;
+  }
+
+  private static @Nullable String groupName(PodInfo pod) {
+    PodSchedulingGroup group = pod.pod().getSpec() == null ? null : pod.pod().getSpec().getSchedulingGroup();
+    return group == null ? null : group.getPodGroupName();
+  }
+
+  @Override
+  public Resolution resolve(PodInfo pod) {
+    List<Ref> path = pathUp(new Ref(false, pod.namespace(), requireNonNull(groupName(pod))));
+    Ref top = path.get(path.size() - 1);
+    Spec root = specs.get(top);
+    if (root == null) {
+      return new Resolution.Blocked("pod group \"" + path.get(0).name + "\" or one of its composite pod group ancestors has not been "
+          + "created yet; create " + top.kind() + " " + top.key());
+    }
+    if (root.parent != null || path.size() > MAX_LEVELS) {
+      return new Resolution.Blocked("the ancestors of PodGroup " + path.get(0).key() + " form a circle or more than " + MAX_LEVELS
+          + " levels; correct spec.parentCompositePodGroupName");
+    }
+    if (root.priority != null && root.priority != pod.priority()) {
+      return new Resolution.Blocked("the pod's priority " + pod.priority() + " differs from the priority " + root.priority + " of "
+          + top.kind() + " " + top.key() + "; give both the same priorityClassName");
+    }
+    return new Resolution.Member(build(top), build(path.get(0)));
+  }
+
+  private PodGroupInfo build(Ref ref) {
+    PodGroupInfo known = built.get(ref);
+    if (known == null) {
+      Spec spec = requireNonNull(specs.get(ref));
+      PodGroupInfo.Builder node = PodGroupInfo.builder(ref.kind(), ref.key()).topology(spec.keys, List.of())
+          .disruption(spec.all ? PodGroupInfo.Disruption.ALL : PodGroupInfo.Disruption.SINGLE);
+      var order = Comparator.comparing((Ref child) -> requireNonNull(specs.get(child)).created).thenComparing(Ref::name)
+          .thenComparing(Ref::kind);
+      known = ref.composite
+          ? node.children(children.getOrDefault(ref, Set.of()).stream().sorted(order).map(this::build).toList(), spec.minimum).build()
+          : node.minPods(spec.minimum).build();
+      built.put(ref, known);
+    }
+    return known;
+  }
+
+  @Override
+  public void statusChanged(PodGroupInfo group, Status status) {
+    String[] key = group.name().split("/", 2);
+    conditions.set(new Ref(!group.kind().equals(POD_GROUPS.kind()), key[0], key[1]), status);
+  }
+}

@@ -1,0 +1,5 @@
+/** The members of pod groups, the gate that holds them, and the source for upstream's API. The group cycle is in {@code cycle}. */
+@NullMarked
+package io.berth.scheduler.internal.podgroups;
+
+import org.jspecify.annotations.NullMarked;
