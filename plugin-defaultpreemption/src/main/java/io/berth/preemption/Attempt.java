@@ -37,12 +37,10 @@ final class Attempt {
    * node. The elastic members go whenever their core does.
    *
    * @param pods the most important first
-   * @param onNode those of the pods that are on the node that is tried
    */
-  record Unit(List<PodInfo> pods, List<PodInfo> onNode, String group, boolean isCore) {
+  record Unit(List<PodInfo> pods, String group, boolean isCore) {
     static Unit of(PodInfo pod, String group) {
-      List<PodInfo> alone = List.of(pod);
-      return new Unit(alone, alone, group, false);
+      return new Unit(List.of(pod), group, false);
     }
   }
 
@@ -112,10 +110,14 @@ final class Attempt {
     if (mayLeaveWhole.computeIfAbsent(group.name(), name -> group.members().stream().allMatch(this::isVictimOnItsNode))) {
       Set<String> apart = elastic.stream().map(PodInfo::uid).collect(Collectors.toSet());
       List<PodInfo> core = group.members().stream().filter(pod -> !apart.contains(pod.uid())).sorted(this::compareImportance).toList();
-      units.add(new Unit(core, here.subList(0, needed), group.name(), true));
+      units.add(new Unit(core, group.name(), true));
     } else {
       vetoes.add("a group cannot be evicted as a whole");
     }
+  }
+
+  NodeInfo nodeOf(PodInfo member) {
+    return requireNonNull(snapshot.node(member.nodeName()));
   }
 
   private boolean isVictimOnItsNode(PodInfo member) {

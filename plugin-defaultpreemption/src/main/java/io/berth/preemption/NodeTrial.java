@@ -144,9 +144,11 @@ final class NodeTrial {
   }
 
   private boolean add(Attempt.Unit unit) {
-    for (PodInfo pod : unit.onNode()) {
-      edit.add(pod);
-      if (!succeeded(runner.runPreFilterExtensionAddPod(state, preemptor, pod, edit.view()))) {
+    for (PodInfo pod : unit.pods()) {
+      if (isHere(pod)) {
+        edit.add(pod);
+      }
+      if (!succeeded(runner.runPreFilterExtensionAddPod(state, preemptor, pod, nodeOf(pod)))) {
         return false;
       }
     }
@@ -154,13 +156,24 @@ final class NodeTrial {
   }
 
   private boolean remove(Attempt.Unit unit) {
-    for (PodInfo pod : unit.onNode()) {
-      edit.remove(pod);
-      if (!succeeded(runner.runPreFilterExtensionRemovePod(state, preemptor, pod, edit.view()))) {
+    for (PodInfo pod : unit.pods()) {
+      if (isHere(pod)) {
+        edit.remove(pod);
+      }
+      if (!succeeded(runner.runPreFilterExtensionRemovePod(state, preemptor, pod, nodeOf(pod)))) {
         return false;
       }
     }
     return true;
+  }
+
+  private boolean isHere(PodInfo pod) {
+    return node.pod(pod.uid()) != null;
+  }
+
+  /** A group's members on other nodes count for spread and affinity too. */
+  private NodeInfo nodeOf(PodInfo pod) {
+    return isHere(pod) ? edit.view() : attempt.nodeOf(pod);
   }
 
   private boolean succeeded(Status status) {

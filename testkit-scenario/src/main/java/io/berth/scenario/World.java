@@ -9,6 +9,7 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.plugins.noderesources.NodeResourcesFit;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
+import io.berth.scheduler.SchedulerInvariants;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
@@ -291,13 +292,19 @@ public final class World implements AutoCloseable {
     startScheduler();
     Instant limit = time.now().plus(atMost);
     advance(atLeast);
-    while (!isQuiet() && step(limit)) {
+    while ((!isQuiet() || isBinding()) && step(limit)) {
       // until it is quiet
     }
     check("rest", isQuiet(), () -> "the world does not come to rest; pods wait as " + waiting() + retries());
     checkBorrowed();
     observe(observer -> observer.atRest(this));
     raise();
+  }
+
+  /** Returns whether a binding cycle is under way, as for a pod that was placed in the last moment of a rest. */
+  private boolean isBinding() {
+    Scheduler scheduler = scheduler();
+    return scheduler != null && !SchedulerInvariants.unrest(scheduler).isEmpty();
   }
 
   private boolean isQuiet() {

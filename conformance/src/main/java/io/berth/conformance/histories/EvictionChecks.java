@@ -337,7 +337,27 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
       excuseAll(Excuse.FAULT);
     }
     requireNonNull(holds).afterEvent();
+    excuseForLostNeighbour(here);
     promises.removeIf(promise -> isSettled(here, promise));
+  }
+
+  /** Holds keep pods out. They do not keep in place a pod that a winner wants to be near, or that its spread counts elsewhere. */
+  private void excuseForLostNeighbour(World here) {
+    KnownCluster.Told told = here.known() == null ? null : here.known().told();
+    if (told == null || !(told.before() instanceof Pod before) || !PodStates.hasNode(before) || before.isMarkedForDeletion()
+        || (told.after() instanceof Pod after && !after.isMarkedForDeletion() && !PodStates.isEnded(after))) {
+      return;
+    }
+    PodInfo lost = PodInfo.of(before, EffectiveRequests.upstream());
+    held().stream().filter(promise -> !promise.room.evicts(lost.uid()))
+        .filter(promise -> promise.waiting().stream().anyMatch(winner -> countsOn(winner, lost)))
+        .forEach(promise -> promise.excuse(Excuse.CHANGE));
+  }
+
+  private static boolean countsOn(PodInfo winner, PodInfo other) {
+    return winner.requiredAffinityTerms().stream().anyMatch(term -> term.matches(other, Map.of()))
+        || winner.topologySpreadConstraints().stream()
+            .anyMatch(spread -> !winner.nodeName().equals(other.nodeName()) && spread.mergedSelector().matches(other.labels()));
   }
 
   private boolean isSettled(World here, Promise promise) {

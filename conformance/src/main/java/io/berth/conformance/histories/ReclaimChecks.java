@@ -175,7 +175,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
           && fitsAfterwards(known, reclaim, List.of()) && !fitsAfterwards(known, reclaim, List.of(fit.read(pod.pod())));
       boolean takesQueue = !new NaiveShares(Seen.by(known), reader, staying(known, Set.of(pod.uid()))).isWithinLimits(asker, List.of())
           && new NaiveShares(Seen.by(known), reader, staying(known, Set.of())).isWithinLimits(asker, List.of());
-      require(!takesNode && !takesQueue, "room taken", reclaim + ", but pod " + pod.key() + " takes it");
+      require(!takesNode && !takesQueue, "room taken", reclaim + ", but pod " + pod.key() + " takes it " + (takesNode ? "there" : "in a queue"));
     }
   }
 

@@ -29,7 +29,13 @@ final class AllThemesPropertyTest {
     "138, an idle planner and a reclaim do not rewrite a nomination for ever",
     "339, a plan evicts nobody for a pod that never preempts",
     "382, no pod is bound while its shared claim moves to another node",
-    "388, a later preemptor does not keep a reclaim's winner waiting"
+    "388, a later preemptor does not keep a reclaim's winner waiting",
+    "402, preemption after a solver sees the pods of that moment",
+    "735, winners that share a claim reserve it once",
+    "748, a dry run removes the members of a group from all nodes",
+    "1009, preemption after a slow PostFilter sees the devices of that moment",
+    "1164, a plan leaves a preemptor alone whose turn has not come",
+    "1409, no pod takes an earlier preemptor's room at the cost of a reclaim"
   })
   void mechanismsLeaveEachOthersRoomAlone(long seed, String rule) {
     assertThat(run(seed, "dra,opsche,preemption,profiles,queues,workloads").message()).as(rule).isEmpty();

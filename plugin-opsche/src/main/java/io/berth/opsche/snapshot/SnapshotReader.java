@@ -78,14 +78,19 @@ public final class SnapshotReader {
         .map(PodWait::pod)
         .filter(pod -> pod.schedulingGates().isEmpty())
         .filter(pod -> ownScheduler.test(pod.schedulerName()) && !pod.terminating() && !Pods.isProtected(pod))
-        .filter(pod -> !isServedOtherwise(handle.room().reservationOf(pod)))
+        .filter(pod -> !isServedOtherwise(pod))
         .toList();
   }
 
-  /** A preemptor whose room is free and that is still pending has lost that room, so a plan may help it. */
-  private static boolean isServedOtherwise(@Nullable Reservation reservation) {
-    return reservation != null && !reservation.request().plugin().equals(PLUGIN)
-        && !(reservation.state() == Reservation.State.FREE && reservation.request().cause().isPreemption());
+  /** A preemptor that is rejected although its room is free has lost that room, so a plan may help it. */
+  private boolean isServedOtherwise(PodInfo pod) {
+    Reservation reservation = handle.room().reservationOf(pod);
+    if (reservation == null || reservation.request().plugin().equals(PLUGIN)) {
+      return false;
+    }
+    PodWait wait = handle.podWait(pod.uid());
+    boolean rejected = wait != null && (wait.stage() == PodWait.Stage.UNSCHEDULABLE || wait.stage() == PodWait.Stage.SCHEDULING);
+    return !(rejected && reservation.state() == Reservation.State.FREE && reservation.request().cause().isPreemption());
   }
 
   /** Takes a snapshot of the cluster as it is now. */
@@ -162,7 +167,7 @@ public final class SnapshotReader {
       node.pods().forEach(pod -> pods.add(running(pod, node)));
       Stream<PodInfo> winners = handle.room().placementsOn(node.name()).stream()
           .map(RoomRequest.Placement::pod)
-          .filter(pod -> isServedOtherwise(handle.room().reservationOf(pod)));
+          .filter(SnapshotReader.this::isServedOtherwise);
       Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node.name()).stream().filter(pod -> awaitsVictims(pod, node));
       for (PodInfo pod : Stream.concat(winners, nominated).toList()) {
         if (node.pod(pod.uid()) == null && holders.add(pod.uid())) {

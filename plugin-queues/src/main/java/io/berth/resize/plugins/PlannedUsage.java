@@ -1,5 +1,6 @@
 package io.berth.resize.plugins;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.model.PodInfo;
@@ -42,7 +43,7 @@ final class PlannedUsage {
   private final Map<String, QueueUsage> reservations = new HashMap<>();
   private Consumer<String> queueListener = queue -> {};
 
-  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation) {}
+  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, boolean reservesClaims) {}
 
   PlannedUsage(QueueAccounting accounting) {
     this.accounting = accounting;
@@ -60,10 +61,30 @@ final class PlannedUsage {
 
   /** Returns a check of the actual usage plus reservations; for a winner, plus earlier ones. Victims count until they are gone. */
   CapacityCheck newCapacityCheck() {
-    return new CapacityCheck(accounting, (pod, queue) -> !isReserved(pod) ? reserved(queue) : winners.keySet().stream()
-        .takeWhile(key -> !key.equals(pod.key())).flatMap(key -> Stream.ofNullable(byPodKey.get(key)))
-        .filter(other -> other.isReservation && other.path.stream().anyMatch(level -> level.name().equals(queue)))
-        .map(Correction::amount).reduce(QueueUsage.ZERO, QueueUsage::plus));
+    return new CapacityCheck(accounting, (pod, queue) -> reservedBefore(pod, queue).minus(sharedWithEarlierWinners(pod, "")));
+  }
+
+  private QueueUsage reservedBefore(QueuePod pod, String queue) {
+    return !isReserved(pod) ? reserved(queue) : earlierWinners(pod).map(winner -> requireNonNull(byPodKey.get(winner.key())))
+        .filter(other -> other.path.stream().anyMatch(level -> level.name().equals(queue)))
+        .map(Correction::amount).reduce(QueueUsage.ZERO, QueueUsage::plus);
+  }
+
+  /** Returns the winners that are not placed yet, up to the pod if it is one. */
+  private Stream<QueuePod> earlierWinners(QueuePod pod) {
+    return winners.keySet().stream().takeWhile(key -> !key.equals(pod.key()))
+        .filter(key -> byPodKey.containsKey(key) && byPodKey.get(key).isReservation).flatMap(key -> Stream.ofNullable(counted(key)));
+  }
+
+  /** A claim that several winners of a queue share is reserved once, for the first of them. */
+  private QueueUsage sharedWithEarlierWinners(QueuePod pod, String node) {
+    if (!pod.hasClaims() || winners.isEmpty()) {
+      return QueueUsage.ZERO;
+    }
+    List<QueuePod> earlier = earlierWinners(pod).toList();
+    List<QueuePod> guaranteed = earlier.stream().filter(other -> !accounting.membership(other).preemptible()).toList();
+    return new QueueUsage(accounting.sharedDemand(pod, node, earlier),
+        accounting.membership(pod).preemptible() ? QueueAmounts.ZERO : accounting.sharedDemand(pod, node, guaranteed), QueueAmounts.ZERO);
   }
 
   /** Returns the room that a queue holds for winners that are not placed yet. */
@@ -135,6 +156,9 @@ final class PlannedUsage {
     if (after != null) {
       rollUp(after, after.amount);
     }
+    if (before != null && before.reservesClaims && (after == null || !after.reservesClaims || !after.path.equals(before.path))) {
+      List.copyOf(winners.values()).stream().filter(winner -> winner.hasClaims()).forEach(winner -> podChanged(winner.key()));
+    }
   }
 
   private @Nullable QueuePod counted(String key) {
@@ -152,7 +176,9 @@ final class PlannedUsage {
     QueueAmounts room = pod.placed() || reservedNode != null ? demand : QueueAmounts.ZERO;
     var amount = new QueueUsage(room, member.preemptible() ? QueueAmounts.ZERO : room, withdrawn ? demand : QueueAmounts.ZERO);
     List<QueueInfo> path = accounting.tree().path(member.queue());
-    return reservedNode == null ? new Correction(path, QueueUsage.ZERO.minus(amount), false) : new Correction(path, amount, true);
+    return reservedNode == null
+        ? new Correction(path, QueueUsage.ZERO.minus(amount), false, false)
+        : new Correction(path, amount.minus(sharedWithEarlierWinners(pod, reservedNode)), true, pod.hasClaims());
   }
 
   private void rollUp(Correction correction, QueueUsage difference) {

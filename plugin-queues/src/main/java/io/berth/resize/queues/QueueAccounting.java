@@ -162,6 +162,15 @@ public final class QueueAccounting {
     return pod.requests().plusGpus(count);
   }
 
+  /** Returns the part of the pod's demand that consists of claims which one of these other pods of its queue uses too. */
+  public QueueAmounts sharedDemand(QueuePod pod, String node, List<QueuePod> others) {
+    String queue = membership(pod).queue();
+    return QueueAmounts.ZERO.plusGpus(pod.gpus().claims().stream()
+        .filter(claim -> payers.payer(claim, queue) == null)
+        .filter(claim -> others.stream().anyMatch(other -> other.gpus().claims().contains(claim) && membership(other).queue().equals(queue)))
+        .map(claim -> gpus.claimed(claim, node)).reduce(BigDecimal.ZERO, BigDecimal::add));
+  }
+
   /** Returns whether the pod's demand depends on its node: it requests GPU memory, or all devices by a claim that is not allocated. */
   public boolean demandDependsOnNode(QueuePod pod) {
     return gpus.dependsOnNode(pod.gpus());

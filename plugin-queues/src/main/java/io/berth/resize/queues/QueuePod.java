@@ -167,6 +167,11 @@ public final class QueuePod {
     return job;
   }
 
+  /** Returns whether the pod uses resource claims. */
+  public boolean hasClaims() {
+    return !gpus.claims().isEmpty();
+  }
+
   GpuRequest gpus() {
     return gpus;
   }

@@ -125,7 +125,7 @@ final class DraRun implements ThemeRun {
 
   @Override
   public void preempts(World here, PodInfo preemptor, String node, List<PodInfo> victims) {
-    nominations.decided(here, preemptor, node, victims);
+    nominations.decided(here, preemptor, node, victims, others.stream().anyMatch(theme -> theme.mayFail(here, preemptor)));
     held.decided(preemptor, node);
   }
 

@@ -55,8 +55,12 @@ final class NominationChecks implements WorldObserver {
     takenBack.clear();
   }
 
-  /** The pod is about to be nominated to the node. */
-  void decided(World world, PodInfo preemptor, String node, List<PodInfo> victims) {
+  /**
+   * The pod is about to be nominated to the node.
+   *
+   * @param mayFail whether it needs something that no nomination holds, such as a volume
+   */
+  void decided(World world, PodInfo preemptor, String node, List<PodInfo> victims, boolean mayFail) {
     KnownCluster known = world.known();
     Handle handle = run.handle();
     if (known == null || handle == null) {
@@ -99,7 +103,11 @@ final class NominationChecks implements WorldObserver {
     Set<String> consumers = new HashSet<>(leaving);
     all.stream().filter(claim -> claims.contains(claim.getMetadata().getUid())).forEach(claim -> consumers.addAll(NaiveBooks.users(claim, inFlight)));
     List<String> nominees = world.nominations().stream().filter(pod -> pod.nodeName().equals(node)).map(PodInfo::uid).toList();
-    decisions.put(preemptor.uid(), new Decision(known, preemptor, node, victims, claims, consumers, nominees));
+    var decision = new Decision(known, preemptor, node, victims, claims, consumers, nominees);
+    if (mayFail) {
+      decision.because(Decision.Cause.OWN);
+    }
+    decisions.put(preemptor.uid(), decision);
   }
 
   private static boolean isBooked(ResourceClaim claim, List<InFlight> inFlight) {

@@ -38,9 +38,9 @@ public final class HeldRoom {
       this.slot = slot;
     }
 
-    /** Returns the winner, or its stand-in. */
+    /** Returns the winner as it is now, or its stand-in. */
     public PodInfo winner() {
-      return slot.pod();
+      return slot.current;
     }
 
     /** Returns the request. */
@@ -107,9 +107,16 @@ public final class HeldRoom {
    */
   public List<Hold> on(String node, PodInfo pod, boolean searching) {
     List<OpenReservation.Slot> slots = room.slotsOn(node);
-    return slots.isEmpty()
-        ? List.of()
-        : slots.stream().filter(slot -> excludes(slot, pod, searching) && !room.isPlaced(slot.pod())).map(Hold::new).toList();
+    if (slots.isEmpty()) {
+      return List.of();
+    }
+    List<OpenReservation.Slot> waiting =
+        slots.stream().filter(slot -> !slot.isResize() && !slot.pod().uid().equals(pod.uid()) && !room.isPlaced(slot.pod())).toList();
+    List<OpenReservation.Slot> direct = waiting.stream().filter(slot -> excludes(slot, pod, searching)).toList();
+    // An earlier preemptor ignores a later hold. Whoever took its room would thus take the room of that hold.
+    return waiting.stream()
+        .filter(slot -> direct.contains(slot) || direct.stream().anyMatch(later -> later.reservation.isExclusive() && cameFirst(slot, later)))
+        .map(Hold::new).toList();
   }
 
   /**
@@ -124,7 +131,7 @@ public final class HeldRoom {
       if (own != null && own.reservation.isExclusive() && slot.reservation.number > own.reservation.number) {
         continue;
       }
-      PodInfo winner = slot.pod();
+      PodInfo winner = slot.current;
       NodeInfo node = snapshot.node(slot.placement.node());
       if (node == null || !excludes(slot, pod, false) || room.isPlaced(winner) || ignored.test(winner.uid()) || pod.resizeDeferred()) {
         continue;

@@ -65,10 +65,13 @@ final class OpenReservation implements Reservation {
     boolean wasAssumed;
     /** True if a cycle of the winner has ended since the request was opened. */
     boolean attempted;
+    /** The winner as the watch last showed it: a pending pod can be resized or relabelled. */
+    PodInfo current;
 
     Slot(OpenReservation reservation, RoomRequest.Placement placement) {
       this.reservation = reservation;
       this.placement = placement;
+      this.current = placement.pod();
     }
 
     PodInfo pod() {

@@ -1,5 +1,7 @@
 package io.berth.framework.disruption.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
@@ -333,7 +335,7 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public List<RoomRequest.Placement> placementsOn(String node) {
-    return slotsOn(node).stream().map(slot -> slot.placement).toList();
+    return slotsOn(node).stream().map(slot -> new RoomRequest.Placement(slot.current, node, slot.placement.standIn())).toList();
   }
 
   @Override
@@ -369,6 +371,7 @@ public final class RoomTracker implements RoomService {
     victims.podChanged(pod);
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null) {
+      slot.current = slot.placement.standIn() ? slot.current : requireNonNullElse(latest(handle(), pod), slot.current);
       slot.reservation.reviewLater();
     }
   }

@@ -292,8 +292,8 @@ public final class SchedulingCycle {
     }
 
     @Override
-    public boolean stillFails() {
-      if (snapshot.version() == context.cache().snapshot().version()) {
+    public boolean stillFails(boolean waited) {
+      if (!waited && snapshot.version() == context.cache().snapshot().version()) {
         return true;
       }
       ClusterSnapshot current = snapshots.update();

@@ -5,8 +5,12 @@ import io.berth.framework.NodeToStatus;
 
 /** The input of PostFilter plugins: a search that found no node. */
 public interface FailedSearch {
-  /** Repeats the search if a plugin has updated the snapshot, and returns whether the pod still fits no node. */
-  boolean stillFails();
+  /**
+   * Repeats the search if its results may be out of date, and returns whether the pod still fits no node.
+   *
+   * @param waited whether the last plugin answered in a later task, so that any object may have changed
+   */
+  boolean stillFails(boolean waited);
 
   /** Returns the state after the latest search. */
   CycleState state();

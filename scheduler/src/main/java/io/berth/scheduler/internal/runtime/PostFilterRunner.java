@@ -56,6 +56,7 @@ final class PostFilterRunner {
     private NominatingInfo nominating = NominatingInfo.NOOP;
     private @Nullable String rejector;
     private int i;
+    private boolean waited;
 
     Round(FailedSearch search, PodInfo pod, Cancellation cancellation, Consumer<PostFilterResult> callback) {
       this.search = search;
@@ -65,13 +66,15 @@ final class PostFilterRunner {
     }
 
     void next() {
-      if (i == plugins.length || cancellation.isCancelled() || !search.stillFails()) {
+      if (i == plugins.length || cancellation.isCancelled() || !search.stillFails(waited)) {
         Status status = new Status(Code.UNSCHEDULABLE, reasons, rejector, null);
         end(new PostFilterResult(status, nominating, waitsFor));
         return;
       }
       CycleState state = search.state();
       long pluginStart = state.recordPluginMetrics() ? meter.start() : 0;
+      int called = i;
+      waited = false;
       thread.whenDone(
           PluginStage.call(() -> plugins[i].postFilter(state, pod, search.statuses(), cancellation)),
           (result, thrown) -> {
@@ -81,6 +84,7 @@ final class PostFilterRunner {
             }
             take(answer);
           });
+      waited |= i == called;
     }
 
     private void take(PostFilterResult answer) {
