@@ -57,6 +57,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   /** Until then a watch may lag or a component may be stopped. */
   private Instant faultyUntil = Instant.MIN;
   private long requestsHit;
+  /** When a hold against all was last abandoned. The pods that it excluded are woken in a later task of that instant. */
+  private Instant lastRelease = Instant.MIN;
 
   static EvictionChecks among(List<ThemeRun> themes) {
     return themes.stream().filter(EvictionChecks.class::isInstance).map(EvictionChecks.class::cast).findFirst().orElseThrow();
@@ -99,6 +101,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         if (!reservation.reason().isEmpty()) {
           here.story().tell("abandoned, because " + reservation.reason() + ": " + reservation.request());
         }
+        lastRelease = reservation.reason().isEmpty() || reservation.request().cause().isPreemption() ? lastRelease : here.time().now();
         promises.stream().filter(promise -> promise.reservation.equals(reservation)).forEach(promise -> promise.end(here.time().now()));
       }
 
@@ -432,8 +435,9 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   /** Topology domains reach beyond a winner's node, so no pod is sure of any node while room is held against all. */
   @Override
   public boolean protectsVictim(Question question) {
-    return question.surely() && promises.stream().anyMatch(promise -> promise.isHeld() && promise.room.holdsAgainstAll()
-        && promise.room.winners().stream().anyMatch(winner -> !winner.uid().equals(question.pod().getMetadata().getUid())));
+    return question.surely() && (lastRelease.equals(requireNonNull(world).time().now())
+        || promises.stream().anyMatch(promise -> promise.isHeld() && promise.room.holdsAgainstAll()
+            && promise.room.winners().stream().anyMatch(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))));
   }
 
   void count(String name) {

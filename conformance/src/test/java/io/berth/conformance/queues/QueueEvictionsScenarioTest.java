@@ -142,6 +142,21 @@ class QueueEvictionsScenarioTest {
         .arrives(many("a", 3)).after(Duration.ofMinutes(1)).then(evicted()).then(placed("a", 0)).run();
   }
 
+  @Test
+  void aHoldGrowsWithItsPendingWinner() {
+    Scenario.withNodes(node("n").cpu("8")).without(PrioritySort.NAME).using(QueueCapacity.NAME, QueueCapacity.factory())
+        .using(FairShare.NAME, FairShare.factory())
+        .with(KaiQueue.of("a", "").withQuota("cpu", 8000), KaiQueue.of("b", "").withQuota("cpu", 0))
+        .kubelets(options -> options.withTerminationDelay(Duration.ofSeconds(50)))
+        .running(onCpus("b", "victim", "8").terminationGracePeriodSeconds(60))
+        .arrives(Fixtures.pod("winner").label("kai.scheduler/queue", "a").cpu("2")).after(SETTLE)
+        .then(stage -> assertThat(stage.world().scheduler().room().reservations()).hasSize(1))
+        .when("the winner grows", stage -> stage.changePod("winner", pod -> pod.editSpec().editFirstContainer().editResources()
+            .addToRequests("cpu", new Quantity("6")).endResources().endContainer().endSpec()))
+        .arrives(Fixtures.pod("urgent").cpu("4").priority(100)).after(Duration.ofMinutes(1))
+        .then(placed("winner", 1)).then(placed("urgent", 0)).inThisOrderOnly().run();
+  }
+
   private static Scenario growing(boolean reclaims, int quota) {
     return Scenario.withNodes(node("n").cpu("8")).without(PrioritySort.NAME).using(DefaultPreemption.withDefaults())
         .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory(Map.of("reclaimForResizes", reclaims)))
