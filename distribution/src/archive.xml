@@ -22,6 +22,7 @@
         <include>LICENSE</include>
         <include>NOTICE</include>
         <include>CHANGELOG.md</include>
+        <include>charts/**</include>
         <include>examples/changes/**</include>
         <include>examples/config/**</include>
         <include>examples/manifests/**</include>

@@ -1,0 +1,75 @@
+---
+# Deleting these two definitions deletes every Queue and PodGroup. Where KAI-Scheduler is installed, leave them out: it has its own.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: queues.scheduling.run.ai
+spec:
+  group: scheduling.run.ai
+  scope: Cluster
+  names: {kind: Queue, listKind: QueueList, plural: queues, singular: queue}
+  versions:
+  - name: v2
+    served: true
+    storage: true
+    subresources: {status: {}}
+    additionalPrinterColumns:
+    - {name: Parent, type: string, jsonPath: .spec.parentQueue}
+    - {name: Priority, type: integer, jsonPath: .spec.priority}
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties:
+          spec:
+            type: object
+            x-kubernetes-preserve-unknown-fields: true
+            properties:
+              parentQueue: {type: string}
+              displayName: {type: string}
+              priority: {type: integer, format: int32}
+              preemptMinRuntime: {type: string}
+              reclaimMinRuntime: {type: string}
+              consolidationMinRuntime: {type: string}
+              resources:
+                description: Bounds for cpu (millicores), memory (10^6 bytes) and gpu. -1 is unlimited; unset is 0.
+                type: object
+                additionalProperties:
+                  type: object
+                  properties:
+                    quota: {type: number}
+                    limit: {type: number}
+                    overQuotaWeight: {type: number}
+          status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: podgroups.scheduling.run.ai
+spec:
+  group: scheduling.run.ai
+  scope: Namespaced
+  names: {kind: PodGroup, listKind: PodGroupList, plural: podgroups, singular: podgroup}
+  versions:
+  - name: v2alpha2
+    served: true
+    storage: true
+    subresources: {status: {}}
+    additionalPrinterColumns:
+    - {name: Queue, type: string, jsonPath: .spec.queue}
+    - {name: Preemptibility, type: string, jsonPath: .spec.preemptibility}
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties:
+          spec:
+            type: object
+            x-kubernetes-preserve-unknown-fields: true
+            properties:
+              queue: {type: string}
+              preemptibility: {type: string, enum: ["", preemptible, non-preemptible, semi-preemptible]}
+              priorityClassName: {type: string}
+              minMember: {type: integer, format: int32}
+              minSubGroup: {type: integer, format: int32}
+              subGroups: {type: array, items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+              topologyConstraint: {type: object, x-kubernetes-preserve-unknown-fields: true}
+          status: {type: object, x-kubernetes-preserve-unknown-fields: true}

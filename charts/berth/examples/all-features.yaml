@@ -1,0 +1,15 @@
+# Values for queues, fair share, plans, preemption for devices and monitoring.
+config:
+  profiles:
+    - schedulerName: berth
+      plugins:
+        multiPoint:
+          enabled: [{name: QueueCapacity}, {name: FairShare}, {name: OPSche}]
+          disabled: [{name: PrioritySort}] # FairShare orders the pods
+      pluginConfig:
+        - name: QueueCapacity
+          args: {writeQueueStatus: true}
+featureGates: {DRAPreemption: true}
+log: {format: json}
+queues: {policy: true}
+monitoring: {serviceMonitor: true, rules: true, dashboard: true}

@@ -1,0 +1,103 @@
+{{- define "berth.name" -}}
+{{ contains "berth" .Release.Name | ternary .Release.Name (printf "%s-berth" .Release.Name) | trunc 53 | trimSuffix "-" }}
+{{- end }}
+
+{{- define "berth.labels" -}}
+app.kubernetes.io/name: berth
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* Takes the root and a component. */}}
+{{- define "berth.selector" -}}
+{{ dict "app.kubernetes.io/name" "berth" "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .) | toJson }}
+{{- end }}
+
+{{/* The metadata of a cluster-wide object. Takes the root and the end of the name. */}}
+{{- define "berth.clusterMetadata" -}}
+metadata:
+  name: {{ include "berth.name" (first .) }}-{{ last . }}
+  labels:
+    {{- include "berth.labels" (first .) | nindent 4 }}
+{{- end }}
+
+{{/* The same in the release's namespace. Further labels may follow. */}}
+{{- define "berth.metadata" -}}
+{{ include "berth.clusterMetadata" . | replace "metadata:\n" (printf "metadata:\n  namespace: %q\n" (first .).Release.Namespace) }}
+{{- end }}
+
+{{/* The complete KubeSchedulerConfiguration. */}}
+{{- define "berth.config" -}}
+{{- $election := dict "leaderElect" true "resourceName" (include "berth.name" .) "resourceNamespace" .Release.Namespace }}
+{{- $base := dict "apiVersion" "kubescheduler.config.k8s.io/v1" "kind" "KubeSchedulerConfiguration" "leaderElection" $election }}
+{{- mergeOverwrite $base (deepCopy .Values.config) | toYaml }}
+{{- end }}
+
+{{/* A JSON object whose keys are the enabled plugins of files/rights.yaml, and PLUGIN.ARGUMENT for their arguments. */}}
+{{- define "berth.plugins" -}}
+{{- $volumes := list "VolumeBinding" "VolumeRestrictions" "VolumeZone" "NodeVolumeLimits" }}
+{{- $defaults := concat $volumes (list "InterPodAffinity" "PodTopologySpread" "DefaultPreemption" "DynamicResources") }}
+{{- $defaults = concat $defaults (list "NodeResourcesFit" "NodeResourcesBalancedAllocation") }}
+{{- $found := dict }}
+{{- range .Values.config.profiles }}
+  {{- $names := $defaults }}
+  {{- range dig "plugins" "multiPoint" "disabled" list . }}
+    {{- $off := get (dict "*" $defaults "UnsupportedVolumes" $volumes) .name | default (list .name) }}
+    {{- range $off }}{{ $names = without $names . }}{{ end }}
+  {{- end }}
+  {{- range .plugins }}
+    {{- range (. | default dict).enabled }}{{ $names = append $names .name }}{{ end }}
+  {{- end }}
+  {{- range $names }}{{ $_ := set $found . true }}{{ end }}
+  {{- range $plugin := .pluginConfig }}
+    {{- range $argument, $value := $plugin.args }}
+      {{- if and $value (has $plugin.name $names) }}{{ $_ := set $found (printf "%s.%s" $plugin.name $argument) $value }}{{ end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- toJson $found }}
+{{- end }}
+
+{{- define "berth.hasQueues" -}}
+{{ if (include "berth.plugins" . | fromJson).QueueCapacity }}true{{ end }}
+{{- end }}
+
+{{- define "berth.hasWebhook" -}}
+{{ if .Values.webhook.enabled }}{{ include "berth.hasQueues" . }}{{ end }}
+{{- end }}
+
+{{- define "berth.schedulerNames" -}}
+{{- $names := list }}
+{{- range .Values.config.profiles }}{{ $names = append $names .schedulerName }}{{ end }}
+{{- toJson $names }}
+{{- end }}
+
+{{- define "berth.webhookName" -}}
+podresize.{{ include "berth.name" . }}-webhook.{{ .Release.Namespace }}.svc
+{{- end }}
+
+{{/* The match expressions of the namespaces in which pods are checked. */}}
+{{- define "berth.namespaceMatch" -}}
+{{- $only := .Values.webhook.onlyNamespaces }}
+{{- $excluded := concat (empty $only | ternary (list "kube-system") list) .Values.webhook.excludeNamespaces (list .Release.Namespace) }}
+{{- $match := list (dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" (uniq $excluded)) }}
+{{- if $only }}
+  {{- $checked := $only }}
+  {{- range $excluded }}{{ $checked = without $checked . }}{{ end }}
+  {{- if not $checked }}{{ fail "webhook.onlyNamespaces: each is excluded or is the release's own, so no pod would be checked" }}{{ end }}
+  {{- $match = append $match (dict "key" "kubernetes.io/metadata.name" "operator" "In" "values" $only) }}
+{{- end }}
+{{- toJson $match }}
+{{- end }}
+
+{{- define "berth.ownerRules" -}}
+{{- range .Values.queues.ownerKinds }}
+  - {apiGroups: [{{ quote .apiGroup }}], resources: [{{ quote .resource }}], verbs: [list, watch]}
+{{- end }}
+{{- end }}
+
+{{/* The two sources have different Secrets, so that neither finds the other's. */}}
+{{- define "berth.tlsSecret" -}}
+{{ include "berth.name" . }}-{{ eq .Values.certificate.source "generated" | ternary "tls" "issued-tls" }}
+{{- end }}

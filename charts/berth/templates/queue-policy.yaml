@@ -1,0 +1,11 @@
+{{- /* The two files are those of berth webhook manifests. Their placeholders take CEL expressions, quoted for YAML. */}}
+{{- if and (include "berth.hasQueues" .) (or .Values.queues.policy .Values.queues.namespaces) }}
+{{- $text := .Files.Get "files/queue-policy.yaml" | replace "${namespaceMatch}" (include "berth.namespaceMatch" .) }}
+{{- with .Values.queues.namespaces }}
+  {{- $text = print $text ($.Files.Get "files/queue-namespaces.yaml" | replace "${allowed}" (toJson . | quote)) }}
+  {{- $text = replace "${namespaceMatch}" "[{key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}]" $text }}
+{{- end }}
+{{- $label := get (include "berth.plugins" . | fromJson) "QueueCapacity.queueLabel" | default "kai.scheduler/queue" }}
+{{- $text = replace "${queueLabel}" (quote $label | quote) $text | replace "${schedulers}" (include "berth.schedulerNames" . | quote) }}
+{{ replace ": berth-queue-" (printf ": %s-queue-" (include "berth.name" .)) $text }}
+{{- end }}

@@ -1,0 +1,101 @@
+image:
+  # Berth's image, or one with your own plugins. No image is published: build one, and push it to your registry.
+  repository: localhost/berth
+  tag: "" # the chart's appVersion if empty
+  digest: "" # replaces the tag
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # names of Secrets
+  command: [] # for an image whose entry point is not the berth command
+
+# A KubeSchedulerConfiguration without apiVersion and kind. The scheduler's rights follow the plugins that it enables.
+# Leader election is always on. The Lease has the release's name and namespace unless leaderElection names others.
+config:
+  profiles:
+    - schedulerName: berth
+
+featureGates: {} # such as DRAPreemption: true
+
+log:
+  format: text # or json
+  levels: [] # such as debug, or io.berth.opsche=debug
+
+# A PriorityClass for Berth's own pods. Name an existing one, or the chart creates one with this value.
+priorityClass:
+  existingName: ""
+  value: 1000000000
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+scheduler:
+  replicas: 2
+  port: 10259 # HTTPS, for probes, /metrics and /waiting
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  javaOptions: -XX:+UseSerialGC -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
+  extraRules: [] # RBAC rules for your own plugins
+  extraArgs: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  podLabels: {}
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  spreadOver: [kubernetes.io/hostname, topology.kubernetes.io/zone] # preferred, not required
+
+# The webhook checks in-place resizes against queues. It is installed only if a profile enables QueueCapacity.
+webhook:
+  enabled: true
+  replicas: 2
+  port: 9443
+  probePort: 8081 # plain HTTP, for probes and /metrics
+  failurePolicy: Ignore # or Fail, which refuses resizes while the webhook is unreachable
+  ledger: false # keeps concurrent resizes within bounds, and runs one replica
+  onlyNamespaces: [] # all if empty
+  excludeNamespaces: [] # besides kube-system and the release's namespace
+  resources:
+    requests: {cpu: 250m, memory: 768Mi}
+    limits: {memory: 1Gi}
+  javaOptions: -XX:+UseG1GC -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError -XX:FreqInlineSize=100
+  extraArgs: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  podLabels: {}
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  spreadOver: [kubernetes.io/hostname, topology.kubernetes.io/zone]
+
+# These apply if a profile enables QueueCapacity.
+queues:
+  ownerKinds: [] # custom kinds that own pods and may have the queue label, such as {apiGroup: kubeflow.org, resource: pytorchjobs}
+  policy: false # a ValidatingAdmissionPolicy that keeps the queue of a bound pod from being changed
+  namespaces: {} # the namespaces that may use a queue, such as team-a: [research]; implies the policy
+
+# One certificate serves the webhook and the scheduler's port.
+certificate:
+  # generated: Helm creates an authority once, and renews the certificate in an upgrade after two thirds of its validity.
+  # Use cert-manager where the chart is rendered without a cluster, as by Argo CD.
+  source: generated
+  validityDays: 1825
+  issuerRef: {} # for cert-manager, such as {kind: ClusterIssuer, name: my-ca}; if empty, the chart creates an authority
+
+monitoring:
+  serviceMonitor: false # needs the Prometheus Operator
+  rules: false # a PrometheusRule
+  dashboard: false # a ConfigMap for Grafana's sidecar
+  labels: {} # for those three, such as release: prometheus
+  interval: 30s
+  evictionsPerFiveMinutes: 20 # more than this for half an hour raises an alert

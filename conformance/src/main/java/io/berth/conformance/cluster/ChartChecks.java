@@ -1,0 +1,290 @@
+package io.berth.conformance.cluster;
+
+import static io.berth.conformance.cluster.ChartRelease.NAMESPACE;
+import static io.berth.conformance.cluster.Checks.expect;
+import static io.berth.conformance.cluster.Checks.expectEquals;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.berth.resize.kai.KaiQueue;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The command behind {@code conformance/cluster --chart}: installs, upgrades and uninstalls the chart with Helm. */
+public final class ChartChecks {
+  private static final Pattern METRIC = Pattern.compile("([a-z]\\w+)\\{");
+  private static final String ACCOUNT = "system:serviceaccount:" + NAMESPACE + ":";
+  private static final String MONITORING_CRD = """
+      apiVersion: apiextensions.k8s.io/v1
+      kind: CustomResourceDefinition
+      metadata: {name: %1$s.monitoring.coreos.com}
+      spec:
+        group: monitoring.coreos.com
+        scope: Namespaced
+        names: {kind: %2$s, plural: %1$s}
+        versions:
+        - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+      """;
+
+  private final KubernetesClient client;
+  private final BerthProcess.Command berth;
+  private final ChartRelease release;
+  private final ChartWorkloads workloads;
+  private final String chart;
+
+  private ChartChecks(World world, BerthProcess.Command berth, ChartRelease release, String chart) {
+    this.client = world.client();
+    this.berth = berth;
+    this.release = release;
+    this.workloads = new ChartWorkloads(world);
+    this.chart = chart;
+  }
+
+  /** Runs the checks with the arguments of {@link Main} and the chart in {@code $CHART}, and ends the process: with 0 if all passed. */
+  public static void main(String[] args) throws InterruptedException {
+    var checks = new Checks(System.out);
+    var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[1]), Path.of(args[3]));
+    try (var world = new World(Path.of(args[0]), List.of()); var release = new ChartRelease(world.client(), berth, Path.of(args[0]))) {
+      new ChartChecks(world, berth, release, System.getenv().getOrDefault("CHART", "charts/berth")).run(checks);
+    }
+    checks.close();
+    System.exit(checks.failed() == 0 ? 0 : 1);
+  }
+
+  private void run(Checks checks) throws InterruptedException {
+    checks.check("install: two restricted replicas pass their probes, and one leads", this::install);
+    if (checks.failed() > 0) {
+      return;
+    }
+    checks.check("pods are bound, also with devices", workloads::bindPods);
+    checks.check("pods get volumes", workloads::bindVolumes);
+    checks.check("a preemption is carried out, logged and counted", this::preempt);
+    checks.check("the default profile has no rights of queues or plans, and no webhook", this::hasLeastRights);
+    checks.check("the secure port serves those whom the API server authorizes", this::authorizes);
+    int failed = checks.failed();
+    checks.check("upgrade to all features: the pods are replaced, and the certificate is kept", this::upgrade);
+    if (checks.failed() == failed) {
+      checks.check("a queue's pod is bound, and the queue's status is written", workloads::fillQueue);
+      checks.check("a resize beyond the queue's limit is refused", this::refusesResize);
+      checks.check("a plan moves a pod", workloads::movePod);
+      checks.check("an upgrade renews a due certificate without a restart or an unchecked resize", this::renew);
+      checks.check("the logs are JSON, without warnings", this::logsJson);
+      checks.check("promtool accepts the rules, and every metric of rules and dashboard is in a live scrape", this::metricsExist);
+    }
+    checks.check("the roles let berth dump read everything, and tenants write PodGroups but no Queues", this::rolesSuffice);
+    checks.check("no request of the service accounts was denied", this::nothingDenied);
+    checks.check("uninstall: the release's objects are gone, and the Queues are kept", this::uninstall);
+  }
+
+  private void install() throws IOException, InterruptedException {
+    client.resource("""
+        apiVersion: v1
+        kind: Namespace
+        metadata: {name: berth-system, labels: {pod-security.kubernetes.io/enforce: restricted}}""").create();
+    client.resource(MONITORING_CRD.formatted("servicemonitors", "ServiceMonitor")).create();
+    client.resource(MONITORING_CRD.formatted("prometheusrules", "PrometheusRule")).create();
+    release.helm("install", chart);
+    bind("prometheus", "berth-metrics-reader");
+    release.roll();
+    expectEquals(2, release.pods("scheduler").size(), "replicas");
+    leader();
+  }
+
+  private ChartPod leader() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + ChartPod.TIMEOUT.toNanos();
+    List<ChartPod> leaders = new ArrayList<>();
+    while (leaders.isEmpty() && System.nanoTime() < deadline) {
+      Checks.pause();
+      for (ChartPod pod : release.pods("scheduler")) {
+        if (scrape(pod).contains("leader_election_master_status{name=\"berth\"} 1")) {
+          leaders.add(pod);
+        }
+      }
+    }
+    expectEquals(1, leaders.size(), "leaders");
+    return leaders.get(0);
+  }
+
+  private String scrape(ChartPod scheduler) throws IOException {
+    return scheduler.get("metrics", "https", "/metrics", ChartPod.token(client, NAMESPACE, "prometheus"));
+  }
+
+  private void preempt() throws IOException, InterruptedException {
+    workloads.preempt();
+    ChartPod leader = leader();
+    leader.awaitLog("evicted pod default/low from node tight by preemption for default/urgent on tight");
+    expect(scrape(leader).contains("berth_evictions_total{cause=\"preemption\"} 1"), "the eviction is not counted");
+  }
+
+  private void hasLeastRights() {
+    for (String right : List.of("create /pods/eviction", "list scheduling.run.ai/queues", "list batch/jobs", "get /secrets")) {
+      expect(!allows("berth-scheduler", right), "the scheduler may " + right);
+    }
+    expectEquals(List.of(), client.admissionRegistration().v1().validatingWebhookConfigurations().list().getItems(), "webhooks");
+  }
+
+  private void authorizes() throws IOException, InterruptedException {
+    ChartPod pod = leader();
+    String reader = ChartPod.token(client, NAMESPACE, "prometheus");
+    expectEquals("403", pod.get("metrics", "https", "/metrics", "").substring(0, 3), "/metrics without a token");
+    expectEquals("401 Unauthorized", pod.get("metrics", "https", "/metrics", "invalid"), "/metrics with an invalid token");
+    expectEquals("403", pod.get("metrics", "https", "/waiting", reader).substring(0, 3), "/waiting for a reader of metrics");
+    String support = bind("support", "berth-waiting-reader");
+    expectEquals("200", pod.get("metrics", "https", "/waiting/default", support).substring(0, 3), "/waiting/default with its role");
+  }
+
+  private void upgrade() throws IOException, InterruptedException {
+    Map<String, String> before = certificate().getData();
+    List<ChartPod> old = release.pods("scheduler");
+    upgradeToAllFeatures();
+    expectEquals(true, before.equals(certificate().getData()), "the certificate is the same");
+    expect(release.pods("scheduler").stream().noneMatch(old::contains), "the pods keep the old configuration");
+    expectEquals(2, release.pods("webhook").size(), "replicas of the webhook");
+    release.route(release.pods("webhook").get(0));
+    leader();
+  }
+
+  private void upgradeToAllFeatures() throws IOException, InterruptedException {
+    release.helm("upgrade", chart, "--values", chart + "/examples/all-features.yaml");
+    release.roll();
+  }
+
+  private void refusesResize() throws InterruptedException {
+    release.requireRoute();
+    Checks.await(ChartPod.TIMEOUT, "a refusal; first answer: " + workloads.tryResize(), () -> workloads.tryResize().contains("queue team"));
+  }
+
+  private void renew() throws IOException, InterruptedException {
+    Secret due = certificate();
+    due.getMetadata().getAnnotations().put("berth.io/renew-after", "2000-01-01");
+    due.getMetadata().setManagedFields(null);
+    client.resource(due).fieldManager("helm").forceConflicts().serverSideApply();
+    List<ChartPod> webhooks = release.pods("webhook");
+
+    upgradeToAllFeatures();
+
+    expect(!due.getData().get("tls.crt").equals(certificate().getData().get("tls.crt")), "the certificate was not renewed");
+    expectEquals(due.getData().get("ca.crt"), client.admissionRegistration().v1().validatingWebhookConfigurations()
+        .withName("berth-webhook").require().getWebhooks().get(0).getClientConfig().getCaBundle(), "the bundle");
+    expectEquals(webhooks, release.pods("webhook"), "the pods");
+    release.requireRoute();
+    expect(workloads.tryResize().contains("queue team"), "a resize passed while the pods had the old certificate");
+    for (ChartPod pod : List.of(webhooks.get(1), leader())) {
+      pod.mountVolumes();
+      pod.awaitLog("reloaded the certificate");
+      pod.awaitReady();
+    }
+    release.route(webhooks.get(1));
+    webhooks.get(0).terminate(); // ends the API server's open connections
+    refusesResize();
+  }
+
+  private void logsJson() throws IOException, InterruptedException {
+    for (ChartPod pod : List.of(leader(), release.pods("webhook").get(1))) {
+      for (String line : pod.log().lines().filter(text -> !text.startsWith("Picked up JAVA_TOOL_OPTIONS")).toList()) {
+        // A reload can fall between the two files of a pair, and older servers have no DeviceTaintRules.
+        expect(JsonMapper.shared().readTree(line).path("level").asString().equals("INFO")
+            || line.contains("the previous certificate stays in use") || line.contains("devicetaintrules"), line);
+      }
+    }
+  }
+
+  private void metricsExist() throws IOException, InterruptedException {
+    var scrapes = new StringBuilder(scrape(leader())).append(release.pods("webhook").get(1).get("metrics", "http", "/metrics", ""));
+    release.stop("webhook");
+    release.requireRoute();
+    expectEquals("admitted", workloads.tryResize(), "a resize without a webhook");
+    scrapes.append(client.raw("/metrics"));
+
+    JsonNode rules = JsonMapper.shared()
+        .readTree(client.raw("/apis/monitoring.coreos.com/v1/namespaces/" + NAMESPACE + "/prometheusrules/berth-alerts")).path("spec");
+    Path file = Files.writeString(berth.folder().resolve("rules.json"), rules.toString());
+    Process promtool = new ProcessBuilder("promtool", "check", "rules", file.toString()).redirectErrorStream(true).start();
+    String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+    expect(promtool.waitFor() == 0, output);
+
+    String dashboard = client.configMaps().inNamespace(NAMESPACE).withName("berth-dashboard").require().getData().get("berth.json");
+    Set<String> names = new TreeSet<>();
+    for (JsonNode source : List.of(rules, JsonMapper.shared().readTree(dashboard))) {
+      expect(!source.findValuesAsString("expr").isEmpty(), "no expression in " + source);
+      source.findValuesAsString("expr").forEach(query -> METRIC.matcher(query).results().forEach(name -> names.add(name.group(1))));
+    }
+    names.removeIf(name -> Pattern.compile("(?m)^" + name + "[{ ]").matcher(scrapes).find());
+    expectEquals(Set.of(), names, "missing metrics");
+    String series = "apiserver_admission_webhook_fail_open_count{name=\"podresize.berth-webhook.berth-system.svc\"";
+    expect(scrapes.indexOf(series) >= 0 && rules.findValuesAsString("expr").toString().contains(series), "no alert matches " + series);
+  }
+
+  private void rolesSuffice() throws IOException, InterruptedException {
+    Path kubeconfig = ChartPod.kubeconfig(berth, berth.folder().resolve("dump.kubeconfig"), bind("analyst", "berth-dump"));
+    try (BerthProcess dump = berth.with(kubeconfig).launch("dump.log", "dump")) {
+      expectEquals(0, dump.awaitEnd(), "the exit status of berth dump");
+      expect(dump.said().contains("urgent") && !dump.said().contains("unlisted-kinds"), "the dump is incomplete");
+    }
+    bind("tenant", "berth-tenant");
+    bind("tenant", "berth-queue-viewer");
+    bind("owner", "berth-queue-admin");
+    expect(allows("tenant", "create scheduling.run.ai/podgroups") && allows("tenant", "list scheduling.run.ai/queues"), "a tenant's rights");
+    expect(!allows("tenant", "update scheduling.run.ai/queues") && allows("owner", "update scheduling.run.ai/queues"), "rights on queues");
+  }
+
+  private void nothingDenied() throws IOException {
+    List<JsonNode> requests = Files.readAllLines(berth.folder().resolve("audit.log")).stream().map(JsonMapper.shared()::readTree).toList();
+    for (String account : List.of("berth-scheduler", "berth-webhook", "analyst")) {
+      expect(requests.stream().anyMatch(request -> request.at("/user/username").asString().equals(ACCOUNT + account)),
+          "the audit log has no request of " + account);
+    }
+    expectEquals(List.of(), requests.stream().filter(request -> request.at("/responseStatus/code").asInt(0) == 403)
+        .map(request -> request.at("/responseStatus/message").asString("")).distinct().toList(), "denials");
+  }
+
+  private void uninstall() throws IOException, InterruptedException {
+    release.stop("scheduler");
+    release.helm("uninstall");
+    for (String kind : List.of("api/v1/secrets", "api/v1/configmaps", "apis/apps/v1/deployments",
+        "apis/rbac.authorization.k8s.io/v1/clusterroles", "apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations")) {
+      JsonNode list = JsonMapper.shared().readTree(client.raw("/" + kind + "?labelSelector=app.kubernetes.io/instance=berth"));
+      expectEquals(0, list.path("items").size(), "remaining objects at " + kind);
+    }
+    expectEquals(1, client.resources(KaiQueue.class).list().getItems().size(), "queues");
+  }
+
+  private Secret certificate() {
+    return client.secrets().inNamespace(NAMESPACE).withName("berth-tls").require();
+  }
+
+  /** Gives a service account a cluster role, and returns a token of the account. */
+  private String bind(String account, String role) {
+    client.resourceList("""
+        apiVersion: v1
+        kind: ServiceAccount
+        metadata: {name: %1$s, namespace: berth-system}
+        ---
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: ClusterRoleBinding
+        metadata: {name: %1$s-%2$s}
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: %2$s}
+        subjects: [{kind: ServiceAccount, name: %1$s, namespace: berth-system}]
+        """.formatted(account, role)).serverSideApply();
+    return ChartPod.token(client, NAMESPACE, account);
+  }
+
+  /** Returns whether the account has a right that is written as {@code VERB GROUP/RESOURCE[/SUBRESOURCE]}. */
+  private boolean allows(String account, String right) {
+    String[] parts = (right + "/").split("[ /]", -1);
+    var attributes = Map.of("verb", parts[0], "group", parts[1], "resource", parts[2], "subresource", parts[3], "namespace", "default");
+    String review = client.raw("/apis/authorization.k8s.io/v1/subjectaccessreviews", "POST",
+        Map.of("spec", Map.of("user", ACCOUNT + account, "resourceAttributes", attributes)));
+    return JsonMapper.shared().readTree(review).at("/status/allowed").asBoolean();
+  }
+}

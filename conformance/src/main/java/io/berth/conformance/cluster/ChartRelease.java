@@ -1,0 +1,95 @@
+package io.berth.conformance.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A release of the chart: runs Helm, and does the work of the Deployment controller, the kubelets and the Service proxy. */
+final class ChartRelease implements AutoCloseable {
+  static final String NAMESPACE = "berth-system";
+
+  private final KubernetesClient client;
+  private final BerthProcess.Command berth;
+  private final Path kubeconfig;
+  private final List<ChartPod> pods = new ArrayList<>();
+  private int started;
+
+  ChartRelease(KubernetesClient client, BerthProcess.Command berth, Path kubeconfig) {
+    this.client = client;
+    this.berth = berth;
+    this.kubeconfig = kubeconfig;
+  }
+
+  /** Runs a command of Helm on the release, and returns its output. */
+  String helm(String verb, String... options) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("helm", verb, "berth", "--namespace", NAMESPACE, "--kubeconfig", kubeconfig.toString()));
+    command.addAll(List.of(options));
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("HELM_CACHE_HOME", berth.folder().resolve("helm").toString());
+    Process helm = builder.start();
+    String output = new String(helm.getInputStream().readAllBytes(), UTF_8);
+    Checks.expect(helm.waitFor() == 0, "helm " + verb + " failed: " + output);
+    return output;
+  }
+
+  /** Starts the missing replicas, and stops the outdated ones once the new ones are ready. */
+  void roll() throws IOException, InterruptedException {
+    List<ChartPod> outdated = new ArrayList<>(pods);
+    for (Deployment deployment : client.apps().deployments().inNamespace(NAMESPACE).list().getItems()) {
+      PodTemplateSpec template = deployment.getSpec().getTemplate();
+      // Pod Security, and the admission of the priority class, judge pods only.
+      client.pods().inNamespace(NAMESPACE).resource(new PodBuilder().withMetadata(template.getMetadata()).withSpec(template.getSpec())
+          .editMetadata().withName("trial").endMetadata().build()).dryRun().create();
+      outdated.removeIf(pod -> pod.template().equals(template));
+      for (long i = pods.stream().filter(pod -> pod.template().equals(template)).count(); i < deployment.getSpec().getReplicas(); i++) {
+        // The process ID keeps the addresses of concurrent runs apart.
+        String address = "127." + (1 + ProcessHandle.current().pid() % 250) + ".0." + ++started;
+        pods.add(new ChartPod(client, deployment, berth, address));
+      }
+    }
+    pods.removeAll(outdated);
+    for (ChartPod pod : pods) {
+      pod.awaitReady();
+    }
+    for (ChartPod pod : outdated) {
+      pod.terminate();
+    }
+  }
+
+  List<ChartPod> pods(String component) {
+    return pods.stream().filter(pod -> pod.deploymentName().equals("berth-" + component)).toList();
+  }
+
+  /** Sends the API server's calls of the webhook's Service to a replica. Endpoints may not have loopback addresses, but an alias may. */
+  void route(ChartPod webhook) {
+    client.services().inNamespace(NAMESPACE).withName("berth-webhook").patch(PatchContext.of(PatchType.JSON_MERGE),
+        "{\"spec\": {\"type\": \"ExternalName\", \"externalName\": \"" + webhook.address() + "\"}}");
+  }
+
+  /** Fails unless the webhook's Service leads to a replica. Its cluster IP is not an address of this machine. */
+  void requireRoute() {
+    Checks.expectEquals("ExternalName", client.services().inNamespace(NAMESPACE).withName("berth-webhook").require().getSpec().getType(),
+        "the type of the webhook's Service");
+  }
+
+  void stop(String component) throws InterruptedException {
+    for (ChartPod pod : pods(component)) {
+      pods.remove(pod);
+      pod.terminate();
+    }
+  }
+
+  @Override
+  public void close() {
+    pods.forEach(ChartPod::close);
+  }
+}
