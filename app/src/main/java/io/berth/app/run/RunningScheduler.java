@@ -3,6 +3,7 @@ package io.berth.app.run;
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.server.ProcessMetrics;
+import io.berth.app.internal.server.RestClientMetrics;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.app.run.RunCommand.Endpoint;
 import io.berth.cluster.Fabric8Cluster;
@@ -36,6 +37,7 @@ final class RunningScheduler implements AutoCloseable {
 
   private final Deque<Runnable> closing = new ArrayDeque<>();
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final MicrometerSchedulerMetrics metrics = new MicrometerSchedulerMetrics(registry);
   private final KaiWarnings kaiWarnings = new KaiWarnings(text -> LoggerFactory.getLogger(KaiWarnings.class).warn("{}", text));
   private final String where;
   private final Scheduler scheduler;
@@ -47,6 +49,7 @@ final class RunningScheduler implements AutoCloseable {
     closing.push(client::close);
     closing.push(new ProcessMetrics(registry)::close);
     Fabric8Cluster cluster = Fabric8Cluster.of(client);
+    cluster.setRequestListener(new RestClientMetrics(metrics));
     this.leadership = lease == null ? null : new Leadership(cluster, lease, process.leaderElection().delayCacheUntilActive(), registry);
     this.scheduler = scheduler(configuration, preBindTimeout, leadership == null ? cluster : leadership.cluster());
     closing.push(this::closeScheduler);
@@ -85,7 +88,6 @@ final class RunningScheduler implements AutoCloseable {
 
   private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Cluster cluster)
       throws UnusableException {
-    var metrics = new MicrometerSchedulerMetrics(registry);
     metrics.startAtZero(configuration.profiles().stream().map(Profile::schedulerName).toList());
     metrics.gauge("berth_effective_requests_rule", "The rule by which pod requests are counted.", "rule")
         .set(1, configuration.requestRule().toString()); // berth webhook compares its own rule with this one

@@ -1,8 +1,10 @@
 package io.berth.app.webhook;
 
 import io.berth.app.internal.server.ProcessMetrics;
+import io.berth.app.internal.server.RestClientMetrics;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.app.run.UnusableException;
+import io.berth.cluster.RequestListener;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.Histogram;
@@ -78,6 +80,10 @@ final class RunningWebhook implements AutoCloseable {
     String probeUrl = probes.isEmpty() ? https : "http://" + listen(probes.get(), options.host(), "--probe-port");
     log.accept("berth: reviewing resizes for " + String.join(", ", settings.scope().schedulerNames()) + " by the rule "
         + settings.requests().name() + " on " + https + ResizeReviewHandler.PATH + "; " + probeUrl + "/metrics");
+  }
+
+  RequestListener requestListener() {
+    return new RestClientMetrics(metrics);
   }
 
   /** Returns why the webhook can no longer work, if so. */

@@ -96,7 +96,9 @@ public final class WebhookCommand implements Callable<Integer> {
       CertificateFiles files = serverOptions.certificateFiles();
       try (KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv());
           var webhook = new RunningWebhook(settings, files, this::log)) {
-        var watches = new TrimmedWatches(Fabric8Cluster.of(client), settings.jobRules());
+        Fabric8Cluster cluster = Fabric8Cluster.of(client);
+        cluster.setRequestListener(webhook.requestListener());
+        var watches = new TrimmedWatches(cluster, settings.jobRules());
         webhook.start(watches, serverOptions, files == null ? selfSigned() : files.current());
         return serve(webhook, termination);
       }

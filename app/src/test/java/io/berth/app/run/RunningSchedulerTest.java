@@ -74,6 +74,7 @@ final class RunningSchedulerTest {
             .contains("scheduler_cache_size{type=\"pods\"} 2.0", "scheduler_cache_size{type=\"assumed_pods\"} 1.0")
             .contains("scheduler_preemption_victims_count 0", "scheduler_pod_scheduled_after_flush_total 0", "scheduler_inflight_events ")
             .contains("scheduler_schedule_attempts_total{profile=\"berth\",result=\"error\"} 0")
+            .contains("rest_client_requests_total{code=\"200\",host=\"127.0.0.1:", "berth_events_dropped_total 0")
             .contains("berth_evictions_total{cause=\"reclaim\"} 0", "berth_eviction_braked_workloads 0")
             .contains("\nprocess_cpu_seconds_total ", "\nprocess_start_time_seconds ", "berth_build_info{", "jvm_threads_live_threads");
       }
