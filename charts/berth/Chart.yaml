@@ -4,5 +4,4 @@ description: A Kubernetes scheduler with queues, fair share and plans, and its w
 type: application
 version: 0.1.0-SNAPSHOT
 appVersion: 0.1.0-SNAPSHOT
-kubeVersion: ">=1.34.0-0"
 keywords: [scheduler, gpu, quota]

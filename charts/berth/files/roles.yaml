@@ -17,7 +17,7 @@
       resources: [resourceclaims, resourceclaimtemplates, resourceslices, deviceclasses, devicetaintrules]
       verbs: [list, watch]
     - {apiGroups: [scheduling.run.ai], resources: [queues, podgroups], verbs: [list, watch]}
-    - {apiGroups: [kai.scheduler], resources: [configs], resourceNames: [kai-config], verbs: [list, watch]}
+    - {apiGroups: [kai.scheduler], resources: [configs], verbs: [list, watch]}
     # The custom workloads that a simulation expands.
     - {apiGroups: [ray.io], resources: [rayclusters], verbs: [list, watch]}
     - {apiGroups: [batch.volcano.sh], resources: [jobs], verbs: [list, watch]}

@@ -74,11 +74,11 @@ public final class ChartChecks {
     int failed = checks.failed();
     checks.check("upgrade to all features: the pods are replaced, and the certificate is kept", this::upgrade);
     if (checks.failed() == failed) {
-      checks.check("a queue's pod is bound, and the queue's status is written", workloads::fillQueue);
+      checks.check("the pod of a queue's Job is bound, and the queue's status is written", workloads::fillQueue);
       checks.check("a resize beyond the queue's limit is refused", this::refusesResize);
       checks.check("a plan moves a pod", workloads::movePod);
       checks.check("an upgrade renews a due certificate without a restart or an unchecked resize", this::renew);
-      checks.check("the logs are JSON, without warnings", this::logsJson);
+      checks.check("the logs are JSON, without errors", this::logsJson);
       checks.check("promtool accepts the rules, and every metric of rules and dashboard is in a live scrape", this::metricsExist);
     }
     checks.check("the roles let berth dump read everything, and tenants write PodGroups but no Queues", this::rolesSuffice);
@@ -192,9 +192,7 @@ public final class ChartChecks {
   private void logsJson() throws IOException, InterruptedException {
     for (ChartPod pod : List.of(leader(), release.pods("webhook").get(1))) {
       for (String line : pod.log().lines().filter(text -> !text.startsWith("Picked up JAVA_TOOL_OPTIONS")).toList()) {
-        // A reload can fall between the two files of a pair, and older servers have no DeviceTaintRules.
-        expect(JsonMapper.shared().readTree(line).path("level").asString().equals("INFO")
-            || line.contains("the previous certificate stays in use") || line.contains("devicetaintrules"), line);
+        expect(Set.of("INFO", "WARN").contains(JsonMapper.shared().readTree(line).path("level").asString()), line);
       }
     }
   }

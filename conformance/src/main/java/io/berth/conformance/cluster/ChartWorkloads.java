@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.PodResource;
@@ -112,7 +114,14 @@ final class ChartWorkloads {
   void fillQueue() throws InterruptedException {
     var queue = client.resource(KaiQueue.of("team", "").withLimit("cpu", 3000));
     queue.create();
-    world.create(pod("queued", "main", "2").editMetadata().addToLabels("kai.scheduler/queue", "team").endMetadata().build());
+    // Only the owner names the queue, so scheduler and webhook must watch its kind.
+    Pod pod = pod("queued", "main", "2").build();
+    Job job = client.resource(new JobBuilder().withMetadata(pod.getMetadata())
+        .editMetadata().addToLabels("kai.scheduler/queue", "team").endMetadata()
+        .withNewSpec().withNewTemplate().withNewSpecLike(pod.getSpec()).withRestartPolicy("Never").endSpec().endTemplate().endSpec()
+        .build()).create();
+    pod.addOwnerReference(job).setController(true);
+    world.create(pod);
     run("queued");
     Checks.await(ChartPod.TIMEOUT, "the queue's status", () -> client.getKubernetesSerialization().asJson(queue.require())
         .contains("\"allocated\":{\"cpu\":\"2\""));
