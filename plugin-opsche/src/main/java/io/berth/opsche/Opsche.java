@@ -34,9 +34,9 @@ import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotReader;
-import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.ProcessSolver;
 import io.berth.opsche.solver.Solver;
+import io.berth.opsche.solver.Solvers;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -75,7 +75,7 @@ public final class Opsche
 
   /** As {@link #factory(OpscheArgs)}, with an observer of each run. */
   public static PluginFactory factory(OpscheArgs args, PlanObserver observer) {
-    return factory(args, args.solverCommand().isEmpty() ? new LocalSearch() : new ProcessSolver(args.solverCommand()), observer);
+    return factory(args, args.solverCommand().isEmpty() ? solver(args.solver()) : new ProcessSolver(args.solverCommand()), observer);
   }
 
   /** Returns a factory of the plugin with the given solver. Profiles of one scheduler share the first profile's solver and observer. */
@@ -84,6 +84,14 @@ public final class Opsche
     Objects.requireNonNull(solver, "solver");
     Objects.requireNonNull(observer, "observer");
     return handle -> new Opsche(handle, SharedParts.join(handle, args, solver, observer));
+  }
+
+  private static Solver solver(String name) {
+    try {
+      return Solvers.named(name);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(NAME + " cannot use the solver " + name + ": " + e.getMessage(), e);
+    }
   }
 
   /** Adds an observer of the scheduler's runs, which all profiles share. */

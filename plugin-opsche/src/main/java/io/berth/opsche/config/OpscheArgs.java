@@ -3,6 +3,7 @@ package io.berth.opsche.config;
 import io.berth.framework.config.Problems;
 import io.berth.framework.disruption.EvictionLimits;
 import io.berth.opsche.snapshot.Pin;
+import io.berth.opsche.solver.Solvers;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** The arguments of the OPSche plugin. Immutable. */
 public final class OpscheArgs {
   static final String KIND = "OPScheArgs";
-  static final List<Pin> MOVABLE = Pin.LIFTABLE.stream().filter(pin -> !pin.equals(Pin.STANDALONE)).toList();
+  static final List<Pin> MOVABLE =
+      Pin.LIFTABLE.stream().filter(pin -> !pin.equals(Pin.STANDALONE) && !pin.equals(Pin.SYSTEM)).toList();
 
   /** Scheduling-failure mode, not blocking, with the local search. */
   public static final OpscheArgs DEFAULT = builder().build();
@@ -26,6 +28,7 @@ public final class OpscheArgs {
   private final int maxMoves;
   private final EvictionLimits limits;
   private final Set<Pin> movable;
+  private final String solver;
   private final List<String> solverCommand;
   private final Map<Timing, Duration> timings;
 
@@ -36,6 +39,7 @@ public final class OpscheArgs {
     maxMoves = builder.maxMoves;
     limits = builder.limits;
     movable = builder.movable;
+    solver = builder.solver;
     solverCommand = builder.solverCommand;
     timings = new EnumMap<>(builder.timings);
   }
@@ -58,7 +62,7 @@ public final class OpscheArgs {
   public Builder toBuilder() {
     Builder builder = builder().mode(mode).blocking(blocking).hold(hold).maxMoves(maxMoves).movable(movable).solverCommand(solverCommand);
     timings.forEach(builder::set);
-    return builder.limits(limits);
+    return builder.limits(limits).solver(solver);
   }
 
   /** Returns the trigger. */
@@ -91,7 +95,12 @@ public final class OpscheArgs {
     return movable;
   }
 
-  /** Returns the solver program with its arguments; empty for the local search. */
+  /** Returns one of {@link Solvers#NAMES}. */
+  public String solver() {
+    return solver;
+  }
+
+  /** Returns the solver program with its arguments; empty for a {@linkplain #solver built-in solver}. */
   public List<String> solverCommand() {
     return solverCommand;
   }
@@ -151,7 +160,7 @@ public final class OpscheArgs {
   }
 
   private List<Object> values() {
-    return List.of(mode, blocking, hold, maxMoves, limits, movable, solverCommand,
+    return List.of(mode, blocking, hold, maxMoves, limits, movable, solver, solverCommand,
         Arrays.stream(Timing.values()).map(this::get).toList());
   }
 
@@ -174,6 +183,7 @@ public final class OpscheArgs {
     private int maxMoves = Integer.MAX_VALUE;
     private EvictionLimits limits = EvictionLimits.NONE;
     private Set<Pin> movable = Set.of();
+    private String solver = "local";
     private List<String> solverCommand = List.of();
 
     private Builder() {}
@@ -211,6 +221,12 @@ public final class OpscheArgs {
     /** Sets {@link OpscheArgs#movable()}. */
     public Builder movable(Set<Pin> value) {
       movable = Set.copyOf(value);
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#solver()}. */
+    public Builder solver(String value) {
+      solver = Objects.requireNonNull(value, "solver");
       return this;
     }
 
@@ -283,6 +299,11 @@ public final class OpscheArgs {
       });
       if (maxMoves < 0) {
         problems.add("maxMoves", "must not be negative, but is " + maxMoves);
+      }
+      if (!Solvers.NAMES.contains(solver)) {
+        problems.add("solver", "unsupported value \"" + solver + "\"; use one of " + Solvers.NAMES);
+      } else if (!solver.equals("local") && !solverCommand.isEmpty()) {
+        problems.add("solver", "cannot be combined with solverCommand; give one of them");
       }
       if (!MOVABLE.containsAll(movable)) {
         problems.add("movable", "may contain only " + MOVABLE.stream().map(Pin::name).toList());

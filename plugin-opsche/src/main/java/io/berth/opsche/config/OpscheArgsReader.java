@@ -29,6 +29,7 @@ final class OpscheArgsReader {
         .movable(reader.strings("movable").stream()
             .flatMap(name -> choice("movable", name, OpscheArgs.MOVABLE, Pin::name).stream())
             .collect(Collectors.toSet()));
+    Optional.ofNullable(reader.string("solver")).ifPresent(builder::solver);
     choice("mode", reader.string("mode"), List.of(Mode.values()), Mode::toString).ifPresent(builder::mode);
     choice("hold", reader.string("hold"), List.of(Hold.values()), Hold::toString).ifPresent(builder::hold);
     for (Timing timing : Timing.values()) {

@@ -2,11 +2,18 @@ package io.berth.opsche.plan;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import io.berth.opsche.snapshot.Constraints;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +33,8 @@ public final class Obstacles {
   private final Set<String> planned;
   private final List<SnapshotPod> victims;
   private final Set<SnapshotNode> emptied;
+  private final Constraints constraints;
+  private final Map<SnapshotNode, Resources> used = new HashMap<>();
 
   /** Creates the explanation of a plan, which may be empty, for a snapshot that is still current. */
   public Obstacles(Handle handle, PlanSnapshot snapshot, Goal goal, Plan plan) {
@@ -33,6 +42,7 @@ public final class Obstacles {
     this.snapshot = snapshot;
     this.goal = goal;
     this.plan = plan;
+    constraints = new Constraints(snapshot);
     planned = plan.steps().stream().map(step -> step.pod().uid()).collect(Collectors.toSet());
     victims = plan.victims().stream().map(Step::pod).toList();
     emptied = Set.copyOf(goal.emptied(snapshot, plan));
@@ -49,13 +59,14 @@ public final class Obstacles {
     });
   }
 
-  /** Returns what keeps each node in use that the goal wants empty, by node name. */
+  /** Returns what keeps each node in use that the question is about, by node name. */
   public Map<String, List<String>> ofNodes(int maxMoves) {
     return afterPlan(trial -> {
       Map<String, List<String>> reasons = new LinkedHashMap<>();
       snapshot.nodes().stream()
-          .filter(node -> goal.wantsEmpty(node) && !emptied.contains(node))
-          .forEach(node -> reasons.put(node.name(), ofNode(trial, node, maxMoves)));
+          .filter(node -> (goal.choosesNodes() || goal.wantsEmpty(node)) && !emptied.contains(node))
+          .forEach(node ->
+              reasons.put(node.name(), goal.wantsEmpty(node) ? ofNode(trial, node, maxMoves) : List.of("it " + node.keptBy())));
       return reasons;
     });
   }
@@ -79,16 +90,73 @@ public final class Obstacles {
     if (!reasons.isEmpty()) {
       return reasons;
     }
-    if (plan.steps().stream().anyMatch(step -> step.to().equals(node.name()))) {
-      return List.of("it receives pods in this plan");
+    if (goal.savingOf(node) == 0) {
+      return List.of("removing it saves nothing");
     }
     List<String> others = destinations(node.name());
+    List<SnapshotPod> arriving = plan.steps().stream().filter(step -> step.to().equals(node.name())).map(Step::pod).toList();
+    if (!arriving.isEmpty()) {
+      List<String> lacking = shortages(Stream.concat(staying.stream(), arriving.stream()).toList(), others);
+      return Stream.concat(Stream.of("it receives pods in this plan"), lacking.stream()).toList();
+    }
     for (SnapshotPod pod : staying) {
       trial.remove(pod.info());
       rejections(trial, pod, others).ifPresent(why -> reasons.add("pod " + pod + " cannot move" + otherSize(pod) + ": " + why));
       trial.place(pod.info(), node.name()); // refused on a cordoned node, which is not a destination either
     }
-    return reasons.isEmpty() ? List.of("each of its pods fits elsewhere, but no room for all was found within the time limit") : reasons;
+    if (reasons.isEmpty()) {
+      reasons.addAll(shortages(staying, others));
+    }
+    return reasons.isEmpty() ? List.of(whyNotTogether(trial, node, staying, others)) : reasons;
+  }
+
+  /** Returns a sentence for each resource of which the pods need more than is free on all other nodes that they may use. */
+  private List<String> shortages(List<SnapshotPod> pods, List<String> others) {
+    var allowed = new BitSet();
+    pods.forEach(pod -> allowed.or(constraints.allowedNodes(pod)));
+    Set<String> open = Set.copyOf(others);
+    List<SnapshotNode> hosts = allowed.stream().mapToObj(snapshot.nodes()::get).filter(node -> open.contains(node.name())).toList();
+    Resources needed = pods.stream().map(SnapshotPod::requests).reduce(Resources.EMPTY, Resources::plus);
+    List<String> sentences = new ArrayList<>();
+    for (ResourceName name : needed.names()) {
+      BigInteger free = hosts.stream()
+          .map(node -> node.allocatable().getExact(name).subtract(usedAfterPlan(node).getExact(name)).max(BigInteger.ZERO))
+          .reduce(BigInteger.ZERO, BigInteger::add);
+      if (needed.getExact(name).compareTo(free) > 0) {
+        BigInteger percent = free.multiply(BigInteger.valueOf(100)).divide(needed.getExact(name));
+        sentences.add("the other nodes lack " + name + ": " + percent + " % of what its pods request is free where they may run");
+      }
+    }
+    return sentences;
+  }
+
+  private Resources usedAfterPlan(SnapshotNode node) {
+    return used.computeIfAbsent(node, absent -> Stream.concat(
+        node.pods().stream().filter(pod -> !planned.contains(pod.uid())).map(SnapshotPod::holds),
+        plan.steps().stream().filter(step -> step.to().equals(node.name())).map(step -> step.pod().requests()))
+        .reduce(Resources.EMPTY, Resources::plus));
+  }
+
+  /** Moves the pods one after the other, each to the first node that accepts it, and names the pod that is left over. */
+  private String whyNotTogether(Trial trial, SnapshotNode node, List<SnapshotPod> pods, List<String> others) {
+    pods.forEach(pod -> trial.remove(pod.info()));
+    List<PodInfo> placed = new ArrayList<>();
+    String reason = plan.searchEnd() == Plan.SearchEnd.LIMIT
+        ? "its pods fit elsewhere, but the search reached its time limit first"
+        : "its pods fit elsewhere, but the solver did not move them";
+    for (SnapshotPod pod : pods) {
+      Optional<String> host = trial.fits(pod.replacement(), others).entrySet().stream()
+          .filter(each -> each.getValue().isSuccess()).map(Map.Entry::getKey).findFirst();
+      if (host.isEmpty() || !trial.place(pod.replacement(), host.get()).isSuccess()) {
+        reason = "each of its pods fits elsewhere, but no room for all together was found; after the others, pod " + pod + " finds "
+            + rejections(trial, pod, others).orElse("no node");
+        break;
+      }
+      placed.add(pod.replacement().withNodeName(host.get()));
+    }
+    placed.forEach(trial::remove);
+    pods.forEach(pod -> trial.place(pod.info(), node.name()));
+    return reason;
   }
 
   private static String otherSize(SnapshotPod pod) {

@@ -16,14 +16,26 @@ import java.util.stream.Stream;
 /** Placements, moves and evictions that are carried out as one unit: first all victims leave, then the pods arrive. Immutable. */
 public final class Plan {
   /** The plan that changes nothing. */
-  public static final Plan EMPTY = new Plan(List.of(), false);
+  public static final Plan EMPTY = new Plan(List.of(), SearchEnd.UNKNOWN);
+
+  /** The reason why a solver has stopped searching. */
+  public enum SearchEnd {
+    /** No better plan exists. */
+    PROOF,
+    /** The solver found no further improvement, with time to spare. */
+    NO_IMPROVEMENT,
+    /** The time limit, or the number of steps that stands for it, was used up. */
+    LIMIT,
+    /** The solver does not say. */
+    UNKNOWN
+  }
 
   private final List<Step> steps;
-  private final boolean provenOptimal;
+  private final SearchEnd searchEnd;
 
-  private Plan(List<Step> steps, boolean provenOptimal) {
+  private Plan(List<Step> steps, SearchEnd searchEnd) {
     this.steps = steps;
-    this.provenOptimal = provenOptimal;
+    this.searchEnd = searchEnd;
   }
 
   /**
@@ -38,17 +50,27 @@ public final class Plan {
         throw new IllegalArgumentException("pod " + step.pod() + " occurs twice in the plan");
       }
     }
-    return new Plan(List.copyOf(steps), false);
+    return new Plan(List.copyOf(steps), SearchEnd.UNKNOWN);
   }
 
   /** Returns a copy with the solver's statement that its problem has no better plan. For an empty plan: that there is no improvement. */
   public Plan asProvenOptimal() {
-    return new Plan(steps, true);
+    return endedBy(SearchEnd.PROOF);
+  }
+
+  /** Returns a copy with the solver's statement of why it has stopped. */
+  public Plan endedBy(SearchEnd value) {
+    return value == searchEnd ? this : new Plan(steps, value);
+  }
+
+  /** Returns why the solver has stopped. */
+  public SearchEnd searchEnd() {
+    return searchEnd;
   }
 
   /** Returns whether the solver proved that no plan is better. Validation cannot check this. */
   public boolean isProvenOptimal() {
-    return provenOptimal;
+    return searchEnd == SearchEnd.PROOF;
   }
 
   /** Returns all steps. */

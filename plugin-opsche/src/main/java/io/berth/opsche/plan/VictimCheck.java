@@ -7,6 +7,7 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import java.util.ArrayDeque;
@@ -98,7 +99,7 @@ final class VictimCheck {
 
   private @Nullable String refusal(SnapshotPod winner, SnapshotPod victim, EvictionCause cause) {
     if (cause == EvictionCause.PLAN_EVICTION && victim.isNonPreemptible()) {
-      return VictimRules.NON_PREEMPTIBLE;
+      return Pods.isSystemPod(victim.info()) ? "it is a system pod" : VictimRules.NON_PREEMPTIBLE;
     }
     if (cause == EvictionCause.PLAN_EVICTION && winner.info().neverPreempts()) {
       return "its preemptionPolicy is Never";

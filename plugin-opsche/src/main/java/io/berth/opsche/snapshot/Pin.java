@@ -15,6 +15,8 @@ public record Pin(String name, String description) {
 
   public static final Pin NODE_AGENT = new Pin("node-agent", "is a DaemonSet pod or a static pod");
   public static final Pin PROTECTED = new Pin("protected", "is protected (kube-system, system-critical, or labelled as protected)");
+  public static final Pin SYSTEM =
+      new Pin("system", "is in kube-system or system-critical, and has neither a disruption budget nor safe-to-evict=true");
   public static final Pin TERMINATING = new Pin("terminating", "is terminating");
   public static final Pin OTHER_SCHEDULER = new Pin("other-scheduler", "belongs to another scheduler");
   public static final Pin BINDING = new Pin("binding", "is being bound");
@@ -45,7 +47,8 @@ public record Pin(String name, String description) {
   public static final Pin NON_PREEMPTIBLE = new Pin("non-preemptible", "is non-preemptible in its queue");
 
   /** The reasons that an option can lift. Lifting one also lifts the other reasons of the same name. */
-  public static final List<Pin> LIFTABLE = List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE);
+  public static final List<Pin> LIFTABLE =
+      List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE, SYSTEM);
 
   /** Returns the reason for an answer of the victim rules. */
   static Pin ofRefusal(String reason) {

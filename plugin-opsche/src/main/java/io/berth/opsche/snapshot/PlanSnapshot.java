@@ -85,7 +85,8 @@ public final class PlanSnapshot {
     return volumeNodes.get(pod.uid());
   }
 
-  Map<String, String> namespaceLabels(String namespace) {
+  /** Returns the labels of a namespace; none if it is unknown. */
+  public Map<String, String> namespaceLabels(String namespace) {
     return namespaceLabels.getOrDefault(namespace, Map.of());
   }
 

@@ -33,12 +33,22 @@ public final class Pods {
 
   private Pods() {}
 
-  /** Returns whether plans leave the pod alone altogether: it is never evicted, planned or held back. */
+  /** Returns whether a scheduler's plans leave the pod alone altogether: it is never evicted, planned or held back. */
   public static boolean isProtected(PodInfo pod) {
-    return pod.priority() >= SYSTEM_CRITICAL_PRIORITY
-        || pod.namespace().equals("kube-system")
-        || "true".equals(pod.labels().get(PROTECTED_LABEL))
-        || isNodeAgent(pod);
+    return isSystemPod(pod) || isAlwaysProtected(pod);
+  }
+
+  /** Returns whether the pod is in {@code kube-system} or system-critical. */
+  public static boolean isSystemPod(PodInfo pod) {
+    return pod.priority() >= SYSTEM_CRITICAL_PRIORITY || pod.namespace().equals("kube-system");
+  }
+
+  static boolean isSafeToEvict(PodInfo pod) {
+    return annotation(pod, SAFE_TO_EVICT).equals("true");
+  }
+
+  private static boolean isAlwaysProtected(PodInfo pod) {
+    return "true".equals(pod.labels().get(PROTECTED_LABEL)) || isNodeAgent(pod);
   }
 
   /** Returns the pod's controller as {@code Kind/namespace/name}, or {@code null} for a standalone pod. */
@@ -47,12 +57,12 @@ public final class Pods {
     return owner == null ? null : owner.getKind() + "/" + pod.namespace() + "/" + owner.getName();
   }
 
-  /** Returns the reasons, liftable ones included, that keep a pod on its node. */
+  /** Returns the reasons, liftable ones included, that keep a pod on its node, except for its being a system pod. */
   static List<Pin> pins(PodInfo pod) {
     if (pod.terminating()) {
       return List.of(Pin.TERMINATING);
     }
-    if (isProtected(pod)) {
+    if (isAlwaysProtected(pod)) {
       return List.of(isNodeAgent(pod) ? Pin.NODE_AGENT : Pin.PROTECTED);
     }
     if (!pod.nodeName().equals(pod.pod().getSpec().getNodeName())) {
@@ -144,7 +154,7 @@ public final class Pods {
   }
 
   private static boolean isDisposable(PodInfo pod, Volume volume) {
-    return annotation(pod, SAFE_TO_EVICT).equals("true")
+    return isSafeToEvict(pod)
         || Arrays.asList(annotation(pod, SAFE_TO_EVICT + "-local-volumes").split(",", -1)).contains(volume.getName());
   }
 

@@ -63,9 +63,18 @@ public final class SnapshotNode {
 
   /** Returns whether the node may be proposed for removal: it is not in the control plane, and no annotation forbids it. */
   public boolean isRemovable() {
-    Map<String, String> annotations = info.node().getMetadata().getAnnotations();
-    return !undisrupted && !info.labels().containsKey("node-role.kubernetes.io/control-plane")
-        && (annotations == null || !"true".equals(annotations.get("cluster-autoscaler.kubernetes.io/scale-down-disabled")));
+    return keptBy() == null;
+  }
+
+  /** Returns why the node is not {@linkplain #isRemovable removable}, as a phrase that follows its name, or {@code null}. */
+  public @Nullable String keptBy() {
+    if (info.labels().containsKey("node-role.kubernetes.io/control-plane")) {
+      return "is in the control plane";
+    }
+    if (Pods.annotation(info.node().getMetadata(), "cluster-autoscaler.kubernetes.io/scale-down-disabled").equals("true")) {
+      return "has the annotation scale-down-disabled=true";
+    }
+    return undisrupted ? "has the annotation do-not-disrupt or safe-to-disrupt=false" : null;
   }
 
   @Override

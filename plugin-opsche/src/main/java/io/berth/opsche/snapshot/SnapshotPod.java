@@ -91,7 +91,7 @@ public final class SnapshotPod {
     return pin;
   }
 
-  /** Returns whether the pod is movable only because {@link Pin#NON_PREEMPTIBLE} is lifted. A plan must give it another node. */
+  /** Returns whether a plan must give the pod another node: it is a system pod, or {@link Pin#NON_PREEMPTIBLE} is lifted for it. */
   public boolean isNonPreemptible() {
     return nonPreemptible;
   }

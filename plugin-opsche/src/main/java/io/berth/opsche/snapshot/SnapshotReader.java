@@ -43,6 +43,7 @@ public final class SnapshotReader {
 
   private final Handle handle;
   private final Predicate<String> ownScheduler;
+  private final Predicate<PodInfo> systemPods;
   private final Set<String> lifted;
   private final DisruptionBudgets budgets;
   private final Lister<Namespace> namespaces;
@@ -58,11 +59,20 @@ public final class SnapshotReader {
    * @param lifted the members of {@link Pin#LIFTABLE} that do not keep a pod on its node
    */
   public SnapshotReader(Handle handle, Predicate<String> ownScheduler, Set<Pin> lifted) {
+    this(handle, ownScheduler, lifted, pod -> false);
+  }
+
+  /**
+   * Creates a reader for plans that a person carries out. The selected {@linkplain Pods#isSystemPod system pods} may move if the cluster
+   * autoscaler would move them, or if {@link Pin#SYSTEM} is lifted. None is ever left without a node.
+   */
+  public SnapshotReader(Handle handle, Predicate<String> ownScheduler, Set<Pin> lifted, Predicate<PodInfo> systemPods) {
     if (!Pin.LIFTABLE.containsAll(lifted)) {
       throw new IllegalArgumentException("only members of Pin.LIFTABLE can be lifted, but got " + lifted);
     }
     this.handle = handle;
     this.ownScheduler = ownScheduler;
+    this.systemPods = systemPods;
     this.lifted = lifted.stream().map(Pin::name).collect(Collectors.toUnmodifiableSet());
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
@@ -194,6 +204,10 @@ public final class SnapshotReader {
       if (covering.size() > 1) {
         return pinned(pod, Pin.SEVERAL_BUDGETS);
       }
+      boolean system = Pods.isSystemPod(pod);
+      if (system && covering.isEmpty() && !Pods.isSafeToEvict(pod) && !lifted.contains(Pin.SYSTEM.name())) {
+        return pinned(pod, Pin.SYSTEM);
+      }
       String budget = covering.isEmpty() || !covering.get(0).chargesEvictionOf(pod.pod()) ? null : covering.get(0).key();
       int retriesLeft = Owners.retriesLeft(pod, next.owner());
       if (retriesLeft < Integer.MAX_VALUE) {
@@ -208,13 +222,16 @@ public final class SnapshotReader {
         }
       }
       return new SnapshotPod(pod, next.replacement(), null, budget, Pods.moveCost(pod, now), orderedSets.position(pod),
-          pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod),
+          system || pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod),
           volumes.refine(facts.of(pod).pins(), pod).contains(Pin.VOLUME_CLAIM));
     }
 
     private @Nullable Pin ownPin(PodInfo pod, NodeInfo node) {
       PodFacts own = facts.of(pod);
       Pin pin = handle.room().isVictim(pod) ? Pin.TERMINATING : firstNotLifted(volumes.refine(own.pins(), pod));
+      if (Pods.isSystemPod(pod) && !systemPods.test(pod) && !Pin.TERMINATING.equals(pin) && !Pin.NODE_AGENT.equals(pin)) {
+        return Pin.PROTECTED;
+      }
       if (pin != null || !ownScheduler.test(pod.schedulerName())) {
         return pin != null ? pin : Pin.OTHER_SCHEDULER;
       }

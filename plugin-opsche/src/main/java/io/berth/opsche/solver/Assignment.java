@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The position of every pod during a search. All changes go through one journal, so that any of them can be undone. */
 final class Assignment {
@@ -40,6 +41,7 @@ final class Assignment {
   private final long[][] free;
   private final int[] budgetLeft;
   private final DevicePacking[] devices;
+  private @Nullable MoveSequence sequence;
   private int disruptions;
   private long cost;
 
@@ -62,6 +64,15 @@ final class Assignment {
       devices[node] = new DevicePacking(model, node, movable[node]);
       first = end;
     }
+  }
+
+  /** Makes a {@link MoveSequence} a condition of validity. Call it before the first change. */
+  void requireSequence() {
+    sequence = new MoveSequence(model, work, free);
+  }
+
+  void allowSwaps() {
+    sequence = null;
   }
 
   int position(int pod) {
@@ -100,8 +111,28 @@ final class Assignment {
 
   /** Returns whether the pod's budget and the limit on moves allow it to leave its present node. */
   boolean mayLeave(int pod) {
-    return position[pod] != model.home[pod]
-        || (disruptions < model.problem.maxMoves() && (model.budget[pod] == Model.NO_BUDGET || budgetLeft[model.budget[pod]] > 0));
+    return mayLeave(pod, List.of());
+  }
+
+  /** Returns the same after the other pods have left. */
+  boolean mayLeave(int pod, List<Integer> others) {
+    if (position[pod] != model.home[pod]) {
+      return true;
+    }
+    int moves = model.problem.maxMoves() - disruptions;
+    int evictions = model.budget[pod] == Model.NO_BUDGET ? Integer.MAX_VALUE : budgetLeft[model.budget[pod]];
+    for (int other : Math.min(moves, evictions) > others.size() ? List.<Integer>of() : others) {
+      if (position[other] == model.home[other]) {
+        moves--;
+        evictions -= model.budget[other] == model.budget[pod] ? 1 : 0;
+      }
+    }
+    return moves > 0 && evictions > 0;
+  }
+
+  /** Returns the part of its remaining budget that the pod would use by leaving its present node. */
+  double budgetShare(int pod) {
+    return model.budget[pod] == Model.NO_BUDGET || position[pod] != model.home[pod] ? 0 : 1.0 / Math.max(1, budgetLeft[model.budget[pod]]);
   }
 
   /** Returns whether neither the budget of a pod that has left nor the limit on moves is exceeded. */
@@ -119,6 +150,13 @@ final class Assignment {
     return true;
   }
 
+  /** Returns false if the node certainly lacks room for the pod after this many of its movable pods have left. */
+  boolean hasRoomAfter(int departures, int pod, int node) {
+    work.spend(1 + movable[node].length);
+    return IntStream.range(0, model.columns).allMatch(column -> model.requests[pod][column] <= Math.max(0, free[node][column]
+        - Arrays.stream(movable[node]).mapToLong(other -> -model.amounts(other, node)[column]).sorted().limit(departures).sum()));
+  }
+
   /** Puts a pod that has no node on the given one, if all constraints allow it. */
   boolean tryPut(int pod, int node) {
     if (node != model.home[pod] && !(hasRoom(pod, node) && model.shape(pod).allowedNodes.get(node) && rulesAdmit(pod, node))) {
@@ -129,6 +167,16 @@ final class Assignment {
       return true;
     }
     undoTo(mark() - 1);
+    return false;
+  }
+
+  /** Does the same as {@link #tryPut}, and also refuses a return to the pod's own node that makes an earlier arrival invalid. */
+  boolean tryArrive(int pod, int node) {
+    int mark = mark();
+    if (tryPut(pod, node) && (node != model.home[pod] || model.rules.counting(pod).stream().allMatch(this::holdsInOrderOfArrival))) {
+      return true;
+    }
+    undoTo(mark);
     return false;
   }
 
@@ -160,7 +208,7 @@ final class Assignment {
     return valid;
   }
 
-  private boolean isMovable(int pod) {
+  boolean isMovable(int pod) {
     return position[pod] < 0 || Arrays.stream(movable[position[pod]]).anyMatch(other -> other == pod);
   }
 
@@ -185,7 +233,8 @@ final class Assignment {
       }
       affected.addAll(model.rules.counting(change.pod()));
     }
-    return affected.stream().allMatch(this::holdsInOrderOfArrival) && respectsRefusals();
+    return affected.stream().allMatch(this::holdsInOrderOfArrival) && respectsRefusals()
+        && (sequence == null || sequence.exists(outcome()));
   }
 
   /** Returns whether no placed pod has a victim that is protected from it. A pod in transit counts as moved. */
@@ -258,7 +307,7 @@ final class Assignment {
     return false;
   }
 
-  private boolean rulesAdmit(int pod, int node) {
+  boolean rulesAdmit(int pod, int node) {
     for (TopologyRule rule : model.rules.checkedFor(pod)) {
       if (!counts(rule).admits(pod, node)) {
         return false;
@@ -269,6 +318,13 @@ final class Assignment {
 
   DomainCounts counts(TopologyRule rule) {
     return counts.computeIfAbsent(rule, absent -> new DomainCounts(rule, model.home));
+  }
+
+  /** Returns the rule's members in the node's domain. */
+  int[] membersNear(TopologyRule rule, int node) {
+    int[] members = counts(rule).members();
+    work.spend(members.length);
+    return Arrays.stream(members).filter(pod -> position[pod] >= 0 && rule.domain(position[pod]) == rule.domain(node)).toArray();
   }
 
   int mark() {
@@ -358,6 +414,31 @@ final class Assignment {
         .mapToObj(journal::get)
         .filter(change -> change.to() != model.home[change.pod()])
         .toList();
+  }
+
+  /** Returns to an earlier {@link #outcome}. Marks become invalid. */
+  void reset(List<Change> outcome) {
+    undoTo(0);
+    outcome.forEach(change -> set(change.pod(), change.to()));
+  }
+
+  /** Returns the paper's objective: from the highest tier down, pods gained and then disturbance. Move costs break ties. */
+  long[] score() {
+    long[] score = new long[2 * model.tiers + 1];
+    for (Change change : outcome()) {
+      int pod = change.pod();
+      int index = 2 * (model.tiers - 1 - model.tier[pod]);
+      score[index] += (change.to() == Model.NOWHERE ? 0 : 1) - (model.home[pod] == Model.NOWHERE ? 0 : 1);
+      score[index + 1] -= loss(pod);
+    }
+    score[score.length - 1] = -cost;
+    return score;
+  }
+
+  /** Returns the pods gained in each tier, from the highest down to the given one. */
+  long[] gains(int lowestTier) {
+    long[] score = score();
+    return IntStream.range(0, model.tiers - lowestTier).mapToLong(index -> score[2 * index]).toArray();
   }
 
   Plan toPlan() {

@@ -92,15 +92,11 @@ final class ChainSearch {
       int[] order = nodes.fullestFirst();
       for (int i = order.length - 1; i >= 0 && !isPruned(); i--) {
         work.spend(1);
-        if (order[i] != displaced.from() && couldHost(order[i], displaced.pod())) {
+        if (order[i] != displaced.from() && model.couldHost(order[i], displaced.pod())) {
           makeRoom(displaced.pod(), order[i], blockers(displaced.pod(), order[i]), 0, displaced.next(), depth);
         }
       }
     }
-  }
-
-  private boolean couldHost(int node, int pod) {
-    return model.shape(pod).allowedNodes.get(node) && Model.covers(model.capacity[node], model.requests[pod]);
   }
 
   /** Tries the best-fitting nodes. The other pods of the chain can spoil at most one node each, so a few are enough. */
@@ -229,11 +225,8 @@ final class ChainSearch {
     int[] blockers = state.movableOn(node);
     for (TopologyRule rule : model.rules.checkedFor(pod)) {
       if (!state.counts(rule).admits(pod, node)) {
-        int[] members = state.counts(rule).members();
-        work.spend(members.length);
-        for (int other : members) {
-          int at = state.position(other);
-          if (at >= 0 && rule.domain(at) == rule.domain(node) && contains(state.movableOn(at), other) && !contains(blockers, other)) {
+        for (int other : state.membersNear(rule, node)) {
+          if (state.isMovable(other) && !contains(blockers, other)) {
             work.spend(blockers.length);
             blockers = Arrays.copyOf(blockers, blockers.length + 1);
             blockers[blockers.length - 1] = other;

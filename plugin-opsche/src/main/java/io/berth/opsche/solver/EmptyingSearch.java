@@ -3,125 +3,242 @@ package io.berth.opsche.solver;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.snapshot.SnapshotPod;
-import io.berth.opsche.solver.ChainSearch.Reach;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The search for the goals that empty nodes. A node is emptied completely or left alone, and no pod loses its place. */
+/**
+ * The search for the goals that empty nodes. A node is emptied completely or left alone, and no pod loses its place. Greedy passes in
+ * several orders give a start. Each later round takes a few empty nodes back into use, which returns room and budgets, and empties others.
+ * A round that saves no less is kept.
+ */
 final class EmptyingSearch {
-  private static final int SHARES_OF_BUDGET = 200;
-  private static final int MIN_STEPS = 10_000;
+  private static final int FAILURES_PER_ROUND = 3;
+  private static final int MOST_REOPENED = 3;
+  /** The weights of a node's pods, capacity and budgets in the orders of the greedy passes. */
+  private static final double[][] FIRST_ORDERS = {{1, 0.001, 0}, {0.001, 1, 0}, {0.1, 1, 1}};
 
   private final Model model;
   private final WorkBudget work;
+  private final Goal goal;
+  private final Assignment state;
+  private final OpenNodes nodes;
+  private final Random random = new Random(1);
+  private final EjectionSearch ejections;
+  private final long effort;
   private final List<Integer> pending;
+  private final List<Integer> candidates;
+  private Rounds rounds;
+  private Outcome best;
 
-  EmptyingSearch(Model model, WorkBudget work) {
-    this.model = model;
-    this.work = work;
-    Comparator<Integer> order = Comparator.<Integer>comparingInt(pod -> model.tier[pod]).thenComparing(model.smallestFirst()).reversed();
-    pending = model.problem.goal().equals(Goal.FEWEST_NODES) ? model.pending().sorted(order).toList() : List.of();
+  /** A state of the search. Its score is the placed pods, the saving, and the negative cost of the moves. */
+  private record Outcome(List<Assignment.Change> changes, BitSet closed, List<Long> score, double closedCapacity) {
+    static final Comparator<Outcome> BY_GAIN =
+        Comparator.<Outcome>comparingLong(each -> each.score.get(0)).thenComparingLong(each -> each.score.get(1));
+    static final Comparator<Outcome> BY_SCORE = BY_GAIN.thenComparingLong(each -> each.score.get(2));
   }
 
-  /** Emptying the nodes with the fewest pods first needs few moves; the smallest nodes first frees more of a mixed cluster. */
-  Plan run() {
-    Comparator<Integer> fewestPods = Comparator.comparingLong(node -> occupants(node).count());
-    Comparator<Integer> smallest =
-        Comparator.comparingDouble(node -> model.nodes.get(node).unusable() == null ? model.size(model.capacity[node]) : 0);
-    List<Attempt> attempts = List.of(new Attempt(fewestPods.thenComparing(smallest)), new Attempt(smallest.thenComparing(fewestPods)));
-    for (int depth = 0; depth <= ChainSearch.MAX_DEPTH; depth++) {
-      for (Attempt attempt : attempts) {
-        attempt.pass(depth);
+  EmptyingSearch(Model model, WorkBudget work, long effort) {
+    this.model = model;
+    this.work = work;
+    this.effort = effort;
+    goal = model.problem.goal();
+    state = new Assignment(model, work);
+    nodes = new OpenNodes(model, state, work);
+    ejections = new EjectionSearch(model, state, work, nodes, random);
+    rounds = new Rounds(model, work, effort);
+    Comparator<Integer> order = Comparator.<Integer>comparingInt(pod -> model.tier[pod]).thenComparing(model.smallestFirst()).reversed();
+    pending = goal.choosesNodes() ? model.pending().sorted(order).toList() : List.of();
+    candidates = IntStream.range(0, model.nodes.size())
+        .filter(node -> goal.wantsEmpty(model.nodes.get(node)) && saving(node) > 0 && occupants(node).allMatch(pod -> pod.pin() == null))
+        .boxed()
+        .toList();
+    best = outcome();
+  }
+
+  /** With {@code inSequence}, pods swap full nodes only if no node can be emptied otherwise. */
+  Plan run(boolean inSequence) {
+    if (inSequence) {
+      state.requireSequence();
+    }
+    placePending(); // whatever the budget: a node must not count as removable because time ran out for a pod that needs it
+    Outcome start = outcome();
+    best = start;
+    searchFrom(start);
+    if (inSequence && Outcome.BY_GAIN.compare(best, start) == 0) {
+      state.allowSwaps();
+      searchFrom(start);
+    }
+    return state.toPlan();
+  }
+
+  private void searchFrom(Outcome start) {
+    rounds = new Rounds(model, work, effort);
+    for (double[] weights : FIRST_ORDERS) {
+      restore(start);
+      candidates.forEach(node -> nodes.setClosed(node, false));
+      emptyInOrder(weights, 0, 0, Integer.MAX_VALUE);
+      keepIfBest(outcome());
+    }
+    restore(best);
+    Outcome current = best;
+    while (!isPerfect() && rounds.next(state.mark() + candidates.size())) {
+      if (rounds.isFirst()) {
+        emptyInOrder(FIRST_ORDERS[FIRST_ORDERS.length - 1], 0, rounds.iterations(), Integer.MAX_VALUE);
+      } else {
+        reopenSome();
+        double[] weights = {random.nextDouble() * random.nextDouble(), 1, 2 * random.nextDouble()};
+        emptyInOrder(weights, random.nextDouble(), rounds.iterations(), FAILURES_PER_ROUND);
+      }
+      current = accept(current);
+    }
+    restore(best);
+    ejections.saveMoves(pod -> true);
+  }
+
+  private boolean isPerfect() {
+    return best.closed.cardinality() == candidates.size() && best.changes.stream()
+        .allMatch(change -> model.home[change.pod()] == Model.NOWHERE || best.closed.get(model.home[change.pod()]));
+  }
+
+  /** Among equal savings, both fewer moves and more room for further pods count as progress. */
+  private Outcome accept(Outcome current) {
+    if (Outcome.BY_GAIN.compare(outcome(), current) >= 0) {
+      ejections.saveMoves(pod -> true);
+      Outcome found = outcome();
+      keepIfBest(found);
+      if (Outcome.BY_SCORE.compare(found, current) >= 0 || found.closedCapacity <= current.closedCapacity) {
+        return found;
       }
     }
-    Goal goal = model.problem.goal();
-    return Collections.max(
-        Stream.concat(Stream.of(Plan.EMPTY), attempts.stream().map(Attempt::plan)).toList(),
-        Comparator.<Plan>comparingInt(plan -> plan.placements().size())
-            .thenComparingInt(plan -> goal.emptied(model.problem.snapshot(), plan).size())
-            .thenComparingLong(plan -> -plan.moves().stream().mapToLong(step -> step.pod().moveCost()).sum()));
+    restore(current);
+    return current;
+  }
+
+  private void keepIfBest(Outcome found) {
+    if (Outcome.BY_GAIN.compare(found, best) > 0) {
+      rounds.noteGain();
+    }
+    best = Outcome.BY_SCORE.compare(found, best) > 0 ? found : best;
+  }
+
+  /** Nodes that are empty without being closed count too, or the search would move pods to get what it already has. */
+  private Outcome outcome() {
+    work.spend(candidates.size() + pending.size());
+    var closed = new BitSet();
+    candidates.stream().filter(node -> state.movableOn(node).length == 0 && (!nodes.isOpen(node) || isIdle(node))).forEach(closed::set);
+    long placed = pending.stream().filter(pod -> state.position(pod) >= 0).count();
+    return new Outcome(state.outcome(), closed, List.of(placed, closed.stream().mapToLong(this::saving).sum(), -state.cost()),
+        closed.stream().mapToDouble(this::capacity).sum());
+  }
+
+  private boolean isIdle(int node) {
+    return occupants(node).findAny().isEmpty();
+  }
+
+  private void restore(Outcome outcome) {
+    state.reset(outcome.changes);
+    candidates.forEach(node -> nodes.setClosed(node, outcome.closed.get(node)));
+  }
+
+  private void reopenSome() {
+    int[] closed = candidates.stream().mapToInt(node -> node).filter(node -> !nodes.isOpen(node)).toArray();
+    for (int left = random.nextInt(MOST_REOPENED + 1); left > 0 && closed.length > 0; left--) {
+      nodes.setClosed(closed[random.nextInt(closed.length)], false);
+    }
+    state.dropNeedlessMoves(nodes::isOpen);
+  }
+
+  /** Tries the open candidates by rising cost for their saving. A node that sums rule out is no failure. */
+  private void emptyInOrder(double[] weights, double noise, int iterations, int failures) {
+    List<Integer> open = candidates.stream().filter(nodes::isOpen).toList();
+    work.spend(open.stream().mapToInt(node -> 1 + state.movableOn(node).length).sum());
+    double meanPods = 1 + open.stream().mapToInt(node -> state.movableOn(node).length).average().orElse(0);
+    nodes.refresh();
+    IntToDoubleFunction room = node -> capacity(node) == 0 ? 0 : nodes.shareOfFreeRoom(model.capacity[node]);
+    double meanRoom = Double.MIN_NORMAL + open.stream().mapToDouble(room::applyAsDouble).average().orElse(0);
+    IntToDoubleFunction cost = node -> (weights[0] * moves(node) / meanPods + weights[1] * room.applyAsDouble(node) / meanRoom
+        + weights[2] * Arrays.stream(state.movableOn(node)).mapToDouble(state::budgetShare).sum()) / (double) saving(node);
+    int left = failures;
+    for (int node : Rounds.inRoughOrder(open.stream(), cost, noise, random)) {
+      if (left > 0 && rounds.hasSteps() && mayEmpty(node) && !empty(node, iterations)) {
+        left--;
+      }
+    }
+  }
+
+  private double moves(int node) {
+    return Arrays.stream(state.movableOn(node)).mapToDouble(pod -> 1 + model.pods.get(pod).moveCost() / 1e6).sum();
+  }
+
+  private boolean mayEmpty(int node) {
+    work.spend(1 + state.movableOn(node).length);
+    List<Integer> pods = new ArrayList<>();
+    for (int pod : state.movableOn(node)) {
+      if (!state.mayLeave(pod, pods)) {
+        return false;
+      }
+      pods.add(pod);
+    }
+    return nodes.haveRoomInTotalWithout(node, pods);
+  }
+
+  private boolean empty(int node, int iterations) {
+    int mark = state.mark();
+    List<Integer> pods = Arrays.stream(state.movableOn(node)).boxed().toList();
+    pods.forEach(pod -> state.set(pod, Assignment.IN_TRANSIT));
+    nodes.setClosed(node, true);
+    nodes.refresh();
+    boolean emptied = ejections.settle(pods, pod -> true, pod -> false, iterations) && state.isValidSince(mark);
+    if (!emptied) {
+      state.undoTo(mark);
+    }
+    if (!emptied || isUsedByPendingPods(node)) {
+      nodes.setClosed(node, false);
+      nodes.refresh();
+    } else if (!pods.isEmpty()) {
+      nodes.refresh();
+    }
+    return emptied;
+  }
+
+  /** A node that a pending pod can use once it is empty is needed. */
+  private boolean isUsedByPendingPods(int node) {
+    int start = state.mark();
+    work.spend(pending.size());
+    for (int pod : pending) {
+      int mark = state.mark();
+      if (state.position(pod) != Model.NOWHERE || !state.tryPut(pod, node) || !state.respectsRefusals()) {
+        state.undoTo(mark);
+      }
+    }
+    return state.mark() > start;
+  }
+
+  /** Repeats while it succeeds, since an arrival can satisfy the affinity or spread of a pod that was tried before it. */
+  private void placePending() {
+    var chains = new ChainSearch(model, state, work, nodes);
+    for (int before = -1; state.mark() > before; ) {
+      before = state.mark();
+      pending.stream().filter(pod -> state.position(pod) < 0).forEach(pod -> chains.place(pod, ChainSearch.Reach.DIRECT, 0));
+    }
+  }
+
+  private long saving(int node) {
+    return goal.savingOf(model.nodes.get(node));
+  }
+
+  private double capacity(int node) {
+    return model.nodes.get(node).unusable() == null ? model.size(model.capacity[node]) : 0;
   }
 
   private Stream<SnapshotPod> occupants(int node) {
     return model.nodes.get(node).pods().stream().filter(SnapshotPod::occupiesNode);
-  }
-
-  private final class Attempt {
-    private final Assignment state = new Assignment(model, work);
-    private final OpenNodes nodes = new OpenNodes(model, state, work);
-    private final ChainSearch chains = new ChainSearch(model, state, work, nodes);
-    private final List<Integer> candidates;
-
-    Attempt(Comparator<Integer> order) {
-      candidates = IntStream.range(0, model.nodes.size())
-          .filter(node -> model.problem.goal().wantsEmpty(model.nodes.get(node)) && occupants(node).allMatch(pod -> pod.pin() == null))
-          .boxed()
-          .sorted(order.thenComparingLong(node -> occupants(node).mapToLong(SnapshotPod::moveCost).sum()))
-          .toList();
-      placeAll(pending, 0); // whatever the budget: a node must not count as removable because time ran out for a pod that needs it
-    }
-
-    void pass(int depth) {
-      for (int node : candidates) {
-        if (nodes.isOpen(node) && work.remaining() > 0) {
-          int mark = state.mark();
-          nodes.setClosed(node, true);
-          if (!evacuate(node, depth) || !state.isValidSince(mark)) {
-            state.undoTo(mark);
-            nodes.setClosed(node, false);
-          } else {
-            offerToPendingPods(node);
-          }
-        }
-      }
-    }
-
-    /** A node that a pending pod can use once it is empty is needed. */
-    private void offerToPendingPods(int node) {
-      for (int pod : pending) {
-        int mark = state.mark();
-        if (state.position(pod) == Model.NOWHERE && state.tryPut(pod, node) && state.respectsRefusals()) {
-          nodes.setClosed(node, false);
-        } else {
-          state.undoTo(mark);
-        }
-      }
-    }
-
-    private boolean evacuate(int node, int depth) {
-      List<Integer> pods = Arrays.stream(state.movableOn(node)).boxed().sorted(model.smallestFirst().reversed()).toList();
-      pods.forEach(pod -> state.set(pod, Assignment.IN_TRANSIT));
-      nodes.refresh();
-      return pods.stream().allMatch(state::isWithinLimits) && nodes.haveRoomInTotal(pods) && placeAll(pods, depth);
-    }
-
-    /** Returns whether all pods got a node. A pod with topology rules is tried again after the others, which it may depend on. */
-    private boolean placeAll(List<Integer> pods, int depth) {
-      List<Integer> left = new ArrayList<>();
-      for (int pod : pods) {
-        if (!place(pod, depth)) {
-          if (state.position(pod) == Assignment.IN_TRANSIT && model.rules.checkedFor(pod).isEmpty()) {
-            return false;
-          }
-          left.add(pod);
-        }
-      }
-      return left.isEmpty() || (left.size() < pods.size() && placeAll(left, depth));
-    }
-
-    private boolean place(int pod, int maxDepth) {
-      long steps = Math.max(MIN_STEPS, work.remaining() / SHARES_OF_BUDGET);
-      return IntStream.rangeClosed(0, maxDepth).anyMatch(depth -> chains.place(pod, new Reach(depth, model.tiers, false), steps));
-    }
-
-    Plan plan() {
-      state.dropNeedlessMoves(nodes::isOpen);
-      return state.toPlan();
-    }
   }
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fast, incomplete solver: direct placement, chains of one to three moves, evictions of lower priorities, then a tabu search for longer
- * rearrangements. It respects all resources, node-local devices, node affinity, taints, host ports, required pod affinity and
- * anti-affinity, hard topology spread, disruption budgets, cuts and refusals.
+ * A fast, incomplete solver: direct placement, chains of one to three moves, evictions of lower priorities, a tabu search for longer
+ * rearrangements, and an ejection search that clears room for large pods and empties nodes. It respects all resources, node-local devices,
+ * node affinity, taints, host ports, required pod affinity and anti-affinity, hard topology spread, disruption budgets, cuts and refusals.
  *
  * <p>It reads no clock. The time limit is converted to a number of search steps, so the same problem gives the same plan on every
  * machine, unless the search is stopped. Immutable and thread-safe.
@@ -23,18 +23,21 @@ public final class LocalSearch implements Solver {
   private static final Duration DEFAULT_EFFORT = Duration.ofMillis(3);
   /** The knee of the curve in docs/reference/performance.md. */
   private static final Duration PAPER_EFFORT = Duration.ofMillis(20);
+  private static final int EFFORTS_PER_LIMIT = 20;
 
   private final @Nullable Duration effort;
   private final boolean paperObjective;
+  private final boolean thorough;
 
   /** Creates the solver. */
   public LocalSearch() {
-    this(null, false);
+    this(null, false, false);
   }
 
-  private LocalSearch(@Nullable Duration effort, boolean paperObjective) {
+  private LocalSearch(@Nullable Duration effort, boolean paperObjective, boolean thorough) {
     this.effort = effort;
     this.paperObjective = paperObjective;
+    this.thorough = thorough;
   }
 
   /** Returns a copy whose tabu search takes about this long for each priority, within the time limit. Zero turns that stage off. */
@@ -42,16 +45,24 @@ public final class LocalSearch implements Solver {
     if (value.isNegative()) {
       throw new IllegalArgumentException("the effort must not be negative, but is " + value);
     }
-    return new LocalSearch(value, paperObjective);
+    return new LocalSearch(value, paperObjective, thorough);
   }
 
   /**
    * Returns a copy that pursues the objective of the OPSche paper: it evicts pods if more pods of the same priority can run instead, and
-   * spends up to twenty moves on one more pod. By default it evicts only lower priorities, and spends up to four.
-   * Unless an effort is set, it rises from 3 ms to 20 ms.
+   * spends up to twenty moves on one more pod. By default it evicts only lower priorities, and spends up to four, unless the pod is so
+   * large that more must leave any node. Unless an effort is set, it rises from 3 ms to 20 ms.
    */
   public LocalSearch withPaperObjective() {
-    return new LocalSearch(effort, true);
+    return new LocalSearch(effort, true, thorough);
+  }
+
+  /**
+   * Returns the search of {@code berth plan}: a copy that spends any number of moves on one more pod, and prefers moves that can be made
+   * one after the other. Unless an effort is set, it is a twentieth of the time limit.
+   */
+  public LocalSearch thorough() {
+    return new LocalSearch(effort, paperObjective, true);
   }
 
   @Override
@@ -63,7 +74,10 @@ public final class LocalSearch implements Solver {
   public Plan search(Problem problem, Cancellation stop) {
     var model = new Model(problem);
     var budget = new WorkBudget(problem.timeLimit(), stop);
-    return problem.goal().equals(Goal.PLACE_PENDING) ? pendingSearch(model, budget).run() : new EmptyingSearch(model, budget).run();
+    Plan plan = problem.goal().equals(Goal.PLACE_PENDING)
+        ? pendingSearch(model, budget).run()
+        : new EmptyingSearch(model, budget, effort(problem)).run(thorough);
+    return plan.isProvenOptimal() ? plan : plan.endedBy(budget.ranOut() ? Plan.SearchEnd.LIMIT : Plan.SearchEnd.NO_IMPROVEMENT);
   }
 
   /**
@@ -87,7 +101,11 @@ public final class LocalSearch implements Solver {
   }
 
   private PendingSearch pendingSearch(Model model, WorkBudget budget) {
+    return new PendingSearch(model, budget, effort(model.problem), paperObjective, thorough);
+  }
+
+  private long effort(Problem problem) {
     Duration usual = paperObjective ? PAPER_EFFORT : DEFAULT_EFFORT;
-    return new PendingSearch(model, budget, WorkBudget.steps(effort == null ? usual : effort), paperObjective);
+    return WorkBudget.steps(effort != null ? effort : thorough ? problem.timeLimit().dividedBy(EFFORTS_PER_LIMIT) : usual);
   }
 }

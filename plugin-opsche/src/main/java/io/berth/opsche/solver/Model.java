@@ -68,6 +68,7 @@ final class Model {
   private final Map<List<Object>, Integer> families = new HashMap<>();
   private final Map<List<Demand>, Boolean> inclusions = new HashMap<>();
   private final Shape[] shapeOfPod;
+  private final long[] largest;
   private final double[] weights;
   private final long[] disruptionCosts;
 
@@ -116,7 +117,12 @@ final class Model {
     holds = pods.stream().map(pod -> row(resources, pod.holds(), sum(pod.devices().held()))).toArray(long[][]::new);
     capacity = nodes.stream().map(node -> row(resources, node.allocatable(), availableShares(node))).toArray(long[][]::new);
     IntStream.range(0, nodes.size()).filter(node -> problem.goal().nodes().contains(nodes.get(node).name())).forEach(excludedNodes::set);
-    weights = weights(capacity, columns);
+    largest = IntStream.range(0, columns)
+        .mapToLong(column -> Arrays.stream(capacity).mapToLong(node -> node[column]).max().orElse(0))
+        .toArray();
+    weights = IntStream.range(0, columns)
+        .mapToDouble(column -> column == PODS_COLUMN || largest[column] <= 0 ? 0 : 1.0 / largest[column])
+        .toArray();
     if (!problem.cuts().isEmpty()) {
       indexCuts(nodeIndex);
     }
@@ -212,6 +218,11 @@ final class Model {
     return others.isEmpty() || own.equals(others);
   }
 
+  /** Returns whether the pod could run on the node if the node were empty. */
+  boolean couldHost(int node, int pod) {
+    return shape(pod).allowedNodes.get(node) && covers(capacity[node], requests[pod]);
+  }
+
   static boolean covers(long[] room, long[] amounts) {
     for (int column = 0; column < room.length; column++) {
       if (amounts[column] > room[column]) {
@@ -235,6 +246,11 @@ final class Model {
     return size;
   }
 
+  /** Returns the amount of the resource on the node that has most. */
+  long largestCapacity(int column) {
+    return largest[column];
+  }
+
   Stream<Integer> pending() {
     return IntStream.range(0, home.length).filter(pod -> home[pod] == NOWHERE).boxed();
   }
@@ -246,13 +262,6 @@ final class Model {
   /** Returns the pod's move cost, scaled so that a higher priority outweighs several pods of lower ones. */
   long disruptionCost(int pod) {
     return disruptionCosts[pod];
-  }
-
-  private static double[] weights(long[][] capacity, int columns) {
-    return IntStream.range(0, columns)
-        .mapToDouble(column -> Arrays.stream(capacity).mapToDouble(node -> column == PODS_COLUMN ? 0.0 : node[column]).max().orElse(0))
-        .map(largest -> largest > 0 ? 1 / largest : 0)
-        .toArray();
   }
 
   private static List<ResourceName> requestedResources(List<SnapshotPod> pods) {

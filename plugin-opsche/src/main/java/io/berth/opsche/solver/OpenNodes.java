@@ -87,7 +87,24 @@ final class OpenNodes {
 
   /** Returns whether moves could make room for the pods at all. */
   boolean haveRoomInTotal(List<Integer> pods) {
-    long[] sum = new long[model.columns];
+    return fitInTotal(pods, new long[model.columns]);
+  }
+
+  /** Returns the same for the nodes other than the given one. */
+  boolean haveRoomInTotalWithout(int node, List<Integer> pods) {
+    return fitInTotal(pods, free[node].clone());
+  }
+
+  /** Returns the amounts as one number, each resource relative to the free room of all nodes and one more. */
+  double shareOfFreeRoom(long[] amounts) {
+    double share = 0;
+    for (int column = 0; column < model.columns; column++) {
+      share += (double) amounts[column] / Math.max(1, totalFree[column] + model.largestCapacity(column));
+    }
+    return share;
+  }
+
+  private boolean fitInTotal(List<Integer> pods, long[] sum) {
     pods.forEach(pod -> Arrays.setAll(sum, column -> sum[column] + model.requests[pod][column]));
     return Model.covers(totalFree, sum);
   }

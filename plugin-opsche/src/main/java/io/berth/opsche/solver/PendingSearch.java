@@ -29,15 +29,17 @@ final class PendingSearch {
   private final OpenNodes nodes;
   private final long repackingSteps;
   private final boolean paperObjective;
+  private final boolean thorough;
   /** The step after which long chains and further orders are left to repacking, which is faster where it sees the whole problem. */
   private final long handover;
   private Plan best = Plan.EMPTY;
   private long[] bestScore;
 
-  PendingSearch(Model model, WorkBudget work, long repackingSteps, boolean paperObjective) {
+  PendingSearch(Model model, WorkBudget work, long repackingSteps, boolean paperObjective, boolean thorough) {
     this.model = model;
     this.work = work;
     this.repackingSteps = repackingSteps;
+    this.thorough = thorough;
     this.paperObjective = paperObjective && model.pending().noneMatch(pod -> model.pods.get(pod).info().neverPreempts());
     state = new Assignment(model, work);
     nodes = new OpenNodes(model, state, work);
@@ -47,6 +49,10 @@ final class PendingSearch {
   }
 
   Plan run() {
+    work.withhold(thorough ? work.total() / 6 * 5 : 0);
+    if (thorough) {
+      state.requireSequence();
+    }
     tryOrders();
     return repack();
   }
@@ -68,9 +74,45 @@ final class PendingSearch {
           keepIfBetter();
         }
       }
+      work.withhold(thorough ? work.total() / 3 : 0);
+      makeRoom();
+      if (thorough) {
+        Plan inSequence = best;
+        long[] gains = state.gains(0);
+        work.withhold(0);
+        state.allowSwaps();
+        makeRoom();
+        best = Arrays.compare(state.gains(0), gains) > 0 ? best : inSequence;
+      }
     }
     boolean perfect = !best.isEmpty() && best.victims().isEmpty() && best.placements().size() == model.problem.snapshot().pending().size();
     return perfect ? best.asProvenOptimal() : best;
+  }
+
+  private void makeRoom() {
+    for (int tier = model.tiers - 1; tier >= 0 && work.hasMoreThan(0); tier--) {
+      makeRoom(tier);
+    }
+  }
+
+  private void makeRoom(int tier) {
+    List<Integer> targets = IntStream.range(0, model.pods.size())
+        .filter(pod -> model.tier[pod] == tier && (thorough ? model.home[pod] < 0 || state.position(pod) < 0 : isLarge(pod)))
+        .boxed()
+        .toList();
+    if (targets.stream().anyMatch(pod -> state.position(pod) < 0)) {
+      new RoomSearch(model, state, work, nodes, tier, targets, repackingSteps).run();
+      keepIfBetter();
+    }
+  }
+
+  /** Returns whether the pod still waits, and needs more departures on every node than the earlier stages can afford. */
+  private boolean isLarge(int pod) {
+    if (model.home[pod] != Model.NOWHERE || state.position(pod) >= 0 || paperObjective || work.remaining() == 0) {
+      return false;
+    }
+    int[] hosts = Arrays.stream(nodes.fullestFirst()).filter(node -> model.couldHost(node, pod)).toArray();
+    return hosts.length > 0 && Arrays.stream(hosts).noneMatch(node -> state.hasRoomAfter(Repacking.MOVES_PER_POD, pod, node));
   }
 
   private boolean canImprove(int tier) {
@@ -107,7 +149,7 @@ final class PendingSearch {
 
   private void keepIfBetter() {
     state.dropNeedlessMoves(node -> true);
-    long[] score = score();
+    long[] score = state.score();
     if (Arrays.compare(score, bestScore) > 0) {
       bestScore = score;
       best = state.toPlan();
@@ -156,18 +198,5 @@ final class PendingSearch {
   private long stepsOfChain(Reach reach) {
     long steps = Math.max(MIN_STEPS, work.remaining() / SHARES_OF_BUDGET);
     return reach.depth() > 1 && !reach.evicts() ? Math.min(steps, handover - work.used()) : steps;
-  }
-
-  /** Returns the paper's objective: from the highest tier down, pods gained and then disturbance. Move costs break ties. */
-  private long[] score() {
-    long[] score = new long[bestScore.length];
-    for (Assignment.Change change : state.outcome()) {
-      int pod = change.pod();
-      int index = 2 * (model.tiers - 1 - model.tier[pod]);
-      score[index] += (change.to() == Model.NOWHERE ? 0 : 1) - (model.home[pod] == Model.NOWHERE ? 0 : 1);
-      score[index + 1] -= state.loss(pod);
-    }
-    score[score.length - 1] = -state.cost();
-    return score;
   }
 }

@@ -168,7 +168,7 @@ public final class Planner {
 
     /** Cuts can exclude valid plans, so only a proof from the first round holds for the caller's problem. */
     private Plan withProofOf(Plan answer, Plan validated) {
-      return answer.isProvenOptimal() && rounds == 1 ? validated.asProvenOptimal() : validated;
+      return validated.endedBy(answer.isProvenOptimal() && rounds > 1 ? Plan.SearchEnd.NO_IMPROVEMENT : answer.searchEnd());
     }
 
     private List<Cut> widened(List<Cut> cuts, Plan plan, PlanSnapshot snapshot) {

@@ -62,6 +62,7 @@ final class ProblemJson {
 
   private static void node(SnapshotNode node, Goal goal, ObjectNode out) {
     out.put("name", node.name()).put("usable", node.unusable() == null).put("wantedEmpty", goal.wantsEmpty(node));
+    out.put("saving", goal.savingOf(node));
     out.putPOJO("labels", node.info().labels()).putPOJO("allocatable", amounts(node.allocatable())).putPOJO("freeDevices", node.devices());
   }
 

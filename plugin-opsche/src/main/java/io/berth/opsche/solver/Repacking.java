@@ -19,7 +19,7 @@ final class Repacking {
   private static final int ITERATIONS_TO_PLACE = 60;
   private static final int ITERATIONS_TO_SAVE = 12;
   /** The moves that one more placed pod is worth. The paper sets no limit, but longer rearrangements are rarely found. */
-  private static final int MOVES_PER_POD = 4;
+  static final int MOVES_PER_POD = 4;
   private static final int MOVES_PER_POD_IN_PAPER = 20;
   /** A plan with a smaller loss has fewer alternatives, and gets a part of the steps for saving moves. */
   private static final int LOSS_FOR_ALL_STEPS = 16;

@@ -11,6 +11,8 @@ final class WorkBudget {
   private final long total;
   private final Cancellation stop;
   private long used;
+  private long withheld;
+  private boolean ranOut;
 
   WorkBudget(Duration limit, Cancellation stop) {
     this.total = Math.max(STEPS_PER_MILLISECOND, steps(limit));
@@ -25,13 +27,32 @@ final class WorkBudget {
     used += steps;
   }
 
+  long total() {
+    return total;
+  }
+
   long used() {
     return used;
   }
 
   /** Returns the steps left; none once the search is stopped. */
   long remaining() {
-    return isStopped() ? 0 : Math.max(0, total - used);
+    return isStopped() ? 0 : Math.max(0, total - withheld - used);
+  }
+
+  /** Returns whether more than these steps are left. If not, the search counts as cut short. */
+  boolean hasMoreThan(long steps) {
+    ranOut |= remaining() <= steps;
+    return remaining() > steps;
+  }
+
+  boolean ranOut() {
+    return ranOut;
+  }
+
+  /** Hides steps from the present stage of the search, until the next call. */
+  void withhold(long steps) {
+    withheld = steps;
   }
 
   boolean isStopped() {

@@ -14,9 +14,11 @@ import io.berth.testkit.AffinityKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LocalSearchTest {
@@ -66,6 +68,54 @@ class LocalSearchTest {
     assertThat(new LocalSearch().withEffort(Duration.ZERO).search(cluster.problem(), Cancellation.NEVER).steps()).isEmpty();
     assertThat(solve(cluster.problem().withMaxMoves(3))).isEmpty();
     assertThat(solve(cluster.budget("web", 0).problem())).isEmpty();
+  }
+
+  @Test
+  void aLargePodGetsAllTheMovesThatItNeedsWithinTheLimitsAndBudgets() {
+    cluster.nodes(32, 32).put(replica("large", 32));
+    IntStream.range(0, 13).forEach(i -> cluster.put(replica("small" + i, 1).label("app", "on-n" + (1 + i % 2)).on("n" + (1 + i % 2))));
+    assertThat(solve(cluster.problem())).hasSize(7).contains("large>n2");
+    assertThat(solve(cluster.problem().withMaxMoves(5))).isEmpty();
+    assertThat(solve(cluster.budget("on-n2", 5).problem())).hasSize(8).contains("large>n1");
+  }
+
+  @Test
+  void aLargePodMovesItsPeersIntoTheRoomOfEvictedPods() {
+    cluster.nodes(8, 6).put(replica("large", 8).priority(1), replica("low", 6).on("n2"));
+    IntStream.range(0, 6).forEach(i -> cluster.put(replica("peer" + i, 1).priority(1).on("n1")));
+    assertThat(solve(cluster.problem())).hasSize(8).contains("large>n1", "low>", "peer0>n2");
+    assertThat(solve(cluster.put(replica("large", 8).priority(1).preemptionPolicy("Never")).problem())).isEmpty();
+  }
+
+  @Test
+  void onlyTheThoroughSearchFollowsAChainOfSixMoves() {
+    cluster.nodes(17, 16, 15, 14, 13, 12, 11).put(replica("p", 17));
+    IntStream.rangeClosed(1, 6).forEach(i -> cluster.put(replica("pod" + i, 17 - i).on("n" + i)));
+    assertThat(solve(cluster.problem())).isEmpty();
+    assertThat(new LocalSearch().thorough().search(cluster.problem(), Cancellation.NEVER).moves()).hasSize(6);
+  }
+
+  @Test
+  void theSearchSaysWhyItHasStopped() {
+    cluster.nodes(IntStream.range(0, 40).map(i -> 10).toArray());
+    IntStream.range(0, 120).forEach(i -> cluster.put(replica("pod" + i, 1 + i % 3).on("n" + (1 + i / 3))));
+    Problem problem = cluster.problem().withGoal(Goal.FEWEST_NODES);
+    LocalSearch search = new LocalSearch().thorough();
+    assertThat(search.search(problem.withTimeLimit(Duration.ofMillis(1)), Cancellation.NEVER).searchEnd()).isEqualTo(Plan.SearchEnd.LIMIT);
+    Plan plan = search.search(problem.withTimeLimit(Duration.ofMillis(200)), Cancellation.NEVER);
+    assertThat(plan.searchEnd()).isEqualTo(Plan.SearchEnd.NO_IMPROVEMENT);
+    assertThat(Goal.FEWEST_NODES.emptied(problem.snapshot(), plan)).hasSize(16);
+  }
+
+  @Test
+  void theLargerSavingWinsOverMoreNodes() {
+    cluster.nodes(4, 4, 4, 64).put(replica("a", 1).on("n1"), replica("b", 1).on("n2"), replica("c", 1).on("n3"), replica("d", 3).on("n4"));
+    assertThat(solve(cluster.problem().withGoal(Goal.FEWEST_NODES))).containsExactlyInAnyOrder("a>n4", "b>n4", "c>n4");
+    Goal goal = Goal.FEWEST_NODES.withSavings(Map.of("n1", 4L, "n2", 4L, "n3", 4L, "n4", 64L));
+    Problem problem = cluster.problem().withGoal(goal);
+    Plan plan = new LocalSearch().search(problem, Cancellation.NEVER);
+    assertThat(goal.saving(problem.snapshot(), plan)).isEqualTo(68);
+    assertThat(cluster.validate(plan, goal)).isInstanceOf(Verdict.Valid.class);
   }
 
   @Test

@@ -80,8 +80,8 @@ final class Formulation {
     addCuts(model, variables);
     problem.refusals().forEach(refusal -> addRefusal(model, variables, refusal));
     addPreemptionPolicy(model, variables, incumbent);
-    objectives.forEach(each -> model.addLessOrEqual(each.expression(variables), each.valueOf(incumbent, problem)));
-    model.minimize(current.expression(variables));
+    objectives.forEach(each -> model.addLessOrEqual(each.expression(variables, problem.goal()), each.valueOf(incumbent, problem)));
+    model.minimize(current.expression(variables, problem.goal()));
     return variables;
   }
 

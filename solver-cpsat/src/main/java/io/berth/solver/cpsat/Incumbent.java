@@ -4,6 +4,8 @@ import io.berth.opsche.plan.Plan;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.solver.Problem;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -22,10 +24,10 @@ final class Incumbent {
   private Plan best;
   private Plan bestWithinBound;
 
-  Incumbent(Problem problem, List<Objective> objectives, Plan start, Consumer<Plan> listener) {
+  Incumbent(Problem problem, List<Objective> objectives, List<Plan> starts, Consumer<Plan> listener) {
     this.problem = problem;
     this.objectives = objectives;
-    this.start = start;
+    start = Collections.min(starts, Comparator.comparing(this::values, Arrays::compare));
     this.listener = listener;
     best = start;
     bestWithinBound = start;
@@ -55,8 +57,9 @@ final class Incumbent {
   }
 
   private long gain(Plan plan) {
-    return objectives.stream()
-        .filter(objective -> objective.kind() != Objective.Kind.DISRUPTION)
+    int nodes = problem.goal().emptied(problem.snapshot(), plan).size() - problem.goal().emptied(problem.snapshot(), start).size();
+    return Math.max(0, nodes) + objectives.stream()
+        .filter(objective -> objective.kind() == Objective.Kind.UNPLACED_PODS)
         .mapToLong(objective -> Math.max(0, objective.valueOf(start, problem) - objective.valueOf(plan, problem)))
         .sum();
   }

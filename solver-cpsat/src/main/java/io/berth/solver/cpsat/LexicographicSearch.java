@@ -29,6 +29,8 @@ final class LexicographicSearch {
   /** The tabu search of the warm start gets this fraction of the time limit. */
   private static final int WARM_START_DIVISOR = 25;
   private static final Duration MAX_EFFORT = Duration.ofSeconds(1);
+  /** The effort of {@code berth plan} with its defaults. */
+  private static final Duration MAX_FIRST_EFFORT = Duration.ofMillis(100);
 
   private final Problem problem;
   private final CpSatSolver.Settings settings;
@@ -38,6 +40,7 @@ final class LexicographicSearch {
   private final LocalSearch localSearch;
   private final long startNanos = System.nanoTime();
   private double deterministicSeconds;
+  private boolean cutShort;
 
   LexicographicSearch(Problem problem, CpSatSolver.Settings settings, Cancellation stop) {
     this.problem = problem;
@@ -50,7 +53,11 @@ final class LexicographicSearch {
   }
 
   Plan run() {
-    var incumbent = new Incumbent(problem, objectives, new LocalSearch().search(problem, stop), settings.listener());
+    Problem half = problem.withTimeLimit(problem.timeLimit().dividedBy(2).plusNanos(1));
+    Duration effort = Collections.min(List.of(MAX_FIRST_EFFORT, half.timeLimit().dividedBy(WARM_START_DIVISOR)));
+    List<Plan> starts =
+        List.of(new LocalSearch().search(problem, stop), new LocalSearch().thorough().withEffort(effort).search(half, stop));
+    var incumbent = new Incumbent(problem, objectives, starts, settings.listener());
     if (problem.goal().equals(Goal.PLACE_PENDING)) {
       incumbent.offer(localSearch.search(problem, stopOrTimeOut()));
     }
@@ -64,12 +71,14 @@ final class LexicographicSearch {
     for (int phase = 0; phase < objectives.size(); phase++) {
       proven &= objectives.get(phase).valueOf(incumbent.best(), problem) == 0 || solve(phase, formulation, incumbent);
     }
-    return proven ? incumbent.best().asProvenOptimal() : incumbent.bestWithinBound();
+    Plan.SearchEnd end = cutShort ? Plan.SearchEnd.LIMIT : Plan.SearchEnd.NO_IMPROVEMENT;
+    return proven ? incumbent.best().asProvenOptimal() : incumbent.bestWithinBound().endedBy(end);
   }
 
   /** Returns whether the incumbent is proven optimal for the phase afterwards. */
   private boolean solve(int phase, Formulation formulation, Incumbent incumbent) {
     if (stop.isCancelled() || limit(phase) == 0) {
+      cutShort = true;
       return false;
     }
     var model = new CpModel();
@@ -80,6 +89,7 @@ final class LexicographicSearch {
     if (status == CpSolverStatus.MODEL_INVALID) {
       throw new IllegalStateException("CP-SAT rejects the model; use the local search: " + model.validate().lines().findFirst().orElse(""));
     }
+    cutShort |= status == CpSolverStatus.FEASIBLE || status == CpSolverStatus.UNKNOWN;
     if (status != CpSolverStatus.OPTIMAL && status != CpSolverStatus.FEASIBLE) {
       return false;
     }

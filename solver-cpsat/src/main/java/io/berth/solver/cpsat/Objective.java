@@ -27,7 +27,7 @@ record Objective(Kind kind, int lowest, int highest) {
   /** Returns the objectives of the problem, most important first. */
   static List<Objective> of(Problem problem) {
     if (!problem.goal().equals(Goal.PLACE_PENDING)) {
-      Stream<SnapshotPod> pending = problem.goal().equals(Goal.FEWEST_NODES) ? problem.snapshot().pending().stream() : Stream.empty();
+      Stream<SnapshotPod> pending = problem.goal().choosesNodes() ? problem.snapshot().pending().stream() : Stream.empty();
       return Stream.concat(
           priorities(pending).map(tier -> new Objective(Kind.UNPLACED_PODS, tier, tier)),
           Stream.of(Kind.KEPT_NODES, Kind.DISRUPTION).map(kind -> new Objective(kind, Integer.MIN_VALUE, Integer.MAX_VALUE))).toList();
@@ -50,7 +50,7 @@ record Objective(Kind kind, int lowest, int highest) {
     Goal goal = problem.goal();
     return switch (kind) {
       case UNPLACED_PODS -> snapshot.pending().stream().filter(this::covers).count() - count(plan.placements()) + count(plan.evictions());
-      case KEPT_NODES -> snapshot.nodes().stream().filter(goal::wantsEmpty).count() - goal.emptied(snapshot, plan).size();
+      case KEPT_NODES -> snapshot.nodes().stream().filter(goal::wantsEmpty).mapToLong(goal::savingOf).sum() - goal.saving(snapshot, plan);
       case DISRUPTION -> MOVE_LOSS * count(plan.moves()) + EVICTION_LOSS * count(plan.evictions());
     };
   }
@@ -59,12 +59,13 @@ record Objective(Kind kind, int lowest, int highest) {
     return steps.stream().map(Step::pod).filter(this::covers).count();
   }
 
-  LinearExpr expression(Variables variables) {
+  LinearExpr expression(Variables variables, Goal goal) {
     Stream<PodVariables> pods = variables.pods().stream().filter(pod -> covers(pod.pod()));
     LinearExprBuilder sum = LinearExpr.newBuilder();
     switch (kind) {
       case UNPLACED_PODS -> pods.forEach(pod -> sum.add(pod.unplaced()));
-      case KEPT_NODES -> variables.keptNodes().values().forEach(sum::add);
+      case KEPT_NODES ->
+          variables.keptNodes().forEach((node, kept) -> sum.addTerm(kept, goal.savingOf(variables.hosts().get(node).node())));
       case DISRUPTION -> pods.filter(pod -> !pod.pod().isPending())
           .forEach(pod -> sum.addTerm(pod.stays().not(), MOVE_LOSS).addTerm(pod.unplaced(), EVICTION_LOSS - MOVE_LOSS));
     }

@@ -104,7 +104,7 @@ class CpSatSolverTest {
   @Test
   void aPlanWithManyMovesForOnePodIsNotReturnedWithoutAProof() {
     Problem problem = staircase(Incumbent.MOVES_PER_GAIN + 1);
-    var incumbent = new Incumbent(problem, Objective.of(problem), Plan.EMPTY, plan -> {});
+    var incumbent = new Incumbent(problem, Objective.of(problem), List.of(Plan.EMPTY), plan -> {});
     incumbent.offer(solver.search(problem, Cancellation.NEVER));
     assertThat(incumbent.best().placements()).hasSize(1);
     assertThat(incumbent.bestWithinBound().steps()).isEmpty();
