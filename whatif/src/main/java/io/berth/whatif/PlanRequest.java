@@ -6,6 +6,7 @@ import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.Solver;
 import io.berth.whatif.internal.plan.Question;
+import io.berth.whatif.internal.plan.Savings;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,8 +19,10 @@ public final class PlanRequest {
   private final Duration timeLimit;
   private final int maxMoves;
   private final Set<Pin> alsoMove;
+  private final @Nullable Savings savings;
 
-  private PlanRequest(Goal goal, @Nullable Solver solver, Duration timeLimit, int maxMoves, Set<Pin> alsoMove) {
+  private PlanRequest(Goal goal, @Nullable Solver solver, Duration timeLimit, int maxMoves, Set<Pin> alsoMove, @Nullable Savings savings) {
+    this.savings = savings;
     this.goal = goal;
     this.solver = solver;
     this.timeLimit = timeLimit;
@@ -29,12 +32,12 @@ public final class PlanRequest {
 
   /** Returns a request for this goal. */
   public static PlanRequest of(Goal goal) {
-    return new PlanRequest(goal, null, Problem.DEFAULT_TIME_LIMIT, Integer.MAX_VALUE, Set.of());
+    return new PlanRequest(goal, null, Problem.DEFAULT_TIME_LIMIT, Integer.MAX_VALUE, Set.of(), null);
   }
 
   /** Returns a copy with another solver than the local search. */
   public PlanRequest withSolver(Solver other) {
-    return new PlanRequest(goal, other, timeLimit, maxMoves, alsoMove);
+    return new PlanRequest(goal, other, timeLimit, maxMoves, alsoMove, savings);
   }
 
   /** Returns a copy with this positive limit for one run of the solver. */
@@ -42,7 +45,7 @@ public final class PlanRequest {
     if (limit.isNegative() || limit.isZero()) {
       throw new IllegalArgumentException("the time limit " + limit + " is not positive");
     }
-    return new PlanRequest(goal, solver, limit, maxMoves, alsoMove);
+    return new PlanRequest(goal, solver, limit, maxMoves, alsoMove, savings);
   }
 
   /** Returns a copy whose plan moves or evicts at most so many running pods. */
@@ -50,12 +53,29 @@ public final class PlanRequest {
     if (moves < 0) {
       throw new IllegalArgumentException("the number of moves " + moves + " is negative");
     }
-    return new PlanRequest(goal, solver, timeLimit, moves, alsoMove);
+    return new PlanRequest(goal, solver, timeLimit, moves, alsoMove, savings);
   }
 
   /** Returns a copy whose plan may also move the pods that stay for these reasons. */
   public PlanRequest alsoMoving(Set<Pin> reasons) {
-    return new PlanRequest(goal, solver, timeLimit, maxMoves, Set.copyOf(reasons));
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, Set.copyOf(reasons), savings);
+  }
+
+  /** Returns a copy that prefers more freed capacity to more empty nodes. The goal must empty nodes. */
+  public PlanRequest savingCapacity() {
+    return saving(new Savings(null));
+  }
+
+  /** Returns a copy that prefers a larger sum of the prices in this node label to more empty nodes. The goal must empty nodes. */
+  public PlanRequest savingPrice(String label) {
+    return saving(new Savings(label));
+  }
+
+  private PlanRequest saving(Savings measure) {
+    if (goal.equals(Goal.PLACE_PENDING)) {
+      throw new IllegalStateException("only a goal that empties nodes can prefer a saving");
+    }
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, measure);
   }
 
   Question question(boolean ignoreVolumes) {
@@ -63,8 +83,7 @@ public final class PlanRequest {
     if (ignoreVolumes) {
       lifted.add(Pin.VOLUME_CLAIM);
     }
-    // A person can wait longer than a scheduling cycle.
-    Solver chosen = solver == null ? new LocalSearch().withEffort(timeLimit.dividedBy(20)) : solver;
-    return new Question(goal, chosen, timeLimit, maxMoves, lifted);
+    Solver chosen = solver == null ? new LocalSearch().thorough() : solver;
+    return new Question(goal, chosen, timeLimit, maxMoves, lifted, savings);
   }
 }

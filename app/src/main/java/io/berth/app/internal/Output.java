@@ -23,6 +23,13 @@ public final class Output {
   /** Creates the option with its default. */
   public Output() {}
 
+  /** Returns the option's value for a command that declares {@code -o} itself, with further formats than these three. */
+  public static Output of(String format) {
+    var output = new Output();
+    output.format = new FormatReader().convert(format);
+    return output;
+  }
+
   /** Returns whether the report is for people rather than programs. */
   public boolean isTable() {
     return format == Format.TABLE;

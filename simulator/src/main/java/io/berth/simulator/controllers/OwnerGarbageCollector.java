@@ -36,6 +36,7 @@ public final class OwnerGarbageCollector extends Restartable<OwnerGarbageSession
       Stream.concat(WORKLOADS.stream(), Stream.of(ResourceKind.RESOURCE_CLAIMS)).toList();
 
   private final List<ResourceKind<?>> kinds;
+  private final boolean partial;
 
   /**
    * Makes the collector; it does nothing until it is started.
@@ -46,7 +47,14 @@ public final class OwnerGarbageCollector extends Restartable<OwnerGarbageSession
    */
   public OwnerGarbageCollector(
       Cluster cluster, Timers timers, Executor executor, Duration delay, List<ResourceKind<?>> kinds) {
+    this(cluster, timers, executor, delay, kinds, false);
+  }
+
+  /** As above. With {@code partial}, the cluster is a part of a larger one: a pod is kept unless its owner is seen to be deleted. */
+  public OwnerGarbageCollector(
+      Cluster cluster, Timers timers, Executor executor, Duration delay, List<ResourceKind<?>> kinds, boolean partial) {
     super(cluster, timers, executor, delay);
+    this.partial = partial;
     this.kinds = List.copyOf(kinds);
   }
 
@@ -57,6 +65,6 @@ public final class OwnerGarbageCollector extends Restartable<OwnerGarbageSession
 
   @Override
   protected OwnerGarbageSession begin(Session next) {
-    return new OwnerGarbageSession(next, kinds);
+    return new OwnerGarbageSession(next, kinds, partial);
   }
 }

@@ -10,6 +10,7 @@ import io.berth.simulator.internal.WorkQueue;
 import io.berth.simulator.internal.WorkQueue.Next;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The owner garbage collector from one start to the next stop. Lives on its executor. */
 final class OwnerGarbageSession {
   private final Session session;
+  private final boolean partial;
   private final WorkQueue<Item> queue;
   private final Map<String, Kind<?>> kinds = new LinkedHashMap<>();
   private final Map<String, Set<Item>> ownedBy = new HashMap<>();
@@ -54,7 +56,8 @@ final class OwnerGarbageSession {
     }
   }
 
-  OwnerGarbageSession(Session session, List<ResourceKind<?>> known) {
+  OwnerGarbageSession(Session session, List<ResourceKind<?>> known, boolean partial) {
+    this.partial = partial;
     this.session = session;
     this.queue = session.queue(this::reconcile);
     known.forEach(this::know);
@@ -75,7 +78,9 @@ final class OwnerGarbageSession {
           .getMetadata()
           .getOwnerReferences()
           .forEach(owner -> ownedBy.computeIfAbsent(owner.getUid(), uid -> new TreeSet<>()).add(item));
-      queue.add(item);
+      if (!(partial && after instanceof Pod)) {
+        queue.add(item);
+      }
     }
     if (before != null && (after == null || !before.getMetadata().getUid().equals(after.getMetadata().getUid()))) {
       ownedBy.getOrDefault(before.getMetadata().getUid(), Set.of()).forEach(queue::add);

@@ -6,6 +6,7 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.internal.ProfileOptions;
 import io.berth.app.internal.Output;
+import io.berth.app.internal.WordReader;
 import io.berth.app.internal.dump.ClusterOption;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Problem;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Spec;
     description = {
       "",
       "Reads manifests or a dump as berth simulate does, solves, checks the plan with the scheduler's Filter plugins and the disruption "
-          + "budgets, and prints it. Without --empty or --fewest-nodes, the plan places pending pods.",
+          + "budgets, plays its steps in a simulation, and prints it. Without --empty or --fewest-nodes, the plan places pending pods.",
       ""
     },
     footer = {
@@ -49,6 +50,7 @@ import picocli.CommandLine.Spec;
       "  berth plan examples/manifests/fragmented",
       "  berth plan --kubeconfig ~/.kube/config --empty node-7,node-8",
       "  berth plan cluster.yaml --fewest-nodes --max-moves 20 --html plan.html",
+      "  berth plan cluster.yaml --fewest-nodes --save capacity -o kubectl > plan.sh",
       "  berth plan cluster.yaml --solver 'exec:python3 examples/solvers/one_move.py'",
       "",
       "Exit status: 0 when the question was answered, also if there is no plan; 2 when the command line or the input cannot be used; "
@@ -58,6 +60,14 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     usageHelpAutoWidth = true)
 public final class PlanCommand implements Callable<Integer> {
+  enum Format { TABLE, JSON, YAML, KUBECTL }
+
+  static final class FormatReader extends WordReader<Format> {
+    FormatReader() {
+      super(Format.class);
+    }
+  }
+
   @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
   private List<String> inputs = new ArrayList<>();
 
@@ -65,7 +75,12 @@ public final class PlanCommand implements Callable<Integer> {
 
   @Mixin private QuestionOptions question = new QuestionOptions();
 
-  @Mixin private Output output = new Output();
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      converter = FormatReader.class,
+      description = "table, json, yaml, or kubectl for a script that carries the plan out.")
+  private Format format = Format.TABLE;
 
   @Option(names = "--html", paramLabel = "FILE", description = "Write a page that shows the nodes before and after the plan.")
   private @Nullable Path html;
@@ -93,7 +108,8 @@ public final class PlanCommand implements Callable<Integer> {
     PlanAnswer answer = plan(problems);
     Optional<String> failure = Optional.ofNullable(answer).flatMap(PlanAnswer::failure);
     if (answer != null && failure.isEmpty()) {
-      output.print(answer::toString, answer::toMap, console);
+      boolean script = format == Format.KUBECTL;
+      Output.of(script ? "table" : format.name()).print(script ? answer::toKubectl : answer::toString, answer::toMap, console);
       writePage(answer.report(), problems);
     }
     int status = Output.printProblems(problems, console);

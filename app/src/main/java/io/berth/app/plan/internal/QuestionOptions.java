@@ -8,6 +8,7 @@ import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.ProcessSolver;
 import io.berth.opsche.solver.Solver;
+import io.berth.opsche.solver.Solvers;
 import io.berth.whatif.PlanRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +34,12 @@ final class QuestionOptions {
   @Option(names = "--fewest-nodes", description = "Find the nodes that can be removed.")
   private boolean fewestNodes;
 
+  @Option(
+      names = "--save",
+      paramLabel = "WHAT",
+      description = "Prefer the larger saving to more empty nodes: capacity, or price=LABEL for the number in that node label.")
+  private @Nullable String save;
+
   @Option(names = "--max-moves", paramLabel = "N", description = "Move or evict at most N running pods (default: no limit).")
   private int maxMoves = Integer.MAX_VALUE;
 
@@ -40,7 +47,7 @@ final class QuestionOptions {
       names = "--also-move",
       paramLabel = "KIND",
       split = ",",
-      description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone, non-preemptible.")
+      description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone, non-preemptible, system.")
   private List<String> alsoMove = new ArrayList<>();
 
   @Option(
@@ -63,8 +70,21 @@ final class QuestionOptions {
     Duration limit = TimeText.parse(timeLimit, Instant.MAX)
         .filter(time -> !time.isZero())
         .orElseThrow(() -> invalid("--time-limit " + timeLimit + " is not a positive duration; write it like 500ms, 2s or 1m."));
-    PlanRequest request = PlanRequest.of(goal()).withTimeLimit(limit).withMaxMoves(maxMoves).alsoMoving(lifted());
-    return solver.equals("local") ? request : request.withSolver(solver(console));
+    PlanRequest request = saving(PlanRequest.of(goal())).withTimeLimit(limit).withMaxMoves(maxMoves).alsoMoving(lifted());
+    return solver.equals("local") || solver.equals("thorough") ? request : request.withSolver(solver(console));
+  }
+
+  private PlanRequest saving(PlanRequest request) {
+    if (save == null) {
+      return request;
+    }
+    if (empty == null && !fewestNodes) {
+      throw invalid("--save chooses among nodes to empty; add --fewest-nodes or --empty.");
+    }
+    if (!save.equals("capacity") && !save.matches("price=.+")) {
+      throw invalid("--save " + save + " is unknown; use capacity, or price=LABEL such as price=example.com/hourly-price.");
+    }
+    return save.equals("capacity") ? request.savingCapacity() : request.savingPrice(save.substring("price=".length()));
   }
 
   private Goal goal() {
@@ -83,8 +103,8 @@ final class QuestionOptions {
   private Solver solver(Console console) {
     if (solver.equals("cpsat")) {
       try {
-        return OptionalSolver.cpSat();
-      } catch (IllegalStateException e) {
+        return Solvers.named(solver);
+      } catch (IllegalArgumentException e) {
         throw invalid("--solver cpsat: " + e.getMessage() + ".");
       }
     }

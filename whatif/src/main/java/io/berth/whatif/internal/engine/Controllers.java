@@ -39,7 +39,7 @@ final class Controllers implements SimulationFeature {
     List<ResourceKind<?>> owned = List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS);
     ofDevices = List.of(
         ResourceClaimController.on(time, cluster),
-        new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned),
+        new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned, true),
         DeviceReadiness.on(time, cluster, Duration.ofSeconds(1)));
   }
 

@@ -167,7 +167,7 @@ public final class World implements AutoCloseable {
   }
 
   /** The pods that were evicted for others, in order. */
-  List<Preemption> preempted() {
+  public List<Preemption> preempted() {
     return preemptions.all();
   }
 

@@ -10,6 +10,7 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.InputGaps;
 import io.berth.whatif.internal.input.InputReader;
@@ -19,6 +20,7 @@ import io.berth.whatif.internal.questions.DrainQuestion;
 import io.berth.whatif.internal.questions.Inquiry;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Devices;
+import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.Answer;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +113,24 @@ public final class FrozenCluster implements AutoCloseable {
   /** Returns what {@code berth simulate --drain} answers for the same input, as its JSON tree; empty if there is no answer. */
   public Map<String, Object> drain(List<String> nodes, SchedulerConfiguration configuration) {
     return Inquiry.ask(new DrainQuestion(nodes), input, configuration, progress, new Problems()).map(Answer::toMap).orElse(Map.of());
+  }
+
+  /** Returns what the function finds in a new simulation of the input, in which the scheduler has done what it can. */
+  <T> T simulate(SchedulerConfiguration configuration, Function<Simulation, T> function) {
+    return Inquiry.ask(inquiry -> function.apply(inquiry.start()), input, configuration, progress, new Problems()).orElseThrow();
+  }
+
+  /** Warns of running pods of the input that their controllers delete at once, since a plan does not count them. */
+  void warnOfDeletedPods(Problems problems) {
+    List<String> deleted = input.running().stream()
+        .map(manifest -> (Pod) manifest.object())
+        .filter(pod -> !pod.isMarkedForDeletion() && Stream.ofNullable(world.cluster().get(pod)).allMatch(Pod::isMarkedForDeletion))
+        .map(Workloads::key)
+        .toList();
+    if (!deleted.isEmpty()) {
+      String what = "their controllers scale these running pods down, so the plan does not move them: " + TableReport.names(deleted);
+      problems.warning("deleted pods", new Problem(null, "", "", what, "if they are meant to run, check the replicas of their workloads"));
+    }
   }
 
   /** Closes the scheduler and its plugins. */

@@ -9,29 +9,41 @@ import io.berth.opsche.plan.Step;
 import io.berth.opsche.plan.Validator;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.solver.Planner;
+import io.berth.whatif.result.ByHand;
+import io.berth.whatif.result.ManualStep;
+import io.berth.whatif.result.PlanCost;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answer of {@code berth plan}, from which all output formats are made.
  *
  * @param pending why each pod remains pending, by {@code namespace/name}
  * @param kept what keeps each node in use that the goal wants empty
+ * @param nodes the new node of each pod: the one that it got in the simulation if the plan comes true by hand, and else the planned one
  * @param drain the answer of {@code berth simulate --drain} for the nodes that the goal names; empty if it names none
  */
 public record PlanReport(
     PlanSnapshot snapshot,
     Goal goal,
+    @Nullable Savings savings,
     Planner.Result result,
     Map<String, String> pending,
     Map<String, List<String>> kept,
+    ByHand byHand,
+    Map<SnapshotPod, String> nodes,
+    List<PlanCost> costs,
     Map<String, Object> drain) {
   /** One request to the API server: the eviction of a step's pod, or the binding of the pod or its replacement. */
   record Action(boolean evicts, Step step) {
@@ -63,10 +75,6 @@ public record PlanReport(
     }
   }
 
-  PlanReport withDrain(Map<String, Object> answer) {
-    return new PlanReport(snapshot, goal, result, pending, kept, answer);
-  }
-
   public boolean isAnswered() {
     return result.kind() == Planner.Kind.VALID || result.kind() == Planner.Kind.NO_PLAN;
   }
@@ -87,7 +95,7 @@ public record PlanReport(
   /** Returns one sentence that answers the question. */
   String headline() {
     String moves = " with " + count(plan().moves().size(), "move");
-    if (goal.equals(Goal.FEWEST_NODES)) {
+    if (goal.choosesNodes()) {
       return emptied().size() + " of " + count(snapshot.nodes().size(), "node") + " can be removed" + moves + ".";
     }
     if (!goal.equals(Goal.PLACE_PENDING)) {
@@ -108,6 +116,7 @@ public record PlanReport(
     if (!emptied().isEmpty()) {
       notes.add("Empty afterwards: " + emptied().stream().map(SnapshotNode::name).collect(Collectors.joining(", ")));
       addTotal("Capacity freed: ", emptied().stream().map(SnapshotNode::allocatable), notes);
+      Optional.ofNullable(savings).map(measure -> measure.describe(goal.saving(snapshot, plan()))).ifPresent(notes::add);
     }
     addTotal("Requests placed: ", plan().placements().stream().map(step -> step.pod().requests()), notes);
     addTotal("Requests evicted: ", plan().evictions().stream().map(step -> step.pod().holds()), notes);
@@ -122,9 +131,35 @@ public record PlanReport(
       notes.add("With kubectl drain instead, " + drain.get("answer"));
     }
     if (!goal.equals(Goal.PLACE_PENDING) || !snapshot.pending().isEmpty()) {
-      notes.add(plan().isProvenOptimal() ? "Proven optimal: no better plan exists." : "Not proven optimal: a better plan may exist.");
+      notes.add(switch (plan().searchEnd()) {
+        case PROOF -> "Proven optimal: no better plan exists.";
+        case NO_IMPROVEMENT -> "Not proven optimal: the search stopped when it found no further improvement.";
+        case LIMIT -> "Not proven optimal: the search stopped at its limit, which --time-limit raises.";
+        case UNKNOWN -> "Not proven optimal: a better plan may exist.";
+      });
+    }
+    if (!plan().isEmpty() || !emptied().isEmpty()) {
+      notes.addAll(verdict());
     }
     return notes;
+  }
+
+  private List<String> verdict() {
+    return switch (byHand.verdict()) {
+      case COMES_TRUE -> List.of("By hand: comes true under the ordinary scheduler. -o kubectl prints the commands.");
+      case UNCERTAIN -> List.of("By hand: uncertain. It came true in the simulation, but " + byHand.reason() + ".", wayOut());
+      case FAILS -> List.of("By hand: does not come true. In the simulation, " + byHand.reason() + ".", wayOut());
+    };
+  }
+
+  private String wayOut() {
+    if (plan().moves().stream().anyMatch(move -> Pods.workload(move.pod().info()) == null)) {
+      return "You must create the moved pods that have no controller again yourself.";
+    }
+    if (!goal.equals(Goal.PLACE_PENDING) || plan().moves().stream().anyMatch(move -> Pods.isSystemPod(move.pod().info()))) {
+      return "The OPSche plugin neither empties nodes nor moves system pods. Plan again once that cause is gone, or with fewer moves.";
+    }
+    return "To be certain, the plan needs the OPSche plugin, which holds room for each pod. With \"solver: thorough\" it searches as here.";
   }
 
   private void addLimits(List<String> notes) {
@@ -164,20 +199,47 @@ public record PlanReport(
     }
   }
 
-  /** Returns the steps as a table; the first row is the header. */
+  /** Returns the manual steps if the plan comes true by them, and else the evictions and bindings. The first row is the header. */
   List<List<String>> stepTable() {
     List<List<String>> rows = new ArrayList<>(List.of(List.of("STEP", "ACTION", "POD", "NODE", "NOTE")));
-    actions().forEach(a -> rows.add(List.of(Integer.toString(rows.size()), a.verb(), a.step().pod().toString(), a.node(), a.note())));
+    Stream<List<String>> cells = byHand.verdict() == ByHand.Verdict.COMES_TRUE
+        ? byHand.steps().stream().flatMap(this::cells)
+        : actions().stream().map(action -> List.of(action.verb(), action.step().pod().toString(), action.node(), action.note()));
+    cells.forEach(row -> rows.add(Stream.concat(Stream.of(Integer.toString(rows.size())), row.stream()).toList()));
     return rows;
+  }
+
+  private Stream<List<String>> cells(ManualStep step) {
+    String verb = step.action().name().toLowerCase(Locale.ROOT);
+    if (step.pods().isEmpty()) {
+      boolean one = step.nodes().size() == 1;
+      String subject = one ? step.nodes().get(0) : step.nodes().size() + " nodes";
+      return Stream.of(List.of(verb, "", subject, one ? "" : String.join(", ", step.nodes())));
+    }
+    if (step.nodes().size() == 1 && step.pods().size() > 1
+        && step.pods().stream().allMatch(planned -> planned.isMove() && new Action(false, planned).otherSize().isEmpty())) {
+      return Stream.of(List.of(verb, count(step.pods().size(), "pod"), step.nodes().get(0), "the replacements"));
+    }
+    return step.pods().stream().map(planned -> {
+      String node = nodes.getOrDefault(planned.pod(), "");
+      var action = new Action(step.action() == ManualStep.Action.EVICT, node.isEmpty() ? planned : new Step(planned.pod(), node));
+      if (!action.evicts() && planned.isEviction()) {
+        return List.of(verb, planned.pod().toString(), planned.from(), "until it is gone");
+      }
+      String choice = action.evicts() || !step.nodes().isEmpty() ? "" : "; the scheduler chooses the node";
+      return List.of(verb, planned.pod().toString(), action.node(), action.note() + choice);
+    });
   }
 
   /** Returns the tables that have rows; the first row of each is its header. */
   List<List<List<String>>> tables() {
-    List<List<String>> nodes = new ArrayList<>(List.of(List.of("NOT EMPTIED", "REASON")));
-    kept.forEach((node, reasons) -> reasons.forEach(reason -> nodes.add(List.of(node, reason))));
+    List<List<String>> staying = new ArrayList<>(List.of(List.of("NOT EMPTIED", "REASON")));
+    kept.forEach((node, reasons) -> reasons.forEach(reason -> staying.add(List.of(node, reason))));
     List<List<String>> pods = new ArrayList<>(List.of(List.of("STILL PENDING", "REASON")));
     pending.forEach((pod, reason) -> pods.add(List.of(pod, reason)));
-    return Stream.of(stepTable(), nodes, pods).filter(table -> table.size() > 1).toList();
+    List<List<String>> prices = new ArrayList<>(List.of(List.of("AFFECTED", "COST")));
+    costs.forEach(cost -> prices.add(List.of(cost.subject(), cost.description())));
+    return Stream.of(stepTable(), prices, staying, pods).filter(table -> table.size() > 1).toList();
   }
 
   private static String count(long number, String noun) {

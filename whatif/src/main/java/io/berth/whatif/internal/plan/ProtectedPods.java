@@ -22,8 +22,8 @@ import java.util.Map;
 final class ProtectedPods {
   private ProtectedPods() {}
 
-  /** Binds those that fit, in the in-memory cluster. A pod with a resource claim stays pending, since binding allocates no devices. */
-  static void bind(Handle handle, Goal goal) {
+  /** Binds and returns those that fit. A pod with a resource claim stays pending, since binding allocates no devices. */
+  static List<PodInfo> bind(Handle handle, Goal goal) {
     List<PodInfo> pods = handle.podWaits().stream()
         .filter(wait -> !wait.isHeld())
         .map(PodWait::pod)
@@ -34,9 +34,9 @@ final class ProtectedPods {
         .map(NodeInfo::name)
         .sorted(Comparator.comparing((String name) -> goal.nodes().contains(name)).thenComparing(Comparator.naturalOrder()))
         .toList();
-    for (PodInfo pod : handle.planning().trial(trial -> firstFit(trial, pods, nodes))) {
-      handle.writes().bind(ObjectRef.of(ResourceKind.PODS, pod.pod()), pod.nodeName());
-    }
+    List<PodInfo> placed = handle.planning().trial(trial -> firstFit(trial, pods, nodes));
+    placed.forEach(pod -> handle.writes().bind(ObjectRef.of(ResourceKind.PODS, pod.pod()), pod.nodeName()));
+    return placed;
   }
 
   private static List<PodInfo> firstFit(Trial trial, List<PodInfo> pods, List<String> nodes) {

@@ -14,10 +14,12 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Obstacles;
+import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.Pods;
+import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
 import io.berth.opsche.solver.Planner;
@@ -26,6 +28,7 @@ import io.berth.opsche.solver.Solver;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.result.ByHand;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,9 +36,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -45,9 +50,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A request for a plan, and its evaluation on a cluster read from files. */
-public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMoves, Set<Pin> lifted) {
-  /** A plugin without extension points that gives the command a handle. It takes the place of the plugin that enforces plans. */
-  private record Probe(Handle handle, SnapshotReader reader, Lister<Pod> pods) implements Plugin {
+public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMoves, Set<Pin> lifted, @Nullable Savings savings) {
+  /** The results of the scheduler's thread. */
+  private record Found(PlanSnapshot snapshot, Goal goal, Planner.Result result, Map<String, String> pending,
+      Map<String, List<String>> kept, Steering.Procedure procedure) {}
+
+  /**
+   * A plugin without extension points that gives the command a handle. It takes the place of the plugin that enforces plans.
+   *
+   * @param presumed the {@link ProtectedPods} that count as running, by key
+   */
+  private record Probe(Handle handle, SnapshotReader reader, Lister<Pod> pods, Map<String, PodInfo> presumed) implements Plugin {
     @Override
     public String name() {
       return SnapshotReader.PLUGIN;
@@ -60,63 +73,101 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
   }
 
   /** Returns the report, or {@code null} after reporting errors. */
-  public @Nullable PlanReport answer(InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems) {
+  public @Nullable PlanReport answer(
+      InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems) {
     List<Probe> probes = new ArrayList<>();
     FrozenCluster cluster = FrozenCluster.read(request, withProbe(configuration, probes::add), progress, problems);
     if (cluster == null) {
       return null;
     }
     try (cluster) {
-      return answer(cluster, probes, configuration, problems);
+      return answer(cluster, probes.get(0), configuration, problems);
     }
   }
 
-  private @Nullable PlanReport answer(FrozenCluster cluster, List<Probe> probes, SchedulerConfiguration configuration, Problems problems) {
+  private @Nullable PlanReport answer(FrozenCluster cluster, Probe probe, SchedulerConfiguration configuration, Problems problems) {
     VirtualTime time = cluster.time();
-    Executor schedulerThread = probes.get(0).handle().schedulingExecutor();
-    CompletableFuture<Void> bound = CompletableFuture.runAsync(() -> ProtectedPods.bind(probes.get(0).handle(), goal), schedulerThread);
+    Executor schedulerThread = probe.handle().schedulingExecutor();
+    CompletableFuture<Void> bound = CompletableFuture.runAsync(
+        () -> ProtectedPods.bind(probe.handle(), goal).forEach(pod -> probe.presumed().put(pod.key(), pod)), schedulerThread);
     time.advance(Duration.ofSeconds(1));
-    CompletableFuture<Optional<PlanReport>> report =
-        bound.thenComposeAsync(done -> ask(probes.get(0), problems), schedulerThread);
+    CompletableFuture<Optional<Found>> found = bound.thenComposeAsync(done -> search(probe, problems), schedulerThread);
     time.run(); // all solvers finish within one task
-    return report.join().map(answered -> complete(answered, cluster, configuration, problems)).orElse(null);
+    return found.join().map(each -> complete(each, cluster, configuration.without(SnapshotReader.PLUGIN), problems)).orElse(null);
   }
 
-  private PlanReport complete(PlanReport report, FrozenCluster cluster, SchedulerConfiguration configuration, Problems problems) {
-    Stream<SnapshotPod> pods = Stream.concat(report.snapshot().pending().stream(), report.plan().victims().stream().map(Step::pod));
+  private PlanReport complete(Found found, FrozenCluster cluster, SchedulerConfiguration ordinary, Problems problems) {
+    PlanSnapshot snapshot = found.snapshot;
+    Plan plan = found.result.plan();
+    Stream<SnapshotPod> pods = Stream.concat(snapshot.pending().stream(), plan.victims().stream().map(Step::pod));
     cluster.warnOfGaps(pods.map(pod -> pod.info().pod()).toList(), problems);
-    List<String> nodes = goal.nodes().stream().sorted().toList();
-    return nodes.isEmpty() ? report : report.withDrain(cluster.drain(nodes, configuration.without(SnapshotReader.PLUGIN)));
+    cluster.warnOfDeletedPods(problems);
+    Set<String> emptied = emptied(found.goal, snapshot, plan);
+    Rehearsal.Outcome played = plan.isEmpty() && emptied.isEmpty()
+        ? new Rehearsal.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of())
+        : cluster.simulate(ordinary, simulation -> new Rehearsal(simulation, snapshot, plan, emptied).play(found.procedure));
+    Map<SnapshotPod, String> nodes = played.byHand().verdict() == ByHand.Verdict.COMES_TRUE
+        ? played.nodes()
+        : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));
+    Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
+    return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
+        PlanCosts.of(snapshot, nodes, emptied), drain);
   }
 
   private SchedulerConfiguration withProbe(SchedulerConfiguration given, Consumer<Probe> created) {
     List<Profile> profiles = new ArrayList<>(given.without(SnapshotReader.PLUGIN).profiles());
     Set<String> names = profiles.stream().map(Profile::schedulerName).collect(Collectors.toSet());
     profiles.set(0, profiles.get(0).toBuilder().enable(SnapshotReader.PLUGIN, handle -> {
-      var probe = new Probe(handle, new SnapshotReader(handle, names::contains, lifted), handle.lister(ResourceKind.PODS));
+      Map<String, PodInfo> presumed = new TreeMap<>();
+      var reader = new SnapshotReader(handle, names::contains, lifted, pod -> !presumed.containsKey(pod.key()));
+      var probe = new Probe(handle, reader, handle.lister(ResourceKind.PODS), presumed);
       created.accept(probe);
       return probe;
     }).build());
     return given.withProfiles(profiles).withGates(given.gates().with(FeatureGates.DRA_PREEMPTION, true));
   }
 
-  private CompletionStage<Optional<PlanReport>> ask(Probe probe, Problems problems) {
+  private CompletionStage<Optional<Found>> search(Probe probe, Problems problems) {
     PlanSnapshot snapshot = probe.reader().take(latestStart(probe.handle()));
     goal.nodes().stream().filter(name -> snapshot.node(name) == null).forEach(name ->
         problems.error(ofFile("--empty " + name, "the input has no node of this name", "use the names that kubectl get nodes prints")));
+    Goal valued = savings == null
+        ? goal
+        : goal.withSavings(savings.of(snapshot, snapshot.nodes().stream().filter(goal::wantsEmpty).toList(), problems));
     if (problems.hasErrors()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    Problem problem = Problem.of(snapshot).withGoal(goal).withTimeLimit(timeLimit).withMaxMoves(maxMoves);
-    return new Planner(probe.handle(), probe.reader(), solver).plan(problem).thenApply(result -> {
-      var obstacles = new Obstacles(probe.handle(), snapshot, goal, result.plan());
+    Problem problem = Problem.of(snapshot).withGoal(valued).withTimeLimit(timeLimit).withMaxMoves(maxMoves);
+    return new Planner(probe.handle(), probe.reader(), solver).plan(problem).thenApply(validated -> {
+      Planner.Result result = inTermsOf(snapshot, validated);
+      var obstacles = new Obstacles(probe.handle(), snapshot, valued, result.plan());
       Map<String, String> pending = new TreeMap<>(obstacles.ofPendingPods());
       probe.pods().list().stream()
           .filter(pod -> pod.getSpec().getNodeName() == null || pod.getSpec().getNodeName().isEmpty())
           .map(pod -> PodInfo.of(pod, probe.handle().effectiveRequests()))
           .forEach(pod -> whyNotPlanned(pod, snapshot, probe.handle()).ifPresent(why -> pending.put(pod.key(), "not planned: it " + why)));
-      return Optional.of(new PlanReport(snapshot, goal, result, pending, obstacles.ofNodes(maxMoves), Map.of()));
+      return Optional.of(new Found(snapshot, valued, result, pending, obstacles.ofNodes(maxMoves), steer(probe, snapshot, result.plan())));
     });
+  }
+
+  /** Validation takes a snapshot of its own, and pods are compared by identity. */
+  private static Planner.Result inTermsOf(PlanSnapshot snapshot, Planner.Result result) {
+    List<Step> steps =
+        result.plan().steps().stream().map(step -> new Step(Objects.requireNonNull(snapshot.pod(step.pod().uid())), step.to())).toList();
+    return new Planner.Result(result.kind(), Plan.of(steps).endedBy(result.plan().searchEnd()), result.reason(), result.solverRuns());
+  }
+
+  private Steering.Procedure steer(Probe probe, PlanSnapshot snapshot, Plan plan) {
+    Steering.Procedure procedure = Steering.of(probe.handle().planning(), snapshot, plan, emptied(goal, snapshot, plan), goal.nodes());
+    return probe.presumed().values().stream()
+        .filter(pod -> !Pods.isNodeAgent(pod) && procedure.doubt().isEmpty())
+        .findFirst()
+        .map(pod -> new Steering.Procedure(procedure.steps(), "the plan presumes that pod " + pod.key() + " gets node " + pod.nodeName()))
+        .orElse(procedure);
+  }
+
+  private static Set<String> emptied(Goal goal, PlanSnapshot snapshot, Plan plan) {
+    return goal.emptied(snapshot, plan).stream().map(SnapshotNode::name).collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static Optional<String> whyNotPlanned(PodInfo pod, PlanSnapshot snapshot, Handle handle) {

@@ -1,13 +1,12 @@
 package io.berth.whatif.internal.questions;
 
-import io.berth.whatif.result.Answer;
 
 /**
  * A question that is answered by changing a settled simulation and letting its controllers and its scheduler react.
  *
  * @param <A> the type of its answer
  */
-public interface CapacityQuestion<A extends Answer> {
+public interface CapacityQuestion<A> {
   /** Returns the answer. Call {@link Inquiry#ask} instead, which handles unusable input. */
   A answer(Inquiry inquiry);
 }

@@ -24,7 +24,6 @@ import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.report.TableReport;
-import io.berth.whatif.result.Answer;
 import io.berth.whatif.result.PendingPod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -53,7 +52,7 @@ public record Inquiry(
   }
 
   /** Returns the answer to a question about this input; empty after reporting errors. */
-  public static <A extends Answer> Optional<A> ask(
+  public static <A> Optional<A> ask(
       CapacityQuestion<A> question, SimulationInput input, SchedulerConfiguration configuration, Progress progress, Problems problems) {
     var inquiry = new Inquiry(input, configuration, progress, problems, new LinkedHashMap<>(), new ArrayList<>());
     try {

@@ -1,0 +1,116 @@
+package io.berth.whatif.internal.plan;
+
+import io.berth.app.manifest.Printable;
+import io.berth.framework.model.PodInfo;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.snapshot.Pods;
+import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.whatif.result.ByHand;
+import io.berth.whatif.result.ManualStep;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A report as a script for bash. Every name is quoted. The commands of a plan that may not come true are comments. */
+final class KubectlScript {
+  private static final String PRELUDE = """
+      set -euo pipefail
+      trap 'echo "The plan has stopped. See which nodes are still cordoned with: kubectl get nodes" >&2' ERR
+
+      # Repeats a test for at most WAIT_SECONDS.
+      await() {
+        local end=$((SECONDS + ${WAIT_SECONDS:-600}))
+        until "$@"; do
+          ((SECONDS < end)) || { echo "timed out: $*" >&2; return 1; }
+          sleep 1
+        done
+      }
+      # gone NAMESPACE POD: the evicted pod has ended.
+      gone() {
+        local ending
+        ending=$(kubectl get pod --namespace "$1" "$2" --ignore-not-found -o 'jsonpath={.metadata.deletionTimestamp}') && [ -z "$ending" ]
+      }
+      # scheduled NAMESPACE KIND/NAME COUNT: this pod, or so many pods of this controller, have a node.
+      scheduled() {
+        local pods='{{range .items}}{{if not .metadata.deletionTimestamp}}Pod/{{.metadata.name}}{{"\\n"}}'
+        pods+='{{range .metadata.ownerReferences}}{{.kind}}/{{.name}}{{"\\n"}}{{end}}{{end}}{{end}}'
+        local active='spec.nodeName!=,status.phase!=Failed,status.phase!=Succeeded'
+        (($(kubectl get pods --namespace "$1" --field-selector "$active" -o "go-template=$pods" | grep -cxF -- "$2") >= $3))
+      }
+      """;
+
+  private final List<String> commands = new ArrayList<>();
+  /** The pods with a node after the steps so far, by {@link #owner}. */
+  private final Map<List<String>, Integer> scheduled = new HashMap<>();
+
+  private KubectlScript() {}
+
+  static String of(PlanReport report) {
+    var script = new KubectlScript();
+    report.snapshot().pods().stream()
+        .filter(pod -> !pod.info().terminating() && pod.info().pod().getSpec().getNodeName() != null && !pod.isPending())
+        .forEach(pod -> script.scheduled.merge(owner(pod), 1, Integer::sum));
+    report.byHand().steps().forEach(script::add);
+    var text = new StringBuilder("#!/usr/bin/env bash\n");
+    comment(report.headline(), text);
+    report.notes().forEach(note -> comment(note, text));
+    report.costs().forEach(cost -> comment("Cost: " + cost.subject() + " " + cost.description(), text));
+    if (!script.commands.isEmpty()) {
+      boolean certain = report.byHand().verdict() == ByHand.Verdict.COMES_TRUE;
+      text.append(PRELUDE).append('\n');
+      if (!certain) {
+        text.append("echo 'This plan may not come true by hand, so its commands are comments.' >&2\nexit 1\n");
+      }
+      script.commands.forEach(command -> text.append(certain ? "" : "# ").append(Printable.line(command)).append('\n'));
+    }
+    return text.toString();
+  }
+
+  private static void comment(String line, StringBuilder text) {
+    text.append("# ").append(Printable.line(line)).append('\n');
+  }
+
+  private void add(ManualStep step) {
+    String nodes = step.nodes().stream().map(KubectlScript::quoted).collect(Collectors.joining(" "));
+    switch (step.action()) {
+      case CORDON -> commands.add("kubectl cordon " + nodes);
+      case UNCORDON -> commands.add("kubectl uncordon " + nodes);
+      case EVICT -> step.pods().forEach(victim -> evict(victim.pod().info()));
+      case WAIT -> await(step.pods());
+    }
+  }
+
+  /** Unlike {@code kubectl delete}, the Eviction API respects disruption budgets. */
+  private void evict(PodInfo pod) {
+    var eviction = JsonMapper.shared().createObjectNode().put("apiVersion", "policy/v1").put("kind", "Eviction");
+    eviction.putObject("metadata").put("name", pod.name());
+    String path = "/api/v1/namespaces/" + pod.namespace() + "/pods/" + pod.name() + "/eviction";
+    commands.add("kubectl create --raw " + quoted(path) + " -f - <<< " + quoted(eviction.toString()));
+  }
+
+  private void await(List<Step> steps) {
+    Map<List<String>, Integer> counts = new LinkedHashMap<>();
+    for (Step step : steps) {
+      if (!step.isPlacement()) {
+        commands.add("await gone " + quoted(step.pod().info().namespace()) + " " + quoted(step.pod().info().name()));
+      }
+      counts.put(owner(step.pod()), scheduled.merge(owner(step.pod()), step.isMove() ? 0 : step.isPlacement() ? 1 : -1, Integer::sum));
+    }
+    counts.values().removeIf(count -> count == 0);
+    counts.forEach((owner, count) -> commands.add("await scheduled " + quoted(owner.get(0)) + " " + quoted(owner.get(1)) + " " + count));
+  }
+
+  /** Returns the namespace, and the {@code Kind/name} of the pod's controller or else of the pod. */
+  private static List<String> owner(SnapshotPod pod) {
+    String workload = Pods.workload(pod.info());
+    return List.of(pod.info().namespace(), workload == null ? "Pod/" + pod.info().name() : workload.replaceFirst("/[^/]*/", "/"));
+  }
+
+  private static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+}

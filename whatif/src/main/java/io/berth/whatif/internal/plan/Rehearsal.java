@@ -1,0 +1,185 @@
+package io.berth.whatif.internal.plan;
+
+import io.berth.app.workload.internal.Owner;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.EvictionOutcome;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.snapshot.Pin;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.input.NodeTemplate;
+import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.result.ByHand;
+import io.berth.whatif.result.ByHand.Verdict;
+import io.berth.whatif.result.ManualStep;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One run of a plan's manual steps in a simulation with the controllers and the ordinary scheduler. Replicas are interchangeable, so the
+ * result is judged by the number of pods with a node that each controller has.
+ */
+final class Rehearsal {
+  /** The verdict, and the node that each of the plan's pods or its replacement got; empty if none. */
+  record Outcome(ByHand byHand, Map<SnapshotPod, String> nodes) {}
+
+  private final Simulation simulation;
+  private final InMemoryCluster cluster;
+  private final PlanSnapshot snapshot;
+  private final Plan plan;
+  private final Set<String> emptied;
+  /** The number of pods with a node that each {@link #owner} has in the snapshot. */
+  private final Map<String, Integer> running = new HashMap<>();
+  private final List<Step> awaited = new ArrayList<>();
+
+  /** Takes a simulation of the plan's input, in which the scheduler has done what it can without a step. */
+  Rehearsal(Simulation simulation, PlanSnapshot snapshot, Plan plan, Set<String> emptied) {
+    this.simulation = simulation;
+    this.snapshot = snapshot;
+    this.plan = plan;
+    this.emptied = emptied;
+    cluster = simulation.world().cluster();
+    runningPods().forEach(pod -> running.merge(owner(pod), 1, Integer::sum));
+  }
+
+  Outcome play(Steering.Procedure procedure) {
+    List<SnapshotPod> victims = preempted();
+    if (!victims.isEmpty()) { // the steps were made for a cluster that the scheduler does not leave as it is
+      String preempts = "the scheduler preempts " + TableReport.names(victims.stream().map(SnapshotPod::toString).toList());
+      Optional<String> failure = shortfall().map(what -> preempts + " before the first step, and then " + what);
+      return outcome(failure, failure.isPresent() ? "" : preempts + " without any step, and may choose other victims", List.of());
+    }
+    Optional<String> failure = procedure.steps().stream().flatMap(step -> take(step).stream()).findFirst();
+    simulation.settle();
+    return outcome(failure.or(this::shortfall), procedure.doubt(), procedure.steps());
+  }
+
+  /** Returns the reason if the step cannot be taken. */
+  private Optional<String> take(ManualStep step) {
+    switch (step.action()) {
+      case CORDON, UNCORDON ->
+          step.nodes().forEach(node -> simulation.controlPlane().nodes().cordon(node, step.action() == ManualStep.Action.CORDON));
+      case WAIT -> simulation.settle();
+      case EVICT -> {
+        return step.pods().stream().flatMap(victim -> evict(victim.pod()).stream()).findFirst();
+      }
+    }
+    simulation.controlPlane().runDue();
+    return step.action() == ManualStep.Action.WAIT ? unmetWait(step.pods()) : Optional.empty();
+  }
+
+  private Optional<String> evict(SnapshotPod victim) {
+    Pod pod = cluster.get(ResourceKind.PODS, victim.info().namespace(), victim.info().name());
+    if (pod == null) {
+      return Optional.of("pod " + victim + " is deleted before its step");
+    }
+    CompletableFuture<EvictionOutcome> answer = cluster.evict(ObjectRef.of(ResourceKind.PODS, pod), null).toCompletableFuture();
+    simulation.controlPlane().runDue();
+    boolean evicted = answer.getNow(null) instanceof EvictionOutcome.Evicted;
+    return evicted ? Optional.empty() : Optional.of("the eviction of pod " + victim + " is refused");
+  }
+
+  private Optional<String> unmetWait(List<Step> steps) {
+    awaited.addAll(steps);
+    return missingPod(awaited, steps.stream().map(Step::pod));
+  }
+
+  /** Returns the first way in which the cluster is worse off than the plan promises. */
+  private Optional<String> shortfall() {
+    return missingPod(plan.steps(), Stream.concat(plan.steps().stream().map(Step::pod), preempted().stream()))
+        .or(() -> activePods()
+            .filter(pod -> emptied.contains(PodStates.node(pod)) && !NodeTemplate.isNodeAgent(pod))
+            .map(pod -> "pod " + Workloads.key(pod) + " ends on node " + PodStates.node(pod))
+            .findFirst());
+  }
+
+  /** Names the first of the pods whose owner has fewer pods with a node than it should have after these steps. */
+  private Optional<String> missingPod(List<Step> done, Stream<SnapshotPod> pods) {
+    Map<String, Integer> lacking = new HashMap<>(running);
+    done.forEach(step -> lacking.merge(owner(step.pod()), step.isMove() ? 0 : step.isPlacement() ? 1 : -1, Integer::sum));
+    Set<String> waiting = new HashSet<>();
+    activePods().forEach(pod -> {
+      if (PodStates.isBound(pod)) {
+        lacking.merge(owner(pod), -1, Integer::sum);
+      } else {
+        waiting.add(owner(pod));
+      }
+    });
+    return pods
+        .filter(pod -> lacking.getOrDefault(owner(pod), 0) > 0 && (waiting.contains(owner(pod)) || !isScaledDown(pod)))
+        .map(pod -> !waiting.contains(owner(pod)) ? "no controller replaces pod " + pod
+            : (pod.isPending() ? "pod " : "the replacement of pod ") + pod + " stays pending")
+        .findFirst();
+  }
+
+  /** A rollout that the plan sets going again takes replicas from the old ReplicaSet. */
+  private boolean isScaledDown(SnapshotPod pod) {
+    return Workloads.owner(pod.info().pod(), cluster) instanceof ReplicaSet set
+        && Objects.requireNonNullElse(set.getSpec().getReplicas(), 1) < running.getOrDefault(owner(pod), 0);
+  }
+
+  private Outcome outcome(Optional<String> failure, String doubt, List<ManualStep> steps) {
+    Verdict verdict = failure.isPresent() ? Verdict.FAILS : doubt.isEmpty() ? Verdict.COMES_TRUE : Verdict.UNCERTAIN;
+    String reason = Stream.concat(failure.stream(), Stream.of(doubt)).filter(part -> !part.isEmpty()).collect(Collectors.joining("; "));
+    return new Outcome(new ByHand(verdict, reason, steps), destinations());
+  }
+
+  /** Gives the nodes of each owner's new pods to its pods in the plan, first to those that the plan sends there. */
+  private Map<SnapshotPod, String> destinations() {
+    Map<String, List<String>> nodes = new HashMap<>();
+    activePods().filter(PodStates::isBound)
+        .forEach(pod -> nodes.computeIfAbsent(owner(pod), key -> new ArrayList<>()).add(PodStates.node(pod)));
+    Set<SnapshotPod> planned = plan.steps().stream().map(Step::pod).collect(Collectors.toSet());
+    Function<SnapshotPod, List<String>> ofOwner = pod -> nodes.computeIfAbsent(owner(pod), key -> new ArrayList<>());
+    runningPods().filter(pod -> !planned.contains(pod)).forEach(pod -> ofOwner.apply(pod).remove(pod.node()));
+    Map<SnapshotPod, String> destinations = new HashMap<>();
+    for (Step step : plan.steps()) {
+      if (step.isEviction() || ofOwner.apply(step.pod()).remove(step.to())) {
+        destinations.put(step.pod(), step.to());
+      }
+    }
+    for (Step step : plan.steps()) {
+      destinations.computeIfAbsent(step.pod(), pod -> ofOwner.apply(pod).isEmpty() ? step.to() : ofOwner.apply(pod).remove(0));
+    }
+    return destinations;
+  }
+
+  private List<SnapshotPod> preempted() {
+    Set<String> keys = simulation.world().preempted().stream().map(each -> each.namespace() + "/" + each.pod()).collect(Collectors.toSet());
+    return runningPods().filter(pod -> keys.contains(pod.info().key())).toList();
+  }
+
+  private Stream<SnapshotPod> runningPods() {
+    return snapshot.pods().stream().filter(pod -> !pod.isPending() && pod.occupiesNode() && !Pin.NOMINATED.equals(pod.pin()));
+  }
+
+  private Stream<Pod> activePods() {
+    return cluster.list(ResourceKind.PODS).stream().filter(PodStates::isActive);
+  }
+
+  private static String owner(SnapshotPod pod) {
+    return owner(pod.info().pod());
+  }
+
+  private static String owner(Pod pod) {
+    return Owner.of(pod).map(owner -> owner.kind() + "/" + owner.namespace() + "/" + owner.name()).orElseGet(() -> Workloads.key(pod));
+  }
+}
