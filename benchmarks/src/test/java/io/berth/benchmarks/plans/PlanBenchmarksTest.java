@@ -1,0 +1,58 @@
+package io.berth.benchmarks.plans;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A short share of {@code benchmarks/opsche-solvers product} and {@code benchmarks/plans-by-hand}. */
+class PlanBenchmarksTest {
+  private static final Path FOLDER = Path.of("plan-instances");
+
+  private final ByteArrayOutputStream text = new ByteArrayOutputStream();
+  private final PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8);
+
+  @Test
+  void eachClusterHasAReferenceThatIsProvenOrHadItsMinute() throws IOException {
+    var comparison = new PlanComparison(FOLDER);
+    assertThat(comparison.references()).extracting(ReferenceModel.Result::instance)
+        .hasSize(40)
+        .containsExactlyElementsOf(comparison.clusters().stream().map(Cluster::name).toList());
+    assertThat(comparison.references()).allMatch(each -> each.value() == each.bound() || each.cpuMillis() >= 60_000);
+    assertThat(comparison.clusters()).contains(ClusterGenerator.mixed(0, 20, false));
+  }
+
+  @Test
+  void theDefaultSearchKeepsUpWithCpSatOnPodsOfEightGpus() throws IOException {
+    assertThat(new PlanComparison(FOLDER).compare("-place-30", out)).as("%s", text).isTrue();
+  }
+
+  @Test
+  void thePrintedCommandsComeTrueUnderOtherSchedulers() throws IOException {
+    assertThat(new ByHandCheck(FOLDER, out).run(1, 10)).as("%s", text).isTrue();
+  }
+
+  @Test
+  void aSchedulersConfigurationCanNameCpSat() throws IOException {
+    String config = """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        profiles:
+        - plugins: {multiPoint: {enabled: [{name: OPSche}]}}
+          pluginConfig: [{name: OPSche, args: {solver: %s, solverTimeout: 1m}}]
+        """;
+    String cluster = Manifests.of(new Cluster("one for two", false, false, List.of(new Cluster.Node(4000, 1024, 0, 0)), List.of(
+        workload(4000, List.of(new Cluster.Pod(0, List.of()))), workload(2000, List.of(Cluster.Pod.PENDING, Cluster.Pod.PENDING)))));
+    assertThat(BerthCommand.run(List.of("simulate", cluster, "--config", config.formatted("cpsat")))).contains("evict default/w0-0");
+    assertThat(BerthCommand.run(List.of("simulate", cluster, "--config", config.formatted("thorough")))).doesNotContain("default/w0-0");
+  }
+
+  private static Cluster.Workload workload(int cpu, List<Cluster.Pod> pods) {
+    return new Cluster.Workload(new Cluster.Size(cpu, 1, 0, 0), Cluster.NONE, false, Cluster.NONE, false, pods);
+  }
+}
