@@ -43,15 +43,7 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-default-profile</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
       <artifactId>berth-plugin-defaultpreemption</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
-      <artifactId>berth-plugin-dynamicresources</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
@@ -98,14 +90,6 @@
       <artifactId>kubernetes-model-scheduling</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-httpclient-vertx-5</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -120,10 +104,6 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -164,16 +144,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <configuration>
-          <!-- These come with fabric8's Vert.x client and its mock server, which choose their versions. -->
-          <ignoredUsedUndeclaredDependencies combine.children="append">
-            <dependency>io.vertx:vertx-web-client</dependency>
-            <dependency>io.netty:*</dependency>
-            <dependency>org.bouncycastle:*</dependency>
-            <!-- The parts of dev.cel:cel. -->
-            <dependency>dev.cel:*</dependency>
-          </ignoredUsedUndeclaredDependencies>
-        </configuration>
         <executions>
           <execution>
             <!-- for the script that runs the command -->

@@ -66,6 +66,18 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <!-- These come with fabric8's Vert.x client and its mock server, which choose their versions. -->
+          <ignoredUsedUndeclaredDependencies combine.children="append">
+            <dependency>io.vertx:vertx-web-client</dependency>
+            <dependency>io.netty:*</dependency>
+            <dependency>org.bouncycastle:*</dependency>
+          </ignoredUsedUndeclaredDependencies>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>

@@ -62,11 +62,6 @@
       <artifactId>cel</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.berth</groupId>
-      <artifactId>berth-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -79,6 +74,16 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <!-- The parts of dev.cel:cel. -->
+          <ignoredUsedUndeclaredDependencies combine.children="append">
+            <dependency>dev.cel:*</dependency>
+          </ignoredUsedUndeclaredDependencies>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
