@@ -103,6 +103,7 @@ public final class Berth {
   @SuppressWarnings("IncorrectMainMethod") // called by a program's main method, and named after it
   public void main(String... args) {
     boolean terminal = Boolean.getBoolean("berth.terminal");
+    System.setErr(new EscapingLog(System.err));
     System.exit(execute(new Console(System.in, writer(FileDescriptor.out), writer(FileDescriptor.err), terminal, System::nanoTime), args));
   }
 

@@ -147,7 +147,7 @@ public final class BerthCommand implements Runnable {
 
   /** A fault of ours; the trace is for those who asked for it. */
   private static int unexpected(Exception exception, PrintWriter err) {
-    err.println("berth: failed unexpectedly: " + exception);
+    err.println("berth: failed unexpectedly: " + Printable.lines(exception.toString()));
     if (Boolean.getBoolean("berth.debug") || "1".equals(System.getenv("BERTH_DEBUG"))) {
       exception.printStackTrace(err);
     } else {

@@ -1,6 +1,7 @@
 package io.berth.app.record;
 
 import io.berth.app.Console;
+import io.berth.app.manifest.Printable;
 import io.berth.app.run.ClusterAccess;
 import io.berth.app.run.Termination;
 import io.berth.app.run.UnusableException;
@@ -56,7 +57,7 @@ final class LiveRecording {
         KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv())) {
       var cluster = new Fabric8Cluster(client, Clock.systemUTC(), Runnable::run, "berth-record");
       ClusterRecorder recorder = ClusterRecorder.start(cluster, Clock.systemUTC(), work, Files.newOutputStream(out), options, inputs);
-      console.err().println("berth: recording " + client.getMasterUrl());
+      console.err().println(Printable.line("berth: recording " + client.getMasterUrl()));
       console.err().flush();
       awaitEnd(recorder, termination);
       recorder.end();

@@ -6,6 +6,7 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.internal.Output;
 import io.berth.app.manifest.IoReason;
+import io.berth.app.manifest.Printable;
 import io.berth.app.run.LogTimes;
 import io.berth.app.run.UnusableException;
 import io.berth.app.simulate.SimulationOptions;
@@ -205,7 +206,7 @@ public final class RecordingCommand implements Callable<Integer> {
     if (recorder.problem().isPresent()) {
       return ExitCodes.FAILED;
     }
-    console.err().println("berth: recorded " + recorder.changes() + " changes in " + out);
+    console.err().println(Printable.line("berth: recorded " + recorder.changes() + " changes in " + out));
     return ExitCodes.OK;
   }
 }

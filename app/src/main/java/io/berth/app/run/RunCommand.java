@@ -9,6 +9,7 @@ import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.server.LogOptions;
+import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problems;
 import io.berth.cluster.LeaseOptions;
 import io.berth.framework.Profile;
@@ -135,7 +136,7 @@ public final class RunCommand implements Callable<Integer> {
       say("stopping");
       return ExitCodes.OK;
     } catch (UnusableException e) {
-      console.err().println("error: " + e.getMessage());
+      console.err().println(Printable.line("error: " + e.getMessage()));
       return ExitCodes.UNUSABLE;
     }
   }
@@ -167,7 +168,7 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private void say(String text) {
-    console.err().println("berth: " + text);
+    console.err().println(Printable.line("berth: " + text));
     console.err().flush();
   }
 

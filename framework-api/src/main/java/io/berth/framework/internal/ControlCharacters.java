@@ -35,8 +35,8 @@ public final class ControlCharacters {
     return escaped.toString();
   }
 
-  /** Beside control characters, those that turn the direction of the text around are told. */
-  private static boolean isPlain(char c, boolean keepLineFeeds) {
+  /** Returns whether a character needs no escape. Those that change the direction of the text need one too. */
+  public static boolean isPlain(char c, boolean keepLineFeeds) {
     boolean turns = c >= '\u202a' && c <= '\u202e' || c >= '\u2066' && c <= '\u2069';
     return c == '\n' ? keepLineFeeds : !Character.isISOControl(c) && !turns;
   }

@@ -114,7 +114,7 @@ final class QuestionOptions {
     if (command.isEmpty() || command.get(0).isBlank()) {
       throw invalid("--solver " + solver + " is unknown; use local, cpsat, or exec:COMMAND such as 'exec:python3 solver.py'.");
     }
-    return new ProcessSolver(command, line -> console.err().println("solver: " + line));
+    return new ProcessSolver(command, line -> console.err().println(Printable.line("solver: " + line)));
   }
 
   private Set<Pin> lifted() {

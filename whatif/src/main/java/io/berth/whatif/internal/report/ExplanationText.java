@@ -25,7 +25,7 @@ final class ExplanationText {
     }
     explained.job().forEach((name, value) -> out.append("  ").append(name).append(": ").append(Printable.line(value)).append('\n'));
     if (e.message() != null) {
-      out.append("  ").append(e.message()).append('\n');
+      out.append("  ").append(Printable.line(e.message())).append('\n');
     }
     if (!e.preFilter().isEmpty()) {
       out.append("  before any node: ").append(verdicts(e.preFilter())).append('\n');
@@ -60,7 +60,7 @@ final class ExplanationText {
     if (v.status().isSuccess()) {
       return v.plugin() + " ok";
     }
-    return v.status().isSkip() ? v.plugin() + " -" : v.plugin() + " NO (" + v.status().message() + ")";
+    return v.status().isSkip() ? v.plugin() + " -" : v.plugin() + " NO (" + Printable.line(v.status().message()) + ")";
   }
 
   private static String score(Score s) {

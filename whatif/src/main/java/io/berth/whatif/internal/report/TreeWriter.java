@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.report;
 
+import io.berth.framework.internal.ControlCharacters;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -147,7 +148,7 @@ public final class TreeWriter {
         case '\r' -> out.append("\\r");
         case '\t' -> out.append("\\t");
         default -> {
-          if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029 || c == 0xfeff || c >= 0xfffe) {
+          if (!ControlCharacters.isPlain(c, false) || c == 0x2028 || c == 0x2029 || c == 0xfeff || c >= 0xfffe) {
             out.append(String.format("\\u%04x", (int) c));
           } else {
             out.append(c);

@@ -1,0 +1,21 @@
+package io.berth.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import org.junit.jupiter.api.Test;
+
+class EscapingLogTest {
+  @Test
+  void messagesAndStackTracesAreEscapedAndKeepTheirTabs() {
+    var written = new ByteArrayOutputStream();
+    var log = new EscapingLog(new PrintStream(written, true, UTF_8));
+
+    log.println("pod \033[31m");
+    new IllegalStateException("a\rb").printStackTrace(log);
+
+    assertThat(written.toString(UTF_8)).startsWith("pod \\u001b[31m").contains("a\\u000db", "\tat ");
+  }
+}
