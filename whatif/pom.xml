@@ -78,9 +78,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
-          <!-- The parts of dev.cel:cel. -->
+          <!-- The parts of dev.cel:cel, and Guava's collections in its interface. -->
           <ignoredUsedUndeclaredDependencies combine.children="append">
             <dependency>dev.cel:*</dependency>
+            <dependency>com.google.guava:guava</dependency>
           </ignoredUsedUndeclaredDependencies>
         </configuration>
       </plugin>
