@@ -25,10 +25,6 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-whatif</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
       <artifactId>berth-plugin-queues</artifactId>
     </dependency>
     <dependency>

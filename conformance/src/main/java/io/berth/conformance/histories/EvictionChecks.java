@@ -15,7 +15,6 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
-import io.berth.whatif.internal.plan.Question;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
