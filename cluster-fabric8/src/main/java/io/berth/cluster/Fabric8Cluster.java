@@ -179,7 +179,7 @@ public final class Fabric8Cluster implements ClusterSession {
 
   @Override
   public Watch watchUnfinishedPods(EventSink<Pod> sink) {
-    return open(new Selection<>(ResourceKind.PODS.all(), "status.phase!=Succeeded,status.phase!=Failed"), UnaryOperator.identity(), sink);
+    return open(new Selection<>(ResourceKind.PODS.all(), "status.phase!=Succeeded,status.phase!=Failed"), new SharedPodParts(), sink);
   }
 
   private <T extends HasMetadata> Watch open(Selection<T> selection, UnaryOperator<T> transform, EventSink<T> sink) {

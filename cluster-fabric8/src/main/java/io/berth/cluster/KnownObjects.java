@@ -26,6 +26,7 @@ final class KnownObjects<T extends HasMetadata> {
   private final UnaryOperator<T> transform;
   private final Consumer<Consumer<EventSink<T>>> sink;
   private final Map<String, T> objects = new LinkedHashMap<>();
+  private final SharedStrings strings = new SharedStrings();
   private final Set<String> unreadable = new HashSet<>();
 
   KnownObjects(ResourceKind<T> kind, KubernetesSerialization json, UnaryOperator<T> transform, Consumer<Consumer<EventSink<T>>> sink) {
@@ -97,6 +98,7 @@ final class KnownObjects<T extends HasMetadata> {
       if (tree.path("metadata") instanceof ObjectNode metadata) { // often larger than the rest; an update without them keeps them
         metadata.remove("managedFields");
       }
+      strings.share(tree);
       T object = transform.apply(Beans.read(json, mapper -> mapper.convertValue(tree, kind.type())));
       unreadable.remove(key);
       return object;

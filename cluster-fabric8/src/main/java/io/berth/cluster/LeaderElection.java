@@ -122,7 +122,10 @@ public final class LeaderElection {
       Lease lease = lock.read(answer);
       return lease != null && lease.holder().equals(options.identity()) ? lock.release(lease) : completedFuture(answer);
     }).thenApply(answer -> {
-      if (!answer.isSuccess()) {
+      Lease lease = lock.read(answer);
+      if (lease != null && lease.holder().isEmpty()) {
+        LOG.info("the Lease {} has been given back", options);
+      } else if (!answer.isSuccess()) {
         LOG.warn("the Lease {} was not given back, so a standby waits until it expires: {}", options, lock.describe(answer));
       }
       return answer.isSuccess();

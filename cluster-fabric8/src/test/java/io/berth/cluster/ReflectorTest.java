@@ -10,6 +10,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.time.Clock;
 import java.util.List;
@@ -343,5 +344,21 @@ final class ReflectorTest {
     server.follow(cluster, ResourceKind.PODS, sink);
 
     assertThat(server.nextWatch().path()).contains("resourceVersion=9");
+  }
+
+  @Test
+  void replicasShareWhatIsEqualAndKeepWhatDiffers() throws InterruptedException {
+    Pod[] pods = {pod("a").req("cpu", "1").obj(), pod("b").req("cpu", "1").obj(), pod("c").req("cpu", "1000m").obj()};
+    server.serve(PODS, "7", pods);
+
+    try (var watch = cluster.watchUnfinishedPods(sink)) {
+      sink.next(4);
+      List<Pod> seen = sink.objects();
+      List<ResourceRequirements> resources = seen.stream().map(pod -> pod.getSpec().getContainers().get(0).getResources()).toList();
+
+      assertThat(resources.get(1)).isSameAs(resources.get(0));
+      assertThat(resources.get(2).getRequests().get("cpu")).hasToString("1000m");
+      assertThat(seen.get(2).getSpec().getContainers().get(0).getName()).isSameAs(seen.get(0).getSpec().getContainers().get(0).getName());
+    }
   }
 }

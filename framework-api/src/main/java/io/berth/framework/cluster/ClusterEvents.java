@@ -17,7 +17,8 @@ public interface ClusterEvents {
 
   /**
    * Watches the pods for a sink that ignores those in the phases {@code Succeeded} and {@code Failed}. A real cluster leaves such pods out,
-   * and reports a pod that finishes as deleted. The default watches all pods.
+   * and reports a pod that finishes as deleted. The sink must not modify the pods, which may share
+   * parts. The default watches all pods.
    */
   default Watch watchUnfinishedPods(EventSink<Pod> sink) {
     return watch(ResourceKind.PODS.all(), sink);
