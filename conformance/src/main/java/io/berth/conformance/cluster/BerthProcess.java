@@ -74,6 +74,47 @@ final class BerthProcess implements AutoCloseable {
     return answer.statusCode() + " " + answer.body();
   }
 
+  /** Returns the value of the first series that starts with this text. */
+  double metric(String series) throws IOException, InterruptedException {
+    return get("/metrics").lines().filter(line -> line.startsWith(series)).findFirst()
+        .map(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .orElseThrow(() -> new Checks.Failure("there is no metric " + series));
+  }
+
+  void awaitLine(String text) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + 2 * PATIENCE.toNanos();
+    while (!said().contains(text)) {
+      Checks.expect(isAlive() && System.nanoTime() < deadline, "it does not say \"" + text + "\": " + said());
+      Checks.pause();
+    }
+  }
+
+  void awaitReady() throws IOException, InterruptedException {
+    awaitLine("serving pods");
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (!get("/readyz").startsWith("200")) {
+      Checks.expect(System.nanoTime() < deadline, "it does not get ready: " + get("/readyz"));
+      Checks.pause();
+    }
+  }
+
+  void signal(String name) throws IOException, InterruptedException {
+    Checks.expectEquals(0, new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor(), "the status of kill");
+  }
+
+  ProcessHandle handle() {
+    return process.toHandle();
+  }
+
+  /** Runs a full collection, writes the histogram of the objects that are left, and returns their size. */
+  double liveMebibytes(Path histogram) throws IOException, InterruptedException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    new ProcessBuilder(jcmd, String.valueOf(process.pid()), "GC.class_histogram").redirectOutput(histogram.toFile()).start().waitFor();
+    Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(Files.readString(histogram));
+    Checks.expect(total.find(), "jcmd gave no histogram");
+    return Long.parseLong(total.group(1)) / 1048576.0;
+  }
+
   /** Sends SIGTERM and waits; the exit status. */
   int terminate() throws InterruptedException {
     process.destroy();

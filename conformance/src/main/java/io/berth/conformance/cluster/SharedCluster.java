@@ -21,7 +21,7 @@ final class SharedCluster implements AutoCloseable {
   static final String SCHEDULER = "berth";
 
   /** The CPU limit of the queue {@code a}. */
-  private static final int LIMIT = 10;
+  static final int LIMIT = 10;
 
   private static final String NAMESPACE = "default";
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -70,23 +70,23 @@ final class SharedCluster implements AutoCloseable {
         .formatted(name, parent, cpuQuota * 1000, cpuLimit < 0 ? -1 : cpuLimit * 1000, gpuQuota));
   }
 
-  /** Adds a node of the pool that its name starts with. Those of the pool {@code gpu} have two GPUs. */
+  /** Adds a node of the pool that its name starts with. Those of the pools {@code gpu*} have two GPUs. */
   void node(String name, int cpu) throws InterruptedException {
     String pool = name.substring(0, name.indexOf('-'));
     allocatable.put(name, (double) cpu);
     Node node = world.node(name, String.valueOf(cpu));
     world.client().resource(node).edit(each -> each.edit().editMetadata().addToLabels("pool", pool).endMetadata().build());
-    if (pool.equals("gpu")) {
+    if (pool.startsWith("gpu")) {
       create("""
           {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.example.com, nodeName: %1$s,
             pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: [{name: gpu-0}, {name: gpu-1}]}}""".formatted(name));
     }
   }
 
-  /** Adds a workload whose pods each take this many GPUs in the pool {@code gpu}, and this many CPUs in any other. */
+  /** Adds a workload whose pods each take this many GPUs in the pools {@code gpu*}, and this many CPUs in any other. */
   void workload(String kind, String name, int replicas, String queue, String priorityClass, String pool, int size) {
     boolean job = kind.equals("Job");
-    boolean gpus = pool.equals("gpu");
+    boolean gpus = pool.startsWith("gpu");
     create("""
         {apiVersion: %s, kind: %s, metadata: {name: NAME, namespace: default}, spec: {%s: %d, template: {
           metadata: {labels: {app: NAME, kai.scheduler/queue: %s}},
@@ -139,7 +139,11 @@ final class SharedCluster implements AutoCloseable {
     }
   }
 
-  private void expectNoDeviceTwice() {
+  double allocatable(String node) {
+    return allocatable.getOrDefault(node, 0.0);
+  }
+
+  void expectNoDeviceTwice() {
     List<String> devices = world.client().dynamicResourceAllocation().v1().resourceClaims().inNamespace(NAMESPACE).list()
         .getItems().stream()
         .filter(claim -> claim.getStatus() != null && claim.getStatus().getAllocation() != null)
@@ -149,7 +153,7 @@ final class SharedCluster implements AutoCloseable {
     Checks.expect(Set.copyOf(devices).size() == devices.size(), "a device is allocated twice: " + devices);
   }
 
-  private static String workloadOf(Pod pod) {
+  static String workloadOf(Pod pod) {
     return pod.getMetadata().getLabels().getOrDefault("app", "");
   }
 
@@ -160,9 +164,13 @@ final class SharedCluster implements AutoCloseable {
   private double cpuOf(Predicate<Pod> selected) {
     return pods.values().stream()
         .filter(pod -> isBound(pod) && !Set.of("Failed", "Succeeded").contains(pod.getStatus().getPhase()) && selected.test(pod))
-        .mapToDouble(pod -> pod.getSpec().getContainers().get(0).getResources().getRequests().getOrDefault("cpu", new Quantity("0"))
-            .getNumericalAmount().doubleValue())
+        .mapToDouble(SharedCluster::cpuOf)
         .sum();
+  }
+
+  static double cpuOf(Pod pod) {
+    return pod.getSpec().getContainers().get(0).getResources().getRequests().getOrDefault("cpu", new Quantity("0"))
+        .getNumericalAmount().doubleValue();
   }
 
   private final class Handler implements ResourceEventHandler<Pod> {
@@ -182,7 +190,7 @@ final class SharedCluster implements AutoCloseable {
       if (!isBound(before) && isBound(pod)) {
         lastChange = System.nanoTime();
         String node = pod.getSpec().getNodeName();
-        if (cpuOf(each -> node.equals(each.getSpec().getNodeName())) > allocatable.getOrDefault(node, 0.0)) {
+        if (cpuOf(each -> node.equals(each.getSpec().getNodeName())) > allocatable(node)) {
           violations.add(pod.getMetadata().getName() + " overfills " + node);
         }
         if (cpuOf(each -> !each.isMarkedForDeletion() && "a".equals(each.getMetadata().getLabels().get("kai.scheduler/queue"))) > LIMIT) {

@@ -1,18 +1,11 @@
 package io.berth.conformance.cluster;
 
-import io.berth.framework.RealTime;
-import io.berth.simulator.Controller;
 import io.berth.simulator.KubeletOptions;
-import io.berth.simulator.SimulatedKubelet;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * The command behind {@code conformance/cluster --together}: queues, reclaim, preemption, claim nomination and plans in one
@@ -27,17 +20,6 @@ public final class TogetherChecks {
 
   private static final Duration SOON = Duration.ofSeconds(90);
 
-  private static final String CONFIGURATION = """
-      apiVersion: kubescheduler.config.k8s.io/v1
-      kind: KubeSchedulerConfiguration
-      leaderElection: {leaderElect: false}
-      profiles:
-        - schedulerName: %s
-          plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}, {name: OPSche}], disabled: [{name: PrioritySort}]}}
-          pluginConfig:
-            - {name: QueueCapacity, args: {writeQueueStatus: true}}
-            - {name: OPSche, args: {mode: periodic, maxMoves: 10}}
-      """.formatted(SharedCluster.SCHEDULER);
 
   private final SharedCluster cluster;
   private final BerthProcess.Command berth;
@@ -49,43 +31,12 @@ public final class TogetherChecks {
 
   /** Runs the checks and ends the process; the arguments are those of {@link Main}. */
   public static void main(String[] args) throws IOException, InterruptedException {
-    var checks = new Checks(System.out);
-    var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[1]), Path.of(args[3]));
-    startControllerManager(args[0], berth.folder());
-    ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-    try (var world = new World(Path.of(args[0]), List.of());
-        var definitions = new WebhookInstallation(world.client(), berth);
-        var cluster = new SharedCluster(world)) {
-      definitions.apply();
-      for (String rights : List.of("queues-rbac.yaml", "opsche-rbac.yaml")) {
-        world.client().resourceList(Files.readString(berth.script().resolveSibling("examples/config").resolve(rights))).create();
-      }
-      KubeletOptions options = KubeletOptions.defaults().withTerminationDelay(Duration.ofSeconds(8)).withRunTime(pod -> Optional.empty());
-      Controller kubelets = new SimulatedKubelet(world.cluster(), new RealTime(thread), thread, options);
-      kubelets.start();
-      cluster.start();
-      new TogetherChecks(cluster, berth).run(checks);
-      kubelets.stop();
-    } finally {
-      thread.shutdownNow();
-    }
-    checks.close();
-    System.exit(checks.failed() == 0 ? 0 : 1);
-  }
-
-  private static void startControllerManager(String kubeconfig, Path folder) throws IOException {
-    Process manager = new ProcessBuilder(System.getenv("BIN_DIR") + "/kube-controller-manager", "--kubeconfig=" + kubeconfig,
-            "--controllers=deployment,replicaset,statefulset,job,disruption,resourceclaim-controller,garbagecollector",
-            "--leader-elect=false", "--secure-port=0")
-        .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("controller-manager.log").toFile())
-        .start();
-    Runtime.getRuntime().addShutdownHook(new Thread(manager::destroyForcibly, "kill-controller-manager"));
+    KubeletOptions options = KubeletOptions.defaults().withTerminationDelay(Duration.ofSeconds(8)).withRunTime(pod -> Optional.empty());
+    ControlledCluster.runAndExit(args, options, (stage, checks) -> new TogetherChecks(stage.cluster(), stage.berth()).run(checks));
   }
 
   private BerthProcess start(String log) throws IOException {
-    Path config = Files.writeString(berth.folder().resolve("together.yaml"), CONFIGURATION);
-    return berth.launch(log, "run", "--config", config.toString(), "--port", "0", "--feature-gates", "DRAPreemption=true");
+    return ControlledCluster.start(berth, log, "{leaderElect: false}", true);
   }
 
   private void run(Checks checks) throws IOException, InterruptedException {
@@ -149,7 +100,7 @@ public final class TogetherChecks {
     Checks.await(SOON, "the first eviction", () -> !cluster.evictions().isEmpty());
   }
 
-  /** A restart loses the holds, so a replacement may take the room and be evicted once more. */
+  /** The kill may have cut the evictions short, so a replacement may take the room and be evicted once more. */
   private void finishReclaim() throws InterruptedException {
     Map<String, Long> running = Map.of("tune", 1L, "index", 1L, "etl", 2L, "train", 1L, "db", 2L, "web", 4L, "api", 3L, "big", 1L);
     Map<String, Long> evictions = cluster.awaitRest(running, LONG_QUIET);
