@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-cluster-fabric8</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-default-profile</artifactId>
     </dependency>
     <dependency>

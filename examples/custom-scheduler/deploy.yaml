@@ -31,7 +31,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: my-scheduler, namespace: kube-system}
 spec:
-  replicas: 1 # There is no leader election, so never run two.
+  replicas: 1 # More replicas need --leader-elect and rights on a Lease.
   strategy: {type: Recreate}
   selector: {matchLabels: {app: my-scheduler}}
   template:
