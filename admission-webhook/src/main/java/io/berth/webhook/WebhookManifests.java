@@ -27,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class WebhookManifests {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(\\w+)}");
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class CertificateFiles {
   private final Path certificateFile;
   private final Path keyFile;

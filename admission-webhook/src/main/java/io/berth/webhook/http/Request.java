@@ -11,6 +11,7 @@ import java.util.Optional;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class Request {
   private final String path;
   private final MultiMap parameters;

@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Command(
     name = "record",
     header = RecordingCommand.HEADER,

@@ -44,6 +44,7 @@ import picocli.CommandLine.Spec;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Command(
     name = "dump",
     header = "Writes everything that Berth reads of a cluster to one file.",

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden not API
  * @deprecated use {@code io.berth.whatif.WhatIf}
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Deprecated
 public final class FrozenCluster {
   private final io.berth.whatif.internal.plan.FrozenCluster cluster;

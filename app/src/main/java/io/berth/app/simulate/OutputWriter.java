@@ -10,6 +10,7 @@ import java.util.Map;
  * @hidden not API
  * @deprecated never meant as API; use a JSON library
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Deprecated
 public final class OutputWriter {
   private OutputWriter() {}

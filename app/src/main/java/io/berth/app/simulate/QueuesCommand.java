@@ -52,6 +52,7 @@ import picocli.CommandLine.Spec;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Command(
     name = "queues",
     header = "Shows each queue's quota, fair share and use, and who would give to whom. Changes nothing.",

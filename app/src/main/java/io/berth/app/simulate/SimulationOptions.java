@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class SimulationOptions {
 
   @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")

@@ -6,6 +6,7 @@ package io.berth.app.simulate;
  * @hidden not API
  * @deprecated never meant as API; there is no replacement
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Deprecated
 public final class TextTable {
   private final io.berth.whatif.internal.report.TextTable table;

@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class ResizePolicyOptions {
   private static final String SECTION = "spec.admission.inPlacePodResize";
   private static final String VALIDATE = "validateQuota";

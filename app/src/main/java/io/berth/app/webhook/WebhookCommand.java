@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Command(
     name = "webhook",
     header = "Refuses in-place pod resizes that would exceed a queue's limit or quota.",

@@ -43,7 +43,7 @@ class EscapedOutputTest {
     "queues", "resize check --pod owned --requests cpu=2"})
   void controlCharactersAreEscaped(String command, @TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("in\033[1m.yaml"), CLUSTER);
-    String[] words = (command.replaceFirst("^(resize check|\\w+)", "$1 FILE")).split(" ");
+    String[] words = command.replaceFirst("^(resize check|\\w+)", "$1 FILE").split(" ", -1);
     words[command.startsWith("resize") ? 2 : 1] = file.toString();
 
     Ran ran = Ran.berth(words);

@@ -61,7 +61,8 @@ class ApiListTest {
       differences.add(listed.remove(type) || listed.remove(type + HIDDEN)
           ? type + ": api.txt and the Javadoc tag @hidden disagree. Mark the type as hidden in both or in neither."
           : type + " is public but not in api.txt. Make it package-private, or move it to a package named internal (ModuleBoundariesTest"
-              + " lists the modules that may use it there). If users need it, add the line \"" + line + "\"; it can then never be removed.");
+              + " lists the modules that may use it there). If users need it, add the line \"" + line
+              + "\"; it can then never be removed.");
     }
     for (String line : listed) {
       differences.add(line + " is in api.txt, but there is no such public type. Restore it if it was released; otherwise delete the line.");

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class LibraryVersions {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 

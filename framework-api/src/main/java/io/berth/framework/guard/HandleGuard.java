@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class HandleGuard {
   private static final Pattern FORWARDERS =
       Pattern.compile(

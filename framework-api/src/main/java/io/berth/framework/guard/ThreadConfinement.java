@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class ThreadConfinement {
   private volatile @Nullable Thread owner;
 

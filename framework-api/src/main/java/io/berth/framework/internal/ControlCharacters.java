@@ -37,7 +37,7 @@ public final class ControlCharacters {
 
   /** Returns whether a character needs no escape. Those that change the direction of the text need one too. */
   public static boolean isPlain(char c, boolean keepLineFeeds) {
-    boolean turns = c >= '\u202a' && c <= '\u202e' || c >= '\u2066' && c <= '\u2069';
+    boolean turns = (c >= '\u202a' && c <= '\u202e') || (c >= '\u2066' && c <= '\u2069');
     return c == '\n' ? keepLineFeeds : !Character.isISOControl(c) && !turns;
   }
 }

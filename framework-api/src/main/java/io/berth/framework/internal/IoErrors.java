@@ -14,7 +14,7 @@ public final class IoErrors {
 
   /** For instance {@code no permission for dir/secret}. */
   public static String describe(Exception e) {
-    Throwable cause = e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e;
+    Throwable cause = e instanceof UncheckedIOException unchecked && unchecked.getCause() != null ? unchecked.getCause() : e;
     if (cause instanceof AccessDeniedException denied) {
       return "no permission for " + denied.getFile();
     } else if (cause instanceof NoSuchFileException missing) {

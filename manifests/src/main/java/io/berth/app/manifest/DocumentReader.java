@@ -81,7 +81,7 @@ final class DocumentReader {
       problems.warning("malformed " + origin.file(), new Problem(origin, "", "", "is left out: " + cause.getMessage(), cause.advice()));
     } else {
       issues.tell(origin, "", "");
-      problems.error(new Problem(origin, "", "", cause.getMessage(), cause.advice()));
+      problems.error(new Problem(origin, "", "", String.valueOf(cause.getMessage()), cause.advice()));
     }
   }
 

@@ -12,8 +12,8 @@ import java.util.Objects;
 /**
  * Reads manifests as a stream, also out of gzip, tar and zip files.
  *
- * <p>Objects go to a consumer as soon as they are read; of a list no more than one item is held at a time, and
- * what scheduling never reads (managed fields, a pod's environment ...) is dropped on the way. Everything that is wrong goes to a {@link
+ * <p>Objects go to a consumer as soon as they are read. Of a list one item is held at a time, unless its kind follows its items, and what
+ * scheduling never reads (managed fields, a pod's environment ...) is dropped on the way. Everything that is wrong goes to a {@link
  * Problems}; if it has errors at the end, what the consumer got is not the whole input and must not be used.
  */
 public final class ManifestReader {

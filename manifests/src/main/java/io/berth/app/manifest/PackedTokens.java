@@ -9,12 +9,13 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /** A compressed store of tokens. It holds all pods of a large cluster in a few megabytes, where {@link RecordedTokens} needs gigabytes. */
 final class PackedTokens {
-  private static final Token[] TOKENS = Token.values();
+  private static final List<Token> TOKENS = List.of(Token.values());
 
   private final ByteArrayOutputStream packed = new ByteArrayOutputStream();
   private final DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(packed)));
@@ -22,7 +23,7 @@ final class PackedTokens {
 
   void add(Token token, String text, String written, int line) {
     try {
-      out.writeByte(token.ordinal());
+      out.writeByte(TOKENS.indexOf(token));
       out.writeInt(line - lastLine); // differences repeat, and so compress
       lastLine = line;
       write(text);
@@ -46,7 +47,8 @@ final class PackedTokens {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Replay(new DataInputStream(new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(packed.toByteArray())))));
+    var unpacked = new InflaterInputStream(new ByteArrayInputStream(packed.toByteArray()));
+    return new Replay(new DataInputStream(new BufferedInputStream(unpacked)));
   }
 
   private static final class Replay implements Tokens {
@@ -64,7 +66,7 @@ final class PackedTokens {
     public Token next() {
       try {
         if (token != Token.END) {
-          token = TOKENS[in.readByte()];
+          token = TOKENS.get(in.readByte());
           line += in.readInt();
           text = read();
           written = read();

@@ -7,6 +7,7 @@ import io.berth.framework.internal.ControlCharacters;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class Printable {
 
   private Printable() {}

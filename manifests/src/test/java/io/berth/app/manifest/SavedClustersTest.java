@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Clusters open in the forms in which kubectl and other tools save them. */
 class SavedClustersTest {
   private static final String NODE = "{\"metadata\": {\"name\": \"n1\"}}";
-  private static final String POD = "{\"metadata\": {\"name\": \"web\"}, \"spec\": {\"containers\": [{\"name\": \"c\", \"image\": \"i\"}]}}";
+  private static final String POD =
+      "{\"metadata\": {\"name\": \"web\"}, \"spec\": {\"containers\": [{\"name\": \"c\", \"image\": \"i\"}]}}";
   private static final String NODES = "{\"kind\": \"NodeList\", \"apiVersion\": \"v1\", \"items\": [" + NODE + "]}\n";
   private static final String PODS = "{\"kind\": \"PodList\", \"apiVersion\": \"v1\", \"items\": [" + POD + "]}\n";
   private static final String SORTED_PODS = """
@@ -213,7 +214,8 @@ class SavedClustersTest {
     }
 
     assertThat(Reading.of("a.zip", packed.toByteArray()).errors()).containsExactly(
-        "a.zip: unpacks to more than 8 GiB, or to more than 128 MiB and 300 times its size; if that is intended, unpack it and name the result");
+        "a.zip: unpacks to more than 8 GiB, or to more than 128 MiB and 300 times its size; "
+            + "if that is intended, unpack it and name the result");
     assertThat(Reading.of("a", gzip(gzip(gzip(gzip(gzip(NODES)))))).errors()).singleElement().asString().contains("more than 4 times");
     byte[] longName = tar("name", "n".repeat(2 << 20));
     var header = new TarArchiveEntry("././@LongLink", TarConstants.LF_GNUTYPE_LONGNAME);

@@ -30,7 +30,8 @@ public class YamlFuzzTest {
   public static void fuzzerTestOneInput(byte[] input) throws IOException {
     String dump = "apiVersion: v1\nitems:\n- " + new String(input, ISO_8859_1) + "\n- c: d\nkind: List\n";
     assertThat(drain(DumpTokens.of(DumpTokens.bytes(dump), 1))).as(dump).isEqualTo(drain(new YamlTokens(DumpTokens.bytes(dump), 1)));
-    assertThat(Reading.of("in.yaml", dump.getBytes(ISO_8859_1)).errors()).allMatch(error -> error.chars().noneMatch(Character::isISOControl));
+    assertThat(Reading.of("in.yaml", dump.getBytes(ISO_8859_1)).errors())
+        .allMatch(error -> error.chars().noneMatch(Character::isISOControl));
   }
 
   private static List<String> drain(Tokens tokens) {

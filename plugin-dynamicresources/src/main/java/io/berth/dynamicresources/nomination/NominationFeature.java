@@ -13,6 +13,7 @@ import io.berth.framework.metrics.SchedulerMetrics;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class NominationFeature {
 
   private NominationFeature() {}

@@ -15,6 +15,7 @@ import io.berth.opsche.solver.Planner;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public interface Enforcer {
   /** The event that is published when a run has lifted its restrictions. */
   ClusterEvent<PlanEvent> RELEASED = ClusterEvent.of(EventResource.published("OPSchePlan", PlanEvent.class), ActionType.DELETE);

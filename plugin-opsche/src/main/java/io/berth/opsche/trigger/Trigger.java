@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public interface Trigger {
   /** Creates the trigger of the configured mode. */
   static Trigger create(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer) {

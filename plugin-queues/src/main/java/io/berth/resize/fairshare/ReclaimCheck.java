@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class ReclaimCheck {
   private final Job job;
   private final boolean priorityWithinQuota;

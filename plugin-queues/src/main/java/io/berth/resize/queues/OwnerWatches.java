@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class OwnerWatches {
   private static final int MAX_LOOK_UPS = 8;
 

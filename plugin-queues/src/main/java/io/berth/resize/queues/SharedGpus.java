@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class SharedGpus {
   private static final String GROUP_LABEL = "runai-gpu-group";
 

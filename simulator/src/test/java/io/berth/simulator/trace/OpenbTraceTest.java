@@ -54,7 +54,8 @@ class OpenbTraceTest {
 
   @Test
   void figuresThatWouldOverflowAreRefusedWithTheirColumns() throws IOException {
-    String pods = "a,1,1,0,0,,LS,Running,5,1700000900000,5\nb,1,1,4294967296,1,,LS,Running,5,6,5\nc," + "1".repeat(1001) + ",1,0,0,,,,5,6,5";
+    String pods = "a,1,1,0,0,,LS,Running,5,1700000900000,5\nb,1,1,4294967296,1,,LS,Running,5,6,5\n"
+        + "c," + "1".repeat(1001) + ",1,0,0,,,,5,6,5";
 
     assertThat(read(NODES + "n0,1,1,0,\n", PODS + pods)).isEmpty();
     assertThat(problems).satisfiesExactly(

@@ -15,6 +15,7 @@ import java.util.Map;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class HtmlPage {
 
   private static final List<String> SCRIPTS =

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class ScriptPlayer {
 
   private final ControlPlane plane;

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @deprecated run the controllers of {@code io.berth.simulator.controllers}, which also replace pods and roll out changes
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Deprecated
 public final class WorkloadExpansion {
 

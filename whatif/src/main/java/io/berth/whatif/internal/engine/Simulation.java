@@ -254,7 +254,7 @@ public final class Simulation {
 
   private void runDevicesFor(List<Manifest> manifests) {
     Predicate<HasMetadata> usesDevices =
-        each -> each.getApiVersion().startsWith(DEVICE_API) || each instanceof Pod pod && !pod.getSpec().getResourceClaims().isEmpty();
+        each -> each.getApiVersion().startsWith(DEVICE_API) || (each instanceof Pod pod && !pod.getSpec().getResourceClaims().isEmpty());
     if (manifests.stream().map(Manifest::object).anyMatch(usesDevices)) {
       world.runDevices();
     }

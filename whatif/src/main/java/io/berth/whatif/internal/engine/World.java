@@ -267,8 +267,8 @@ public final class World implements AutoCloseable {
       Optional<Instant> next = time.nextEvent();
       boolean binding = !SchedulerInvariants.unrest(assembly.scheduler()).isEmpty();
       Duration limit = binding ? LONGEST_BINDING : patience;
-      boolean quiet = idle() && !binding || next.isEmpty() || next.get().isAfter(quietSince.plus(limit));
-      if (next.isEmpty() || !awaited && quiet) {
+      boolean quiet = (idle() && !binding) || next.isEmpty() || next.get().isAfter(quietSince.plus(limit));
+      if (next.isEmpty() || (!awaited && quiet)) {
         return;
       }
       goTo(next.get());
