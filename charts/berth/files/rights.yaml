@@ -1,4 +1,4 @@
-# The scheduler's rights. An entry applies if it has no "for", or if a profile enables one of these plugins.
+# The scheduler's rights. An entry applies if it has no "for", or if one of these plugins or feature gates is enabled.
 # PLUGIN.ARGUMENT stands for an argument that is set and not false.
 - rules:
     - {apiGroups: [""], resources: [pods], verbs: [get, list, watch]}
@@ -63,3 +63,20 @@
   rules:
     - {apiGroups: [scheduling.run.ai], resources: [queues], verbs: [get]}
     - {apiGroups: [scheduling.run.ai], resources: [queues/status], verbs: [update]}
+- for: [GenericWorkload, AllBeta]
+  rules:
+    - {apiGroups: [scheduling.k8s.io], resources: [podgroups], verbs: [get, list, watch]}
+    - {apiGroups: [scheduling.k8s.io], resources: [podgroups/status], verbs: [update]}
+- for: [CompositePodGroup, AllBeta]
+  rules:
+    - {apiGroups: [scheduling.k8s.io], resources: [compositepodgroups], verbs: [get, list, watch]}
+    - {apiGroups: [scheduling.k8s.io], resources: [compositepodgroups/status], verbs: [update]}
+- for: [KaiPodGroups]
+  rules:
+    - {apiGroups: [kai.scheduler], resources: [topologies], verbs: [list, watch]}
+- for: [VolcanoPodGroups]
+  rules:
+    - {apiGroups: [scheduling.volcano.sh], resources: [podgroups], verbs: [list, watch]}
+- for: [SchedulerPluginsPodGroups]
+  rules:
+    - {apiGroups: [scheduling.x-k8s.io], resources: [podgroups], verbs: [list, watch]}

@@ -8,7 +8,7 @@
     - {apiGroups: [apps], resources: [deployments, replicasets, statefulsets, daemonsets], verbs: [list, watch]}
     - {apiGroups: [batch], resources: [jobs, cronjobs], verbs: [list, watch]}
     - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list, watch]}
-    - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [list, watch]}
+    - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses, podgroups, compositepodgroups], verbs: [list, watch]}
     - {apiGroups: [node.k8s.io], resources: [runtimeclasses], verbs: [list, watch]}
     - apiGroups: [storage.k8s.io]
       resources: [storageclasses, csidrivers, csinodes, csistoragecapacities, volumeattachments]
@@ -17,7 +17,8 @@
       resources: [resourceclaims, resourceclaimtemplates, resourceslices, deviceclasses, devicetaintrules]
       verbs: [list, watch]
     - {apiGroups: [scheduling.run.ai], resources: [queues, podgroups], verbs: [list, watch]}
-    - {apiGroups: [kai.scheduler], resources: [configs], verbs: [list, watch]}
+    - {apiGroups: [kai.scheduler], resources: [configs, topologies], verbs: [list, watch]}
+    - {apiGroups: [scheduling.volcano.sh, scheduling.x-k8s.io], resources: [podgroups], verbs: [list, watch]}
     # The custom workloads that a simulation expands.
     - {apiGroups: [ray.io], resources: [rayclusters], verbs: [list, watch]}
     - {apiGroups: [batch.volcano.sh], resources: [jobs], verbs: [list, watch]}

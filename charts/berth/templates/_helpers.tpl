@@ -11,7 +11,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* Takes the root and a component. */}}
 {{- define "berth.selector" -}}
-{{ dict "app.kubernetes.io/name" "berth" "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .) | toJson }}
+{{- $release := dict "app.kubernetes.io/name" "berth" "app.kubernetes.io/instance" (first .).Release.Name }}
+{{- set $release "app.kubernetes.io/component" (last .) | toJson }}
 {{- end }}
 
 {{/* The metadata of a cluster-wide object. Takes the root and the end of the name. */}}
@@ -34,12 +35,13 @@ metadata:
 {{- mergeOverwrite $base (deepCopy .Values.config) | toYaml }}
 {{- end }}
 
-{{/* A JSON object whose keys are the enabled plugins of files/rights.yaml, and PLUGIN.ARGUMENT for their arguments. */}}
+{{/* A JSON object whose keys are the enabled plugins and gates of files/rights.yaml, and PLUGIN.ARGUMENT for arguments. */}}
 {{- define "berth.plugins" -}}
 {{- $volumes := list "VolumeBinding" "VolumeRestrictions" "VolumeZone" "NodeVolumeLimits" }}
 {{- $defaults := concat $volumes (list "InterPodAffinity" "PodTopologySpread" "DefaultPreemption" "DynamicResources") }}
 {{- $defaults = concat $defaults (list "NodeResourcesFit" "NodeResourcesBalancedAllocation") }}
 {{- $found := dict }}
+{{- range $gate, $on := .Values.featureGates }}{{ if $on }}{{ $_ := set $found (trimPrefix "kube:" $gate) true }}{{ end }}{{ end }}
 {{- range .Values.config.profiles }}
   {{- $names := $defaults }}
   {{- range dig "plugins" "multiPoint" "disabled" list . }}

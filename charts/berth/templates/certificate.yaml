@@ -18,7 +18,8 @@
   {{- $secret := lookup "v1" "Secret" $namespace (include "berth.tlsSecret" .) }}
   {{- $data := $secret.data }}
   {{- $renewAfter := dig "metadata" "annotations" "berth.io/renew-after" "" $secret }}
-  {{- if or (ne $inputs (dig "metadata" "annotations" "berth.io/issued-for" "" $secret)) (le $renewAfter (dateInZone "2006-01-02" now "UTC")) }}
+  {{- $due := le $renewAfter (dateInZone "2006-01-02" now "UTC") }}
+  {{- if or $due (ne $inputs (dig "metadata" "annotations" "berth.io/issued-for" "" $secret)) }}
     {{- $issued := genSignedCert "berth" nil $hosts $days $authority }}
     {{- $data = dict "tls.crt" (b64enc $issued.Cert) "tls.key" (b64enc $issued.Key) "ca.crt" $bundle }}
     {{- $renewAfter = dateInZone "2006-01-02" (now | dateModify (printf "%dh" (mul $days 16))) "UTC" }}
@@ -95,7 +96,11 @@ webhooks:
     namespaceSelector:
       matchExpressions: {{ include "berth.namespaceMatch" . }}
     clientConfig:
-      service: {name: {{ $name }}-webhook, namespace: {{ quote $namespace }}, port: {{ .Values.webhook.port }}, path: /validate--v1-pod-resize}
+      service:
+        name: {{ $name }}-webhook
+        namespace: {{ quote $namespace }}
+        port: {{ .Values.webhook.port }}
+        path: /validate--v1-pod-resize
       {{- with $bundle }}
       caBundle: {{ . }}
       {{- end }}

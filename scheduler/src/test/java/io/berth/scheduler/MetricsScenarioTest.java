@@ -50,6 +50,17 @@ class MetricsScenarioTest {
   }
 
   @Test
+  void theCacheSizeFollowsEventsWithoutACycle() {
+    var node = node("n1").obj();
+    var running = pod("running").node("n1").obj();
+    SchedulerHarness harness = harness().given(node, running);
+    assertThat(counts).containsEntry("cached nodes", 1L).containsEntry("cached pods", 1L);
+
+    harness.without(running, node);
+    assertThat(counts).containsEntry("cached nodes", 0L).containsEntry("cached pods", 0L);
+  }
+
+  @Test
   void evaluationsAreCountedForEachPlugin() {
     harness().given(node("n1").cpu("1").obj(), node("n2").cpu("4").obj(), node("n3").cpu("4").obj(), pod("p").cpu("2").obj());
 
@@ -121,6 +132,11 @@ class MetricsScenarioTest {
   }
 
   private final class Counting implements SchedulerMetrics {
+    @Override
+    public void cacheSize(int nodes, int pods, int assumedPods) {
+      counts.putAll(Map.of("cached nodes", (long) nodes, "cached pods", (long) pods));
+    }
+
     @Override
     public void schedulingAttempt(String result, String profile, long nanos) {
       count("attempt " + result, 1);

@@ -65,6 +65,19 @@ class PostFilterScenarioTest {
   }
 
   @Test
+  void aReasonLosesItsFullStopBeforeTheNextPluginsReason() {
+    Profile.Builder profile = withCpu();
+    for (String name : List.of("First", "Second")) {
+      var refusal = CompletableFuture.completedFuture(PostFilterResult.unschedulable(name + ": no victim."));
+      profile.enable(name, handle -> postFilter(name, (pod, cancellation) -> refusal));
+    }
+
+    SchedulerHarness harness = new SchedulerHarness(profile.build()).given(node("n1").cpu("1").obj(), pod("big").cpu("4").obj());
+
+    assertThat(harness.cluster.events()).anyMatch(event -> event.endsWith("1 Insufficient cpu. First: no victim, Second: no victim."));
+  }
+
+  @Test
   void aNominationIsNotedAndWritten() {
     SchedulerHarness harness = withThinker();
     harness.given(node("n1").cpu("1").obj(), pod("big").cpu("4").priority(5).obj());

@@ -93,6 +93,17 @@ final class UnavailableKindsScenarioTest {
   }
 
   @Test
+  void aPodThatSeveralMissingKindsHoldGetsOneShortReason() {
+    start(required().enable("Other", handle -> new Passive("Other", Set.of(ResourceKind.NAMESPACES))));
+
+    fail(SERVICES, Reason.FORBIDDEN);
+    fail(ResourceKind.NAMESPACES, Reason.FORBIDDEN);
+
+    assertThat(harness.scheduler().queue().waitOf("default/p").orElseThrow().message())
+        .contains("services.v1", "namespaces.v1").containsOnlyOnce("grant list and watch").doesNotContain("no way");
+  }
+
+  @Test
   void aKindThatOnePluginRequiresHoldsOnlyThePodsOfItsProfile() {
     start(optional().enable("Required", handle -> new Reader("Required", Set.of(SERVICES), Set.of())));
 

@@ -63,7 +63,8 @@ final class WebhookCommandTest {
     var configuration = only(objects, ValidatingWebhookConfiguration.class);
     assertThat(configuration.getMetadata().getAnnotations()).containsEntry("cert-manager.io/inject-ca-from", "ops/berth-webhook-tls");
     assertThat(configuration.getWebhooks().get(0).getClientConfig().getCaBundle()).isNull();
-    assertThat(out.toString()).contains("commonName: berth-webhook-ca", "dnsNames: [\"berth-webhook.ops.svc\"]").doesNotContain("kind: Secret");
+    assertThat(out.toString()).contains("commonName: berth-webhook-ca", "dnsNames: [\"berth-webhook.ops.svc\"]")
+        .doesNotContain("kind: Secret");
     assertThat(err.toString()).contains("deletes every Queue");
   }
 

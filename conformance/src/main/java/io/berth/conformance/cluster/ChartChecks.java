@@ -232,7 +232,7 @@ public final class ChartChecks {
     bind("tenant", "berth-tenant");
     bind("tenant", "berth-queue-viewer");
     bind("owner", "berth-queue-admin");
-    expect(allows("tenant", "create scheduling.run.ai/podgroups") && allows("tenant", "list scheduling.run.ai/queues"), "a tenant's rights");
+    expect(allows("tenant", "create scheduling.run.ai/podgroups") && allows("tenant", "list scheduling.run.ai/queues"), "tenant's rights");
     expect(!allows("tenant", "update scheduling.run.ai/queues") && allows("owner", "update scheduling.run.ai/queues"), "rights on queues");
   }
 
