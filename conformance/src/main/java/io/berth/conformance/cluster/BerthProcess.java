@@ -45,6 +45,16 @@ final class BerthProcess implements AutoCloseable {
       return launch(log, "run", "--scheduler-name", schedulerName, "--port", "0");
     }
 
+    /** Starts these controllers of upstream's kube-controller-manager, at most until this program ends. */
+    Process startControllers(Path adminKubeconfig, String names) throws IOException {
+      Process manager = new ProcessBuilder(System.getenv("BIN_DIR") + "/kube-controller-manager", "--kubeconfig=" + adminKubeconfig,
+              "--controllers=" + names, "--leader-elect=false", "--secure-port=0")
+          .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("controller-manager.log").toFile()))
+          .start();
+      Runtime.getRuntime().addShutdownHook(new Thread(manager::destroyForcibly, "kill-controller-manager"));
+      return manager;
+    }
+
     /** Starts any subcommand that takes a kubeconfig. */
     BerthProcess launch(String log, String subcommand, String... options) throws IOException {
       Path said = folder.resolve(log);

@@ -50,7 +50,6 @@ public final class DevicePreemptionChecks {
     this.world = world;
     this.berth = berth;
     this.kubeconfig = kubeconfig;
-    Runtime.getRuntime().addShutdownHook(new Thread(this::killController, "kill-claim-controller"));
   }
 
   /** The command behind {@code conformance/cluster --devices}; the arguments are those of {@link Main}. */
@@ -116,13 +115,7 @@ public final class DevicePreemptionChecks {
   }
 
   private void startController() throws IOException {
-    String program = System.getenv("BIN_DIR") + "/kube-controller-manager";
-    controllers.add(
-        new ProcessBuilder(
-                program, "--kubeconfig=" + kubeconfig, "--controllers=resourceclaim-controller", "--leader-elect=false", "--secure-port=0")
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(berth.folder().resolve("claim-controller.log").toFile()))
-            .start());
+    controllers.add(berth.startControllers(kubeconfig, "resourceclaim-controller"));
   }
 
   private void killController() {

@@ -36,6 +36,7 @@ public final class Main {
       new CustomKindChecks(world, checks).run();
       new ControllerChecks(world, checks).run();
       new RunChecks(world, checks, berth).run();
+      new VolumeChecks(world, berth, kubeconfig).run(checks);
     } catch (Checks.Failure e) {
       checks.fail("preparing the next checks", e.getMessage());
     }
