@@ -112,10 +112,15 @@ final class HistoryGenerator {
     for (int i = 0; i < themes.size(); i++) {
       Action action = options.themes().get(i).isOverlay() && overlayRandom.nextInt(100) < themes.get(i).share()
           ? themes.get(i).next(there()) : null;
-      if (action != null && (options.faults() || !(action instanceof BreakRequest || action instanceof Action.BreakWatch))) {
+      if (action != null && (options.faults() || !isFault(action))) {
         add(overlayRandom.nextInt(8), Duration.ZERO, action);
       }
     }
+  }
+
+  private static boolean isFault(Action action) {
+    return action instanceof BreakRequest || action instanceof Action.BreakWatch
+        || (action instanceof Action.OfTheme own && own.preparations().stream().anyMatch(HistoryGenerator::isFault));
   }
 
   private void next(int podCount) {

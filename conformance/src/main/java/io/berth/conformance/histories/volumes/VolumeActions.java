@@ -1,11 +1,20 @@
 package io.berth.conformance.histories.volumes;
 
 import static io.berth.conformance.histories.volumes.StorageBeans.CLAIMS;
+import static io.berth.conformance.histories.volumes.StorageBeans.HOST;
+import static io.berth.conformance.histories.volumes.StorageBeans.LOCAL;
 import static io.berth.conformance.histories.volumes.StorageBeans.VOLUMES;
 
 import io.berth.conformance.histories.Action;
+import io.berth.conformance.histories.BreakRequest;
+import io.berth.conformance.histories.PodSpec;
 import io.berth.conformance.histories.RunningHistory;
+import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.scenario.Component;
+import io.berth.simulator.WatchInterceptor.WatchDecision;
+import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.WriteInterceptor.WriteDecision;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +66,37 @@ final class VolumeActions {
     public void happen(RunningHistory history) {
       List<String> used = history.cluster().list(ResourceKind.PODS).stream().flatMap(pod -> NaiveStorage.claimKeys(pod).stream()).toList();
       delete(history, index, history.cluster().list(CLAIMS).stream().filter(claim -> !used.contains(NaiveStorage.key(claim))).toList());
+    }
+  }
+
+  /**
+   * Creates a volume on each of two nodes and three pods that only these volumes suit. The first pod's write meets the fault.
+   *
+   * @param lag the delay of the scheduler's next event about a volume
+   * @param firstLeaves whether the first pod is deleted before its second attempt
+   */
+  record Contest(String name, List<String> nodes, WriteDecision fault, Duration lag, boolean firstLeaves) implements Action.OfTheme {
+    private static final int SIZE = 8;
+
+    @Override
+    public List<Action> preparations() {
+      return List.of(new AddVolume(name + "a", SIZE, HOST, nodes.get(0)), new AddVolume(name + "b", SIZE, HOST, nodes.get(1)),
+          new BreakRequest(VOLUMES, Verb.UPDATE, fault), new Action.BreakWatch(Component.SCHEDULER, VOLUMES, new WatchDecision.Delay(lag)));
+    }
+
+    @Override
+    public void happen(RunningHistory history) {
+      history.create(pod("first"), null);
+      history.world().advance(Duration.ofMillis(500));
+      history.find(ResourceKind.PODS, "default", name + "-first").filter(pod -> firstLeaves).ifPresent(history.cluster()::remove);
+      history.world().advance(Duration.ofSeconds(2));
+      List.of("second", "third").forEach(suffix -> history.create(pod(suffix), null));
+    }
+
+    private PodSpec pod(String suffix) {
+      return new PodSpec(name + "-" + suffix, "contest", new PodSpec.Size(0, 0, 0, 0), PodSpec.Rules.NONE,
+          new PodSpec.Life("default", 0, false, Profile.DEFAULT_SCHEDULER_NAME, 0, 0, ""),
+          List.of(new Mounts("a", Mounts.Source.OWN, LOCAL, SIZE, false)));
     }
   }
 

@@ -22,6 +22,7 @@ import io.berth.conformance.histories.ThemeDraft;
 import io.berth.scenario.Component;
 import io.berth.simulator.WatchInterceptor.WatchDecision;
 import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.WriteInterceptor.WriteDecision;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class VolumesDraft implements ThemeDraft {
 
   private final RandomGenerator random;
   private boolean contended;
+  private boolean alone;
   private int volumes;
 
   VolumesDraft(RandomGenerator random) {
@@ -42,6 +44,7 @@ final class VolumesDraft implements ThemeDraft {
   @Override
   public void meet(List<Theme> others) {
     contended = others.stream().anyMatch(Theme::isContended);
+    alone = others.isEmpty();
   }
 
   @Override
@@ -96,7 +99,11 @@ final class VolumesDraft implements ThemeDraft {
   public Action next(Names there) {
     String node = pick(there.nodes());
     int draw = random.nextInt(100);
-    if (draw < 18) {
+    if (alone && draw < 8) {
+      return new VolumeActions.Contest("v" + volumes++, List.of(node, pick(there.nodes())),
+          chance(50) ? new WriteDecision.Fail("the server is out of order") : new WriteDecision.LoseAnswer(Duration.ZERO),
+          Duration.ofSeconds(random.nextInt(2) * 4L), chance(40));
+    } else if (draw < 18) {
       return volume(node);
     } else if (draw < 32) {
       return limit(node);
