@@ -16,7 +16,11 @@ var volumesSuite = Suite{
 	Describe: `  case.input: {nodes, pods (assigned), storage: {KIND: objects}, pod (to schedule), changes: [{kind, old?, new?}]}
   case.expected.preFilter[plugin], filter[node][plugin] (failures only): {code, reasons}, each volume plugin by itself
   case.expected.score[node]: VolumeBinding's score on the nodes that it passes
-  case.expected.wakes[i]: the volume plugins whose hints retry the pod after changes[i]`,
+  case.expected.wakes[i]: the volume plugins whose hints retry the pod after changes[i]
+  Every eleventh case is a script, in the format of the suite timeline, with these additions:
+  case.input.steps[i].controller: the step's changes are those of a volume controller, fitted to upstream's decisions
+  case.expected.steps[i].pods[namespace/name].binding: the pod waits in PreBind for its volumes
+  case.expected.steps[i].bindings[claim]: {volume} that names the claim, or else its selected {node}`,
 	Header: func() obj { return obj{"profile": profileInfo(), "featureGates": gates()} },
 	Case:   volumesCase,
 }
@@ -59,6 +63,9 @@ var storageKinds = map[string]storageKind{
 }
 
 func volumesCase(seed int64, i int, st *Stats) obj {
+	if i%11 == 10 {
+		return volumesTimelineCase(seed, i, st)
+	}
 	in := volumesInput(newRng("volumes", seed, i))
 	pod := decode[v1.Pod](in["pod"].(obj))
 	w := newWorld(cluster{nodes: decodeAll[v1.Node](in["nodes"].(list)), pods: decodeAll[v1.Pod](in["pods"].(list)), incoming: pod})

@@ -6,6 +6,8 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.scheduler.PendingPod;
 import io.berth.simulator.RecordedEvent;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
@@ -13,6 +15,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -69,7 +72,22 @@ final class ScriptRun implements AutoCloseable {
     ObjectNode pods = result.putObject("pods");
     scheduler.pods().forEach(pod -> pods.set(key(pod), fate(pod)));
     scheduler.check();
-    return result;
+    ObjectNode bindings = volumeBindings();
+    return bindings.isEmpty() ? result : result.set("bindings", bindings);
+  }
+
+  /** Returns for each volume claim the volume that names it, or else its selected node. */
+  private ObjectNode volumeBindings() {
+    ObjectNode bindings = KubeObjects.object();
+    for (PersistentVolumeClaim claim : scheduler.cluster().list(ResourceKind.of(PersistentVolumeClaim.class))) {
+      Optional.ofNullable(claim.getMetadata().getAnnotations()).map(all -> all.get("volume.kubernetes.io/selected-node"))
+          .ifPresent(node -> bindings.putObject(claim.getMetadata().getName()).put("node", node));
+    }
+    for (PersistentVolume volume : scheduler.cluster().list(ResourceKind.of(PersistentVolume.class))) {
+      Optional.ofNullable(volume.getSpec().getClaimRef())
+          .ifPresent(claim -> bindings.putObject(claim.getName()).put("volume", volume.getMetadata().getName()));
+    }
+    return bindings;
   }
 
   /** Returns the devices and consumers of every claim. */
@@ -105,6 +123,8 @@ final class ScriptRun implements AutoCloseable {
         .skip(eventsBefore)
         .filter(event -> event.reason().equals("Preempted"))
         .map(RecordedEvent::regarding)
+        // A victim that waits in PreBind gets the event too, but goes back to the queue instead of being deleted.
+        .filter(victim -> scheduler.pods().stream().noneMatch(pod -> key(pod).equals(victim) && !pod.isMarkedForDeletion()))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 

@@ -49,7 +49,7 @@ final class ScriptedChanges {
 
   private static ResourceKind<?> kind(JsonNode object) {
     String name = object.path("kind").asString("");
-    ResourceKind<?> kind = KINDS.get(name);
+    ResourceKind<?> kind = VolumesSuite.KINDS.stream().filter(each -> each.kind().equals(name)).findFirst().orElse(KINDS.get(name));
     if (kind == null) {
       throw new UnusableInput("has an object of a kind that nobody knows: " + name);
     }

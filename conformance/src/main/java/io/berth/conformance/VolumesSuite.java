@@ -25,9 +25,9 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Compares the statuses, scores and hints of the four volume plugins, each by itself. */
+/** Compares the statuses, scores and hints of the four volume plugins, each by itself, and plays timelines with volumes. */
 final class VolumesSuite implements Suite {
-  private static final List<ResourceKind<?>> KINDS = List.of(
+  static final List<ResourceKind<?>> KINDS = List.of(
       ResourceKind.of(PersistentVolumeClaim.class), ResourceKind.of(PersistentVolume.class), ResourceKind.of(StorageClass.class),
       ResourceKind.of(CSINode.class), ResourceKind.of(CSIDriver.class), ResourceKind.of(CSIStorageCapacity.class),
       ResourceKind.of(VolumeAttachment.class));
@@ -39,6 +39,9 @@ final class VolumesSuite implements Suite {
 
   @Override
   public Verdict run(Case one) {
+    if (one.input().has("steps")) {
+      return new TimelineSuite().run(one);
+    }
     Profile.Builder profile = Profile.builder(Profile.DEFAULT_SCHEDULER_NAME);
     VolumePlugins.names().forEach(name -> profile.enable(name, DefaultProfile.factory(name, Map.of())));
     var bench = new PluginBench(profile.build());
