@@ -152,6 +152,16 @@ class VolumeScenarioTest {
   }
 
   @Test
+  void bothClaimsAreNamedWhenTheSecondVolumeIsLost() {
+    create(node("n1", "n1"), delayedClass(""), volume("a", "3Gi", "n1"), volume("b", "3Gi", "n1"), claim("x"), claim("y"));
+    refused = request -> request.verb() == Verb.UPDATE && request.name().equals("b");
+    create(pod("p", "x", "y"));
+    cluster.remove(volume("b", "3Gi", "n1"));
+    create();
+    assertThat(causes("p")).contains("claim x has volume a", "claim y (3Gi of class c) finds no available volume");
+  }
+
+  @Test
   void aVolumeWhoseWriteFailsGoesToAnotherPod() {
     create(node("n1", "n1"), delayedClass(""), volume("a", "3Gi", "n1"), claim("x"), claim("y"));
     refused = request -> request.verb() == Verb.UPDATE && request.name().equals("a");

@@ -50,7 +50,7 @@ class ReportsTest {
         AFTER,
         Devices.NONE,
         Devices.NONE,
-        explanations.stream().map(explanation -> new Explained(explanation, Map.of(), "", Map.of())).toList(),
+        explanations.stream().map(explanation -> new Explained(explanation, Map.of(), "", Map.of(), List.of())).toList(),
         List.of("be warned"),
         ControllerReport.EMPTY);
   }

@@ -28,6 +28,63 @@ class VolumeCasesTest {
   }
 
   @Test
+  void everyOutputNamesTheVolumeThatTiesAPlacedPod(@TempDir Path folder) throws IOException {
+    String tie = "claim data-db-1 has volume pvc-\\S+, which is only reachable from topology.kubernetes.io/zone=b";
+    Path page = folder.resolve("page.html");
+    assertThat(run("simulate", EXAMPLE, "--explain", "db-1", "--html", page.toString()).out())
+        .containsPattern("Volumes that tie pods\n.*\ndefault/db-1 on b1: " + tie)
+        .containsPattern("Explanation of default/db-1 .*\n  " + tie);
+    assertThat(Files.readString(page)).containsPattern(tie);
+    assertThat(run("simulate", EXAMPLE, "--explain", "db-1", "-o", "json").out()).containsPattern(tie)
+        .containsPattern("\"reachableFrom\" ?: \"topology.kubernetes.io/zone=b\"");
+  }
+
+  @Test
+  void aPodThatNamesItsNodeDoesNotStartWithADelayedClaim(@TempDir Path folder) throws IOException {
+    String direct = Files.writeString(folder.resolve("direct.yaml"), """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: cache}
+        spec: {storageClassName: zonal, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        ---
+        apiVersion: batch/v1
+        kind: Job
+        metadata: {name: direct}
+        spec:
+          template:
+            spec:
+              nodeName: a1
+              restartPolicy: Never
+              containers: [{name: c, image: i}]
+              volumes: [{name: v, persistentVolumeClaim: {claimName: cache}}]
+        ---
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: {name: ordered}
+        spec:
+          replicas: 2
+          selector: {matchLabels: {app: ordered}}
+          template:
+            metadata: {labels: {app: ordered}}
+            spec: {nodeName: a1, containers: [{name: c, image: i}], volumes: [{name: v, persistentVolumeClaim: {claimName: cache}}]}
+        """).toString();
+    Ran ran = run("simulate", EXAMPLE, direct, "--timeline");
+    assertThat(ran.err()).contains("default/direct-", "cannot start: only a scheduler binds its WaitForFirstConsumer claim cache");
+    assertThat(ran.out()).contains("ordered-0").doesNotContain("ordered-1");
+  }
+
+  @Test
+  void aNodeWithoutTheDriverIsReportedWhenItGetsVolumes(@TempDir Path folder) throws IOException {
+    String node = Files.writeString(folder.resolve("node.yaml"), """
+        {apiVersion: v1, kind: Node, metadata: {name: new, labels: {topology.kubernetes.io/zone: c}},
+         status: {allocatable: {cpu: 64, memory: 256Gi}}}
+        """).toString();
+    assertThat(run("simulate", EXAMPLE, node).err())
+        .contains("disk.example.com has an attach limit on other nodes, but none was applied on new")
+        .containsPattern("StorageClass zonal.*the nodes that reach its new volumes were guessed");
+  }
+
+  @Test
   void aNetworkVolumeDoesNotBlockADrainOrAPlan() {
     assertThat(run("simulate", NETWORK, "--drain", "n1").out()).contains("1 of 1 node can be drained");
     assertThat(run("plan", NETWORK, "--empty", "n1").out()).contains("moves to n2").doesNotContain("not considered");

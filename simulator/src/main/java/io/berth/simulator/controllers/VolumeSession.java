@@ -55,7 +55,7 @@ final class VolumeSession {
     volumes = session.mirror(VolumeKinds.VOLUMES, this::volumeChanged);
     classes = session.mirror(VolumeKinds.CLASSES, (key, before, after) -> unbound.forEach(claimQueue::add));
     provisioner = new Provisioner(session, () -> unbound.forEach(claimQueue::add));
-    new VolumeUsers(session, claims, volumes);
+    new VolumeUsers(session, claims, volumes, this::withDefaultClass);
   }
 
   private void claimChanged(ObjectKey key, @Nullable PersistentVolumeClaim before, @Nullable PersistentVolumeClaim after) {
@@ -139,10 +139,9 @@ final class VolumeSession {
       VolumeInfo volume = named == null ? null : new VolumeInfo(named);
       return volume != null && (volume.claimKey() == null ? volume.holds(claim) : volume.names(claim)) ? bind(claim, volume) : Next.DONE;
     }
-    String defaultClass = object.getSpec().getStorageClassName() == null && claim.className().isEmpty() ? defaultClass() : null;
-    if (defaultClass != null) {
-      return new Next.Answered(
-          cluster.update(VolumeKinds.CLAIMS, object.edit().editSpec().withStorageClassName(defaultClass).endSpec().build()));
+    PersistentVolumeClaim defaulted = withDefaultClass(object);
+    if (!defaulted.equals(object)) {
+      return new Next.Answered(cluster.update(VolumeKinds.CLAIMS, defaulted));
     }
     StorageClass storageClass = classes.get(new ObjectKey("", claim.className()));
     VolumeInfo volume = index.reservedFor(claim);
@@ -170,6 +169,13 @@ final class VolumeSession {
       }
       return outcome;
     }, executor));
+  }
+
+  private PersistentVolumeClaim withDefaultClass(PersistentVolumeClaim claim) {
+    boolean unset = claim.getSpec() != null && claim.getSpec().getStorageClassName() == null
+        && new VolumeClaimInfo(claim).className().isEmpty();
+    String name = unset ? defaultClass() : null;
+    return name == null ? claim : claim.edit().editSpec().withStorageClassName(name).endSpec().build();
   }
 
   /** Of several default classes the newest counts, then the first by name. */

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The objects that exist because of pods: the claims of StatefulSets and of ephemeral volumes, and attachments. */
@@ -44,6 +45,7 @@ final class VolumeUsers {
   private final Cluster cluster;
   private final Mirror<PersistentVolumeClaim> claims;
   private final Mirror<PersistentVolume> volumes;
+  private final UnaryOperator<PersistentVolumeClaim> defaults;
   private final Mirror<Pod> pods;
   private final Mirror<StatefulSet> sets;
   private final Mirror<CSIDriver> drivers;
@@ -57,10 +59,12 @@ final class VolumeUsers {
   /** The claims of ephemeral volumes, by the names of their pods. */
   private final Map<ObjectKey, Set<ObjectKey>> ephemeral = new HashMap<>();
 
-  VolumeUsers(Session session, Mirror<PersistentVolumeClaim> claims, Mirror<PersistentVolume> volumes) {
+  VolumeUsers(Session session, Mirror<PersistentVolumeClaim> claims, Mirror<PersistentVolume> volumes,
+      UnaryOperator<PersistentVolumeClaim> defaults) {
     cluster = session.cluster();
     this.claims = claims;
     this.volumes = volumes;
+    this.defaults = defaults;
     podQueue = session.queue(this::reconcilePod);
     slotQueue = session.queue(this::reconcileSlot);
     sets = session.mirror(ResourceKind.STATEFUL_SETS, (key, before, after) -> {});
@@ -106,7 +110,7 @@ final class VolumeUsers {
       if (known == null && volume.getEphemeral() == null && !PodRules.nodeName(pod).isEmpty()) {
         unknownClaims.add(claimKey);
       } else if (known == null && !unknownClaims.contains(claimKey) && !PodRules.isTerminating(pod)) {
-        template(pod, volume, name).ifPresent(claim -> writes.add(cluster.create(VolumeKinds.CLAIMS, claim)));
+        template(pod, volume, name).map(defaults).ifPresent(claim -> writes.add(cluster.create(VolumeKinds.CLAIMS, claim)));
       }
     }
     return writes.isEmpty() ? Next.DONE : new Next.Answered(Writes.all(writes));

@@ -10,6 +10,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
@@ -264,7 +265,8 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
         };
     Moment cause = lastChange;
     boolean ofTheQueue = OF_THE_QUEUE.contains(event) || event.startsWith("Unscheduled") || event.startsWith("TargetPod");
-    String why = cause == null || ofTheQueue || !cause.at().equals(now()) ? event : event + ": " + cause(cause);
+    boolean ofStorage = VolumeKinds.ALL.stream().anyMatch(kind -> event.contains(kind.kind())); // their changes are not recorded
+    String why = cause == null || ofTheQueue || ofStorage || !cause.at().equals(now()) ? event : event + ": " + cause(cause);
     add(what, podIndexes.getOrDefault(pod.uid(), -1), -1, 0, why);
   }
 

@@ -143,7 +143,7 @@ public final class VolumeInfo {
   }
 
   /** Returns the places that reach the volume, such as {@code kubernetes.io/hostname=n1}; empty if all nodes do. */
-  private String place() {
+  public String place() {
     String terms = affinityTerms().stream()
         .map(term -> Metadata.list(term.getMatchExpressions()).stream().map(VolumeInfo::text).collect(Collectors.joining(" and ")))
         .collect(Collectors.joining(" or "));

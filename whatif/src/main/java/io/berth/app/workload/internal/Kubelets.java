@@ -4,10 +4,12 @@ import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.SimulatedKubelet;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -23,6 +25,8 @@ final class Kubelets {
   private final Timers timers;
   private final Departures departures;
   private final Map<String, Map<String, Pod>> podsByNode = new HashMap<>();
+  /** The pods that have not started for lack of a volume, by UID. */
+  private final Map<String, Pod> withoutVolume = new LinkedHashMap<>();
   private boolean started;
   private @Nullable SimulatedKubelet delegate;
 
@@ -49,6 +53,7 @@ final class Kubelets {
   void start(ClusterEvents events) {
     events.watch(ResourceKind.PODS, new Changes<Pod>(pod -> podChanged(null, pod), this::podChanged, this::podDeleted));
     events.watch(ResourceKind.NODES, new Changes<Node>(this::connect, this::nodeUpdated, node -> {}));
+    events.watch(VolumeKinds.CLAIMS, new Changes<PersistentVolumeClaim>(claim -> {}, (before, claim) -> claimChanged(), claim -> {}));
     started = true;
   }
 
@@ -99,8 +104,16 @@ final class Kubelets {
     }
   }
 
+  private void claimChanged() {
+    List<Pod> waiting = List.copyOf(withoutVolume.values());
+    withoutVolume.clear();
+    waiting.forEach(pod -> run(cluster.get(pod)));
+  }
+
   private void run(@Nullable Pod pod) {
-    if (delegate == null && pod != null && PodStates.isActive(pod) && readiness(cluster.node(PodStates.node(pod))).equals("True")) {
+    if (pod != null && PodStates.unscheduledClaim(pod, cluster).isPresent()) {
+      withoutVolume.put(pod.getMetadata().getUid(), pod);
+    } else if (delegate == null && pod != null && PodStates.isActive(pod) && readiness(cluster.node(PodStates.node(pod))).equals("True")) {
       Pod running = PodStates.running(pod, timers.now().truncatedTo(ChronoUnit.SECONDS).toString());
       running.setSpec(null); // a status update ignores the spec, which need not be copied
       cluster.updateStatus(ResourceKind.PODS, running);

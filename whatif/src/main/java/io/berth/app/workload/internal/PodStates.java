@@ -1,10 +1,16 @@
 package io.berth.app.workload.internal;
 
+import io.berth.framework.internal.volumes.ClassInfo;
+import io.berth.framework.internal.volumes.PodVolumes;
+import io.berth.framework.internal.volumes.VolumeClaimInfo;
+import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,5 +78,14 @@ public final class PodStates {
   static Pod withAssumedStatus(Pod pod) {
     boolean stated = phase(pod).equals("Pending") || isFinished(pod) || !condition(pod, "Ready").isEmpty();
     return stated || !isBound(pod) ? pod : running(pod, null);
+  }
+
+  /** Returns a claim of the pod that is unbound and waits for a scheduler's choice, which a pod that names its node never gets. */
+  public static Optional<String> unscheduledClaim(Pod pod, InMemoryCluster cluster) {
+    return PodVolumes.claimNames(pod).stream()
+        .flatMap(name -> Stream.ofNullable(cluster.get(VolumeKinds.CLAIMS, pod.getMetadata().getNamespace(), name))).map(VolumeClaimInfo::new)
+        .filter(claim -> claim.volumeName().isEmpty() && claim.selectedNode() == null
+            && Stream.ofNullable(cluster.get(VolumeKinds.CLASSES, "", claim.className())).map(ClassInfo::of).anyMatch(ClassInfo::delayed))
+        .map(VolumeClaimInfo::name).findFirst();
   }
 }

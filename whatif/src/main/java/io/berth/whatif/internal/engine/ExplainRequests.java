@@ -75,6 +75,7 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
     }
     String real = ClusterReasons.of(input).messages().getOrDefault(key, "");
     return explanation.stream()
-        .map(verdicts -> new Explained(verdicts, world.explainRejections(key), real, world.resizes().jobOf(verdicts.pod().pod())));
+        .map(verdicts -> new Explained(verdicts, world.explainRejections(key), real, world.resizes().jobOf(verdicts.pod().pod()),
+            VolumeTies.sentences(verdicts.pod().pod(), world.cluster())));
   }
 }

@@ -171,6 +171,7 @@ public final class Simulation {
   public void warnOfGaps(boolean evictions, Problems out) {
     List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
     List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
+    VolumeGaps.warn(input, world.cluster(), scheduled, out);
     InputGaps.warn(known, scheduled, evictions, world.pluginInputs().kinds(), out);
   }
 

@@ -34,13 +34,25 @@ public final class VolumeTies {
 
   /** Returns the pod's bound volumes that not every node reaches, by the names of their claims. */
   public static Map<String, VolumeInfo> of(Pod pod, InMemoryCluster cluster) {
-    Map<String, VolumeInfo> ties = new LinkedHashMap<>();
+    Map<String, VolumeInfo> ties = bound(pod, cluster);
+    ties.values().removeIf(volume -> volume.reach().isUnrestricted());
+    return ties;
+  }
+
+  /** Returns the pod's bound volumes by the names of their claims, in a new map. */
+  static Map<String, VolumeInfo> bound(Pod pod, InMemoryCluster cluster) {
+    Map<String, VolumeInfo> volumes = new LinkedHashMap<>();
     for (String name : PodVolumes.claimNames(pod)) {
       Optional.ofNullable(cluster.get(VolumeKinds.CLAIMS, pod.getMetadata().getNamespace(), name))
-          .map(claim -> cluster.get(VolumeKinds.VOLUMES, "", new VolumeClaimInfo(claim).volumeName())).map(VolumeInfo::new)
-          .filter(volume -> !volume.reach().isUnrestricted()).ifPresent(volume -> ties.put(name, volume));
+          .map(claim -> cluster.get(VolumeKinds.VOLUMES, "", new VolumeClaimInfo(claim).volumeName()))
+          .ifPresent(volume -> volumes.put(name, new VolumeInfo(volume)));
     }
-    return ties;
+    return volumes;
+  }
+
+  /** Returns a sentence for each volume that ties the pod. */
+  static List<String> sentences(Pod pod, InMemoryCluster cluster) {
+    return of(pod, cluster).entrySet().stream().map(tie -> tie.getValue().describeTie(tie.getKey())).toList();
   }
 
   /** Adds the volumes to a scheduler's message that blames their affinity or zone. */
@@ -48,7 +60,7 @@ public final class VolumeTies {
     if (!message.contains("PersistentVolume's node affinity") && !message.contains("no available volume zone")) {
       return message;
     }
-    String ties = of(pod, cluster).entrySet().stream().map(tie -> tie.getValue().describeTie(tie.getKey())).collect(Collectors.joining("; "));
+    String ties = String.join("; ", sentences(pod, cluster));
     int end = message.contains(". ") ? message.indexOf(". ") : message.length();
     return ties.isEmpty() ? message : message.substring(0, end) + " (" + ties + ")" + message.substring(end);
   }

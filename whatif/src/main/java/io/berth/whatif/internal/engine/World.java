@@ -92,6 +92,7 @@ public final class World implements AutoCloseable {
     preemptions = assembly.join(new Preemptions(cluster, time));
     heldDevices = assembly.join(new HeldDevices());
     assembly.join(new SimulatedRoom(time, evictionLoops));
+    assembly.join(new SimulatedVolumes(cluster));
     plans = new SimulatedPlans(cluster, time, loops, controllers);
     resizes = new ResizeSimulation(cluster, time, requests);
     cluster.watch(ResourceKind.PODS, preemptions);

@@ -12,8 +12,10 @@ import java.util.Map;
  * @param causes the causes of rejections, by node name
  * @param clusterMessage why the pod is pending on the cluster that was dumped; empty if it is not
  * @param job the queue, priority, preemptibility, group and role with their origins; empty without queues
+ * @param volumes a sentence for each volume that ties the pod to some nodes
  */
-public record Explained(Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job)
+public record Explained(
+    Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job, List<String> volumes)
     implements PodExplanation {
 
   List<String> causesOn(Explanation.NodeExplanation node) {

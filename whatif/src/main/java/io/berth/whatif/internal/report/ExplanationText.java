@@ -24,6 +24,7 @@ final class ExplanationText {
       out.append("  pending on the cluster: ").append(Printable.line(explained.clusterMessage())).append('\n');
     }
     explained.job().forEach((name, value) -> out.append("  ").append(name).append(": ").append(Printable.line(value)).append('\n'));
+    explained.volumes().forEach(tie -> out.append("  ").append(Printable.line(tie)).append('\n'));
     if (e.message() != null) {
       out.append("  ").append(Printable.line(e.message())).append('\n');
     }

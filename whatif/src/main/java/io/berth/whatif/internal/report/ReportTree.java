@@ -123,9 +123,11 @@ public final class ReportTree {
         "node", e.nodeName() == null ? "" : e.nodeName(),
         "message", e.message() == null ? "" : e.message(),
         "job", explained.job(),
+        "volumes", explained.volumes(),
         "preFilter", e.preFilter().stream().map(ReportTree::verdict).toList(),
         "nodes", e.nodes().stream().map(node -> node(node, explained.causesOn(node))).toList());
     tree.remove("job", Map.of());
+    tree.remove("volumes", List.of());
     return tree;
   }
 
