@@ -4,6 +4,7 @@ import static io.berth.conformance.histories.volumes.StorageBeans.LOCAL;
 import static io.berth.conformance.histories.volumes.StorageBeans.THIN;
 import static java.util.Objects.requireNonNull;
 
+import io.berth.conformance.histories.Action;
 import io.berth.conformance.histories.PodStates;
 import io.berth.conformance.histories.Room;
 import io.berth.conformance.histories.Seen;
@@ -72,9 +73,12 @@ final class VolumesRun implements ThemeRun {
     }
   }
 
+  /** Restarts the controller ahead of {@link #rest}, in which other themes wait for their work to cease. */
   @Override
-  public void rest(World resting) {
-    startController(Duration.ZERO);
+  public void before(Action action) {
+    if (action instanceof Action.Rest) {
+      startController(Duration.ZERO);
+    }
   }
 
   @Override
