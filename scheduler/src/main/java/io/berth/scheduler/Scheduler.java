@@ -5,6 +5,7 @@ import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.scheduler.internal.explain.Explainer;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +149,12 @@ public final class Scheduler implements AutoCloseable {
    */
   public Map<String, List<String>> explainRejections(String podKey) {
     return engine.explain(podKey, Explainer::causes).orElse(Map.of());
+  }
+
+  /** Returns the group of the pod with this {@code namespace/name}, if it is in one. For the scheduler's own thread. */
+  public Optional<PodGroupState> podGroupOf(String podKey) {
+    engine.guard().checkThread("Scheduler.podGroupOf");
+    return Optional.ofNullable(engine.parts().pods().get(podKey)).map(engine.parts().podGroups()::of);
   }
 
   /**

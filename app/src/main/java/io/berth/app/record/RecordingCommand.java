@@ -73,6 +73,8 @@ public final class RecordingCommand implements Callable<Integer> {
   private static final List<String> BUILT_IN_ANNOTATIONS =
       List.of(
           "pod-group-name",
+          "scheduling.k8s.io/group-name",
+          "volcano.sh/task-spec",
           "gpu-fraction",
           "gpu-fraction-num-devices",
           "gpu-memory",

@@ -40,7 +40,7 @@ public final class PluginRegistry {
     }
     registry = registry.with(QueueCapacity.NAME, QueueCapacity::factory).offByDefault(QueueCapacity.NAME);
     registry = registry.with(FairShare.NAME, FairShare::factory).offByDefault(FairShare.NAME);
-    registry = registry.withoutArgs(KaiPodGroups.NAME, KaiPodGroups.factory())
+    registry = registry.with(KaiPodGroups.NAME, KaiPodGroups::factory).offByDefault(KaiPodGroups.NAME)
         .withoutArgs(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
         .withoutArgs(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
     return registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);

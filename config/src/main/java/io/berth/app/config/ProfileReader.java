@@ -29,7 +29,7 @@ final class ProfileReader {
 
   private static final String ALL = "*";
 
-  /** Plugins of upstream's that a file may well name, and that Berth does not have. */
+  /** Upstream's plugins for pod groups, whose work the engine does. */
   private static final Set<String> UPSTREAM_ONLY =
       Set.of("GangScheduling", "PodGroupPodsCount", "TopologyPlacementGenerator");
 
@@ -129,7 +129,7 @@ final class ProfileReader {
 
   private void podGroupPoint(ArgsReader plugins, String point) {
     if (!set(plugins, point).enabled.isEmpty()) {
-      warnings.add(plugins.path(point) + ": has no effect, because Berth does not schedule pod groups");
+      warnings.add(plugins.path(point) + ": has no effect; enable plugins for pod groups under multiPoint");
     }
   }
 

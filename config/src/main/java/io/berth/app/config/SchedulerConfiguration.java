@@ -157,7 +157,8 @@ public record SchedulerConfiguration(
     if (!leftOut.isEmpty()) {
       problems.warning(
           "plugins left out",
-          Problem.ofFile(file, "Berth has no " + String.join(", ", leftOut), "what the file says of them has no effect"));
+          Problem.ofFile(file, "what the file says of " + String.join(", ", leftOut) + " has no effect",
+              "pod groups need only the feature gate GenericWorkload"));
     }
     return new SchedulerConfiguration(
         profiles, percentage, Duration.ofSeconds(initial), Duration.ofSeconds(max), FeatureGates.defaults());

@@ -132,7 +132,8 @@ class SchedulerConfigurationTest {
                 """);
     assertThat(configuration).isNotNull();
     assertThat(problems.warnings())
-        .containsExactly(dir + "/c.yaml: Berth has no GangScheduling; what the file says of them has no effect");
+        .containsExactly(dir + "/c.yaml: what the file says of GangScheduling has no effect; pod groups need only the feature gate "
+            + "GenericWorkload");
   }
 
   @Test

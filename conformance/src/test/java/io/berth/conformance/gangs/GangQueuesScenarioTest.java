@@ -7,6 +7,7 @@ import static io.berth.conformance.gangs.Gangs.evicted;
 import static io.berth.conformance.gangs.Gangs.group;
 import static io.berth.conformance.gangs.Gangs.in;
 import static io.berth.conformance.gangs.Gangs.kai;
+import static io.berth.conformance.gangs.Gangs.kaiGroup;
 import static io.berth.conformance.gangs.Gangs.kaiMembers;
 import static io.berth.conformance.gangs.Gangs.members;
 import static io.berth.conformance.gangs.Gangs.nodes;
@@ -22,6 +23,7 @@ import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
@@ -29,6 +31,7 @@ import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -121,5 +124,27 @@ class GangQueuesScenarioTest {
         .arrives(members("g", 2, (pod, i) -> pod.label("kai.scheduler/queue", "b"))).after(GONE).then(evicted("a-on-b0"))
         .then(bound("g", 2))
         .run();
+  }
+
+  private static Scenario withGracePeriod(KaiPodGroup group, PodFixture... running) {
+    return kai(nodes(4)).profile(it -> it.replace(KaiPodGroups.NAME, KaiPodGroups.factory(Map.of("stalenessGracePeriod", "2m"))))
+        .with(group).running(running);
+  }
+
+  @Test
+  void onlyTheSubgroupThatStaysBelowItsMinimumIsEvictedAfterTheGracePeriod() {
+    List<Map<String, Object>> subGroups = List.of(Map.of("name", "s0", "minMember", 2), Map.of("name", "s1", "minMember", 2));
+    withGracePeriod(kaiGroup("g", 1).withSpec(new KaiPodGroup.Spec("q", null, null, null, 1, subGroups, null)),
+        kaiMembers("g", 4, (pod, i) -> pod.label("kai.scheduler/subgroup-name", "s" + i / 2).on("n0")))
+        .when("a member is lost", stage -> stage.delete("g-3")).after(Duration.ofSeconds(110)).then(bound("g", 3))
+        .after(GONE).then(evicted("g-2")).run();
+  }
+
+  @Test
+  void aGangThatIsWholeAgainInTimeStaysAndSoDoesAnyWithoutTheArgument() {
+    PodFixture[] running = kaiMembers("g", 2, (pod, i) -> pod.on("n0"));
+    withGracePeriod(kaiGroup("g", 2), running).when("a member is lost", stage -> stage.delete("g-1")).after(GONE)
+        .arrives(pod("g-2").annotation(KaiPodGroup.ANNOTATION, "g")).after(Duration.ofMinutes(3)).then(evicted()).run();
+    kai(nodes(4)).with(kaiGroup("g", 3)).running(running).after(Duration.ofMinutes(4)).then(evicted()).run();
   }
 }

@@ -43,4 +43,7 @@ public interface PodGroupSource extends Plugin {
    * block.
    */
   default void statusChanged(PodGroupInfo group, Status status) {}
+
+  /** Called in a task of its own after members of a group have been created, placed, changed or deleted, or its tree has changed. */
+  default void membersChanged(PodGroupState group) {}
 }

@@ -3,6 +3,7 @@ package io.berth.framework.podgroup;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -22,8 +23,14 @@ public interface PodGroupState {
   /** Returns whether the placed and succeeded members make up the minimum. */
   boolean hasMinimum();
 
+  /** Returns whether the group would have its minimum without some of its placed members. */
+  boolean hasMinimumWithout(Predicate<PodInfo> leaving);
+
   /** Returns pending members that would complete the minimum, the smallest if there is a choice. Empty if too few exist. */
   List<PodInfo> missingCore();
+
+  /** Returns the bound members of those nodes of the tree that lack their minimum. Empty if a member has succeeded. */
+  List<PodInfo> stranded();
 
   /** Returns the placements that the root's required keys and the plugins allow in a trial, also those without room. */
   List<Placement> placements(Trial trial);

@@ -26,6 +26,12 @@ final class Kinds {
     KindCatalogue.entries().forEach(entry -> entry.versions().forEach(kind -> TYPES.put(kind.apiVersion() + " " + kind.kind(), kind)));
   }
 
+  private static final Map<String, String> GANG_SOURCES = Map.of(
+      "scheduling.k8s.io/v1beta1 PodGroup", "the feature gate GenericWorkload",
+      "scheduling.k8s.io/v1beta1 CompositePodGroup", "the feature gate CompositePodGroup",
+      "scheduling.volcano.sh/v1beta1 PodGroup", "the plugin VolcanoPodGroups with --config",
+      "scheduling.x-k8s.io/v1alpha1 PodGroup", "the plugin SchedulerPluginsPodGroups with --config");
+
   private final Map<String, ResourceKind<?>> ofPlugins = new LinkedHashMap<>();
 
   Kinds(Collection<ResourceKind<?>> watched) {
@@ -64,6 +70,10 @@ final class Kinds {
     String name = apiVersion + " " + kind;
     if (Stream.of(KaiQueue.KIND, KaiPodGroup.KIND).anyMatch(kai -> name.equals(kai.apiVersion() + " " + kai.kind()))) {
       return "kind " + name + " is left out, because no profile enables QueueCapacity; enable it with --config, or use berth queues";
+    }
+    String source = GANG_SOURCES.get(name);
+    if (source != null) {
+      return "kind " + name + " is left out, so a gang is placed pod by pod; enable " + source;
     }
     for (String known : Stream.concat(TYPES.keySet().stream(), ofPlugins.keySet().stream()).toList()) {
       if (known.endsWith(" " + kind) || known.equalsIgnoreCase(name)) {

@@ -88,7 +88,7 @@ public final class SnapshotReader {
         .map(PodWait::pod)
         .filter(pod -> pod.schedulingGates().isEmpty())
         .filter(pod -> ownScheduler.test(pod.schedulerName()) && !pod.terminating() && !Pods.isProtected(pod))
-        .filter(pod -> !isServedOtherwise(pod))
+        .filter(pod -> !isServedOtherwise(pod) && !handle.podGroups().needsGroupCycle(pod)) // solvers place pods one by one
         .toList();
   }
 

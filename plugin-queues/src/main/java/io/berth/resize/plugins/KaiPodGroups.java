@@ -7,14 +7,18 @@ import io.berth.framework.Handle;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.config.ArgsReader;
+import io.berth.framework.config.GoDurations;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.internal.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +44,10 @@ public final class KaiPodGroups implements PodGroupSource {
   private final GroupObjects<KaiPodGroup> groups;
   /** The links of the owners that name a Topology. */
   private final Set<String> ownersWithTopology = new TreeSet<>();
+  private final @Nullable StaleGangs stale;
 
-  private KaiPodGroups(Handle handle) {
+  private KaiPodGroups(Handle handle, Duration gracePeriod) {
+    stale = gracePeriod.isNegative() ? null : new StaleGangs(handle, gracePeriod);
     queues = SchedulerQueues.of(handle);
     if (!queues.checkedProfiles().contains(handle.profileName())) {
       throw new IllegalArgumentException("profile " + handle.profileName() + ": enable " + QueueCapacity.NAME + " before " + NAME);
@@ -57,9 +63,26 @@ public final class KaiPodGroups implements PodGroupSource {
     });
   }
 
-  /** Returns the plugin's factory. */
+  /** Returns the plugin's factory with default arguments. */
   public static PluginFactory factory() {
-    return KaiPodGroups::new;
+    return factory(Map.of());
+  }
+
+  /**
+   * Returns the plugin's factory. The argument {@code stalenessGracePeriod} is the time after which the running members of a gang or
+   * subgroup below its minimum are evicted. By default, or if it is negative, they never are.
+   *
+   * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
+   */
+  public static PluginFactory factory(Map<String, ?> args) {
+    ArgsReader reader = ArgsReader.of(NAME + "Args", args);
+    String text = requireNonNullElse(reader.string("stalenessGracePeriod"), "-1s");
+    Duration gracePeriod = GoDurations.parse(text);
+    if (gracePeriod == null) {
+      reader.problems().add(reader.path("stalenessGracePeriod"), "is \"" + text + "\"; use a duration such as 60s");
+    }
+    reader.finish();
+    return handle -> new KaiPodGroups(handle, requireNonNull(gracePeriod));
   }
 
   @Override
@@ -94,6 +117,13 @@ public final class KaiPodGroups implements PodGroupSource {
       }
       return leaf;
     });
+  }
+
+  @Override
+  public void membersChanged(PodGroupState group) {
+    if (stale != null) {
+      stale.changed(group);
+    }
   }
 
   private Resolution ofOwner(PodInfo pod) {

@@ -18,6 +18,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
+import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
@@ -39,6 +40,8 @@ import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.OwnerRef;
+import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
@@ -79,6 +82,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   private final Lister<KaiPodGroup> podGroups;
   private final SharedGpus sharedGpus;
   private boolean preEnqueueEnabled;
+  private @Nullable OwnerRef lastGang;
 
   private record Factory(boolean writeQueueStatus, boolean preemptAtLimit, JobRules rules) implements PluginFactory {
     @Override
@@ -179,8 +183,21 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     held.set(pod, hold);
     if (hold != null) {
       queues.mayPreemptAtLimit(pod);
+    } else if (pending != null && !accounting.placesGangsWhole()) {
+      warnOfGang(pod, accounting.job(pending));
     }
     return status(hold);
+  }
+
+  /** The pods of an owner arrive together, so the first of each burst gets the event. A PodGroup has a finding instead. */
+  private void warnOfGang(PodInfo pod, PodJob job) {
+    OwnerRef owner = job.membership().podGroup().isEmpty() ? job.gangOwner() : null;
+    if (owner != null && !owner.equals(lastGang) && handle.planning().isRunning()) {
+      lastGang = owner;
+      String note = owner + " is a gang by its annotation " + KaiPodGroup.MIN_MEMBER + ", but its pods are placed one by one; enable "
+          + KaiPodGroups.NAME;
+      handle.eventRecorder().event(pod, null, EventNote.warning("GangIgnored", "Scheduling", note, handle.profileName()));
+    }
   }
 
   /** Checks again, because other pods may have taken the room while this one was in the active queue. */

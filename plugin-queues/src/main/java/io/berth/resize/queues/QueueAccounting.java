@@ -125,7 +125,8 @@ public final class QueueAccounting {
     gangsWhole = true;
   }
 
-  boolean placesGangsWhole() {
+  /** Returns whether {@link #placeGangsWhole} was called. */
+  public boolean placesGangsWhole() {
     return gangsWhole;
   }
 

@@ -124,6 +124,7 @@ final class RecordedFields {
           "hostUsers", amount(),
           "restartPolicy", oneOf(POLICIES),
           "terminationGracePeriodSeconds", amount(),
+          "schedulingGroup", object("podGroupName", name("podgroup")),
           "schedulingGates", list(object("name", name("gate"))),
           "nodeSelector", labels(),
           "affinity", AFFINITY,

@@ -230,7 +230,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   private CycleFailure postFilter(IndexedGroup group, List<PodInfo> members, CycleFailure failure) {
-    StringBuilder message = new StringBuilder(failure.message());
+    List<String> answers = new ArrayList<>();
     Set<String> rejectors = new TreeSet<>(failure.rejection().unschedulablePlugins());
     for (PodGroupPostFilterPlugin plugin : profileOf(members.get(0)).plugins().podGroupPostFilter()) {
       Status status;
@@ -245,12 +245,13 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
         LoggerFactory.getLogger(PodGroupCycle.class)
             .error("PodGroupPostFilter of {} failed for {}: {}", plugin.name(), group.root(), status.message(), status.cause());
       }
-      message.append(status.message().isEmpty() ? "" : " " + status.message());
+      answers.addAll(status.reasons());
       if (status.code() != Code.UNSCHEDULABLE) {
         break;
       }
     }
-    return new CycleFailure(true, message.toString(), new Rejection(rejectors, failure.rejection().pendingPlugins()), null);
+    String message = (failure.message() + " " + String.join(", ", answers)).strip();
+    return new CycleFailure(true, message, new Rejection(rejectors, failure.rejection().pendingPlugins()), null);
   }
 
   /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */

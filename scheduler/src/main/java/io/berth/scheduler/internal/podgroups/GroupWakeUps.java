@@ -83,7 +83,7 @@ final class GroupWakeUps {
     regrouped.clear();
     changes.clear();
     changed.forEach((group, change) -> {
-      group.reportBound();
+      group.reportChange();
       if (group.hasQuorum() && mayHelp(group, change)) {
         woken.addAll(group.pending());
       } else if (!group.hasQuorum() || !group.root().children().isEmpty()) {

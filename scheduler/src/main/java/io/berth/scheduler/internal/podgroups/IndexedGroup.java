@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -156,6 +157,12 @@ public final class IndexedGroup implements PodGroupState {
     return root.hasMinimum(this::placedIn);
   }
 
+  @Override
+  public boolean hasMinimumWithout(Predicate<PodInfo> leaving) {
+    Map<PodGroupInfo, List<PodInfo>> lost = byLeaf(placed().stream().filter(leaving).toList());
+    return root.hasMinimum(leaf -> placedIn(leaf) - lost.getOrDefault(leaf, List.of()).size());
+  }
+
   boolean hasBoundMinimum() {
     return root.hasMinimum(this::boundIn);
   }
@@ -232,6 +239,14 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   @Override
+  public List<PodInfo> stranded() {
+    Set<PodGroupInfo> lacking = root.tree().filter(node -> !node.hasMinimum(this::placedIn)).collect(Collectors.toSet());
+    return lacking.isEmpty() || root.count(leaf -> count(leaf, Member.Phase.SUCCEEDED)) > 0
+        ? List.of()
+        : pods(member -> member.phase == Member.Phase.BOUND && pathOf(member.pod).stream().anyMatch(lacking::contains));
+  }
+
+  @Override
   public List<Placement> placements(Trial trial) {
     return index.searcher().placements(this, trial);
   }
@@ -247,7 +262,9 @@ public final class IndexedGroup implements PodGroupState {
     root.tree().filter(node -> !node.hasMinimum(this::boundIn)).forEach(node -> report(node, status));
   }
 
-  void reportBound() {
+  /** Passes a change to the source, with the nodes of the tree whose minimum is bound for the first time. */
+  void reportChange() {
+    notifySource(() -> source.membersChanged(this));
     if (hasBoundMinimum()) {
       lastFit = List.of();
       root.tree().filter(node -> node.hasMinimum(this::boundIn) && reportedBound.add(node.toString()))
@@ -256,10 +273,14 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   private void report(PodGroupInfo node, Status status) {
+    notifySource(() -> source.statusChanged(node, status));
+  }
+
+  private void notifySource(Runnable call) {
     try {
-      source.statusChanged(node, status);
+      call.run();
     } catch (RuntimeException e) {
-      LoggerFactory.getLogger(IndexedGroup.class).error("plugin {} failed to take the status of {}", source.name(), node, e);
+      LoggerFactory.getLogger(IndexedGroup.class).error("plugin {} failed on a change of {}", source.name(), root, e);
     }
   }
 

@@ -75,7 +75,13 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
     }
     String real = ClusterReasons.of(input).messages().getOrDefault(key, "");
     return explanation.stream()
-        .map(verdicts -> new Explained(verdicts, world.explainRejections(key), real, world.resizes().jobOf(verdicts.pod().pod()),
+        .map(verdicts -> new Explained(verdicts, world.explainRejections(key), real, job(verdicts.pod().pod()),
             VolumeTies.sentences(verdicts.pod().pod(), world.cluster())));
+  }
+
+  private Map<String, String> job(Pod pod) {
+    Map<String, String> job = new LinkedHashMap<>(world.resizes().jobOf(pod));
+    world.gangs().describe(pod).ifPresent(gang -> job.put("gang", gang));
+    return job;
   }
 }

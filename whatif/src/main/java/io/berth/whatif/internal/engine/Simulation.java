@@ -21,10 +21,10 @@ import io.berth.whatif.internal.report.Differences;
 import io.berth.whatif.internal.report.Explained;
 import io.berth.whatif.internal.report.Report;
 import io.berth.whatif.internal.report.Report.Counts;
-import io.berth.whatif.result.PendingPod;
-import io.berth.whatif.result.Placement;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.report.Utilisation;
+import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.Placement;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -173,6 +173,7 @@ public final class Simulation {
     List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
     VolumeGaps.warn(input, world.cluster(), scheduled, out);
     InputGaps.warn(known, scheduled, evictions, world.pluginInputs().kinds(), out);
+    world.gangs().warnOfIgnored(known, scheduled, plane::owners, out);
   }
 
   public World world() {

@@ -69,6 +69,7 @@ public final class World implements AutoCloseable {
   private final HeldDevices heldDevices;
   private final SimulatedPlans plans;
   private final ResizeSimulation resizes;
+  private final SimulatedGangs gangs;
 
   private Runnable beforeStart = () -> {};
 
@@ -101,6 +102,7 @@ public final class World implements AutoCloseable {
       assembly.join(loopGuard);
       controllers.runDepartures();
     }
+    gangs = assembly.join(new SimulatedGangs(assembly));
     assembly.join(new SimulatedTenants(resizes, configuration.profiles(), this::kinds));
   }
 
@@ -314,6 +316,11 @@ public final class World implements AutoCloseable {
   /** What every plugin thinks of a pod; empty when no profile serves it. */
   public Optional<Explanation> explain(String key) {
     return assembly.scheduler().explain(key);
+  }
+
+  /** Returns the gangs that the scheduler knows. */
+  public SimulatedGangs gangs() {
+    return gangs;
   }
 
   Map<String, List<String>> explainRejections(String key) {

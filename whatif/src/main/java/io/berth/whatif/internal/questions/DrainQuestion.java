@@ -75,25 +75,28 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
       }
       simulation.controlPlane().nodes().cordon(node, true);
     }
+    List<Displacement> drained = new ArrayList<>();
     for (String node : order) {
-      List<String> obstacles = drain(inquiry, simulation, node);
+      var displaced = new Displacement(simulation, Set.of(node));
+      List<String> obstacles = drain(inquiry, simulation, node, displaced);
       if (!obstacles.isEmpty()) {
         return new Drain(node, false, obstacles);
       }
+      drained.add(displaced);
     }
+    drained.forEach(displaced -> displaced.warnOfGangs(inquiry.problems()));
     return null;
   }
 
   /** Drains one node and returns the obstacles. */
-  private static List<String> drain(Inquiry inquiry, Simulation simulation, String node) {
-    var displaced = new Displacement(simulation, Set.of(node));
+  private static List<String> drain(Inquiry inquiry, Simulation simulation, String node, Displacement displaced) {
     NodeOperations operations = simulation.controlPlane().nodes();
     operations.drain(node);
     simulation.settle();
     Drain drain = operations.drains().stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
     Map<String, List<String>> pods = new LinkedHashMap<>();
     for (PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {
-      String why = "would be pending: " + pod.message().replaceFirst("\\. preemption: .*", "");
+      String why = "would be pending: " + pod.message().replaceFirst("\\. (pod group )?preemption: .*", "");
       pods.computeIfAbsent(why, unused -> new ArrayList<>()).add(pod.namespace() + "/" + pod.pod());
     }
     List<Pod> lost = displaced.notReplaced();

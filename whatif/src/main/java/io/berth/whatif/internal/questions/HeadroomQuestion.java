@@ -9,6 +9,7 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.berth.whatif.internal.engine.Simulation;
@@ -141,11 +142,18 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       } finally {
         simulation.settle();
       }
-      if (copies.subList(first, copies.size()).stream().map(cluster::get).anyMatch(pod -> pod == null || !PodStates.isBound(pod))) {
+      if (copies.subList(first, copies.size()).stream().map(cluster::get).anyMatch(pod -> pod == null || !PodStates.isBound(pod))
+          && !lacksQuorum(simulation, copies)) {
         break;
       }
     }
     return Optional.empty();
+  }
+
+  /** The copies of a gang's member wait until there are enough of them. */
+  private static boolean lacksQuorum(Simulation simulation, List<Pod> copies) {
+    return simulation.world().gangs().of(copies.get(0)).filter(gang -> !gang.hasMinimum() && gang.missingCore().isEmpty())
+        .filter(gang -> copies.size() < gang.root().tree().mapToLong(PodGroupInfo::minPods).sum()).isPresent();
   }
 
   private static Headroom describe(Inquiry inquiry, String subject, List<Pod> copies, String limit) {

@@ -5,8 +5,11 @@ import io.berth.app.workload.internal.PodHistory;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.scheduler.Explanation;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.NodeTemplate;
@@ -26,11 +29,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * How many nodes of a kind the pending pods need. Nodes join one at a time, each getting its DaemonSet pods first, until no pod is pending
- * or a new node takes none.
+ * or a new node takes none and brings no gang closer to its minimum.
  */
 public record NodesNeededQuestion(Subject name) implements CapacityQuestion<NodesNeeded> {
 
@@ -44,14 +48,19 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     int placedBefore = placed(simulation);
     int placed = placedBefore;
     int nodes = 0;
+    int added = 0;
+    var gangs = new GangProgress(simulation.world().gangs(), () -> pods(simulation));
     while (pods(simulation).anyMatch(pod -> !PodStates.isBound(pod))) {
       simulation.apply(template.copy(names.next()));
       simulation.settle();
-      if (placed(simulation) <= placed) {
-        break; // the node is not counted, but the reasons of the remaining pods include it
+      added++;
+      boolean mayHelpGang = gangs.mayGainFromMore(added - nodes);
+      if (placed(simulation) > placed) {
+        placed = placed(simulation);
+        nodes = added;
+      } else if (!mayHelpGang) {
+        break; // the last nodes are not counted, but the reasons of the remaining pods include them
       }
-      placed = placed(simulation);
-      nodes++;
     }
     List<PendingPod> pending = withCurrentMessages(inquiry.reasons(simulation, simulation.pending()), simulation.world());
     simulation.warnOfGaps(false, inquiry.problems());
@@ -62,6 +71,29 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     String headline = headline(kind, nodes, placed - placedBefore, pending.size());
     Rendering rendering = inquiry.render(headline, shortfalls.text() + TableReport.pending(pending), fields);
     return new Result(nodes, placed - placedBefore, pending, shortfalls.incomplete(), rendering);
+  }
+
+  /** The number of members that fit, for the gangs that wait below their minimum. */
+  private static final class GangProgress {
+    private final SimulatedGangs gangs;
+    private final Supplier<Stream<Pod>> pods;
+    private int fitting;
+
+    GangProgress(SimulatedGangs gangs, Supplier<Stream<Pod>> pods) {
+      this.gangs = gangs;
+      this.pods = pods;
+      mayGainFromMore(0);
+    }
+
+    /** New nodes may be in another domain than a gang's best, so a gang with a topology waits for as many nodes as it lacks pods. */
+    boolean mayGainFromMore(int unusedNodes) {
+      Map<PodGroupState, Pod> waiting = gangs.of(pods.get().filter(pod -> !PodStates.isBound(pod)));
+      waiting.keySet().removeIf(gang -> gang.missingCore().isEmpty());
+      int before = fitting;
+      fitting = waiting.values().stream().flatMap(pod -> gangs.fit(pod).stream()).mapToInt(fit -> fit.placed().size()).sum();
+      return fitting > before || waiting.keySet().stream()
+          .anyMatch(gang -> gang.root().tree().anyMatch(PodGroupInfo::hasTopology) && unusedNodes < gang.missingCore().size());
+    }
   }
 
   private record Result(int nodes, int placed, List<PendingPod> pending, Map<String, String> incomplete, Rendering rendering)

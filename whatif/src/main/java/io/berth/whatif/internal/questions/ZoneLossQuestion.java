@@ -55,6 +55,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     List<PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
     List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
     Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), inquiry.problems());
+    displaced.warnOfGangs(inquiry.problems());
     simulation.warnOfGaps(false, inquiry.problems());
 
     var changes = new ControllerReport(simulation.differences(), List.of(), plane.shortfalls());

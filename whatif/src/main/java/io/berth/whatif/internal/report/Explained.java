@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param causes the causes of rejections, by node name
  * @param clusterMessage why the pod is pending on the cluster that was dumped; empty if it is not
- * @param job the queue, priority, preemptibility, group and role with their origins; empty without queues
+ * @param job the queue, priority, preemptibility, group and role with their origins, and the state of the gang; each only if there is one
  * @param volumes a sentence for each volume that ties the pod to some nodes
  */
 public record Explained(

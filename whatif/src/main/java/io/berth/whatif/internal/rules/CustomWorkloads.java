@@ -14,13 +14,16 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +35,20 @@ public final class CustomWorkloads {
   /** An annotation of each Deployment: the {@code Kind/name} of its custom object. */
   public static final String SOURCE = "berth.io/custom-workload";
 
-  private static final String SELECTOR_LABEL = "berth.io/workload";
+  /** The label by which a Deployment selects its pods. */
+  public static final String SELECTOR_LABEL = "berth.io/workload";
+
+  /** The annotation with the number of a Deployment's pods that its gang needs. */
+  public static final String MINIMUM = "berth.io/minimum";
+
+  /** The annotation with the number of pods that the gang needs from all Deployments of the custom object. */
+  public static final String TOTAL_MINIMUM = "berth.io/total-minimum";
+
+  /** The annotation with the node label whose value the gang must share. */
+  public static final String REQUIRED_KEY = "berth.io/required-topology-key";
+
+  /** The annotation with the node label whose value the gang should share. */
+  public static final String PREFERRED_KEY = "berth.io/preferred-topology-key";
 
   private final WorkloadRules rules;
   private final Inventory cluster;
@@ -70,7 +86,8 @@ public final class CustomWorkloads {
       Map<String, Deployment> now = deployments(manifest, rule);
       Map<String, Deployment> before = generated.put(rule.kind().group() + " " + manifest.subject(), now);
       if (before != null) { // a group that a change removes is scaled to zero
-        before.forEach((name, old) -> now.putIfAbsent(name, old.edit().editSpec().withReplicas(0).endSpec().build()));
+        before.forEach((name, old) -> now.putIfAbsent(name,
+            old.edit().editMetadata().addToAnnotations(MINIMUM, "0").endMetadata().editSpec().withReplicas(0).endSpec().build()));
       }
       return now.values().stream().map(deployment -> new Manifest(deployment, manifest.origin()));
     } catch (IllegalArgumentException e) {
@@ -84,7 +101,8 @@ public final class CustomWorkloads {
     Map<?, ?> tree = JsonMapper.shared().readerFor(Map.class).with(DeserializationFeature.USE_LONG_FOR_INTS)
         .readValue(JsonMapper.shared().writeValueAsBytes(object));
     Map<String, Deployment> byName = new LinkedHashMap<>();
-    for (Group group : rule.pods().stream().flatMap(pods -> pods.groups(tree).stream()).toList()) {
+    List<Group> groups = rule.pods().stream().flatMap(pods -> pods.groups(tree).stream()).toList();
+    for (Group group : groups) {
       String suffix = group.name().isEmpty() ? object.getKind() : group.name();
       String name = object.getMetadata().getName() + "-" + suffix.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
       while (cluster.find("Deployment", object.getMetadata().getNamespace(), name) instanceof Deployment other
@@ -95,7 +113,32 @@ public final class CustomWorkloads {
         throw new IllegalArgumentException("two groups of pods have the name " + name);
       }
     }
+    // Pods of the input have PodGroups of their own, and the added ones could not reach the minimum without them.
+    long added = byName.values().stream().mapToLong(deployment -> deployment.getSpec().getReplicas()).sum();
+    if (added == groups.stream().mapToLong(Group::replicas).sum()) {
+      markAsGang(byName, groups, rule.gang(), tree);
+    }
     return byName;
+  }
+
+  /** A negative total stands for the sum of the groups' minimums. As in Volcano, a total below that sum replaces them. */
+  private static void markAsGang(Map<String, Deployment> byName, List<Group> groups, WorkloadRules.Gang gang, Map<?, ?> object) {
+    Map<String, Object> variables = PodRule.variables(object);
+    var budget = new CostBudget();
+    ToLongFunction<Group> minimum = group -> Math.max(0, Math.min(group.minimum(), group.replicas()));
+    long sum = groups.stream().mapToLong(minimum).sum();
+    long total = gang.minimum().evaluate(variables, budget, Long.class, "a whole number");
+    Map<String, String> annotations = new TreeMap<>(Map.of(
+        TOTAL_MINIMUM, Long.toString(Math.min(total < 0 ? sum : total, Integer.MAX_VALUE)),
+        REQUIRED_KEY, gang.requiredKey().evaluate(variables, budget, String.class, "text"),
+        PREFERRED_KEY, gang.preferredKey().evaluate(variables, budget, String.class, "text")));
+    Iterator<Group> each = groups.iterator();
+    byName.replaceAll((name, deployment) -> {
+      long own = minimum.applyAsLong(each.next());
+      annotations.put(MINIMUM, Long.toString(total > 0 && total < sum ? 0 : own));
+      annotations.values().removeAll(Set.of("", "0"));
+      return deployment.edit().editMetadata().addToAnnotations(annotations).endMetadata().build();
+    });
   }
 
   private long missingPods(Manifest manifest, String name, Group group) {

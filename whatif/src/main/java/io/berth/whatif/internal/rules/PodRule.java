@@ -9,13 +9,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** One entry of a rule's {@code pods}: the expressions that find a group of equal pods, or one group for each item of a list. */
-record PodRule(Expression forEach, Expression name, Expression replicas, Expression labels, List<Expression> layers) {
+record PodRule(Expression forEach, Expression name, Expression replicas, Expression minimum, Expression labels, List<Expression> layers) {
   /**
    * The equal pods that an object asks for.
    *
    * @param labels the labels by which the operator marks these pods; empty if the rule names none
    */
-  record Group(String name, long replicas, Map<?, ?> labels, Map<?, ?> template) {}
+  record Group(String name, long replicas, long minimum, Map<?, ?> labels, Map<?, ?> template) {}
 
   static PodRule read(ArgsReader entry) {
     if (!entry.has("template")) {
@@ -23,21 +23,21 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
     }
     Stream<Expression> overlays = entry.strings("overlays").stream().map(text -> new Expression(entry.path("overlays"), text));
     return new PodRule(field(entry, "forEach", "[{}]"), field(entry, "name", "''"), field(entry, "replicas", "1"),
-        field(entry, "labels", "{}"), Stream.concat(Stream.of(field(entry, "template", "{}")), overlays).toList());
+        field(entry, "minimum", "0"), field(entry, "labels", "{}"),
+        Stream.concat(Stream.of(field(entry, "template", "{}")), overlays).toList());
   }
 
-  private static Expression field(ArgsReader entry, String name, String otherwise) {
+  static Expression field(ArgsReader entry, String name, String otherwise) {
     return new Expression(entry.path(name), Objects.requireNonNullElse(entry.string(name), otherwise));
   }
 
   Stream<Expression> expressions() {
-    return Stream.concat(Stream.of(forEach, name, replicas, labels), layers.stream());
+    return Stream.concat(Stream.of(forEach, name, replicas, minimum, labels), layers.stream());
   }
 
   /** Evaluates the expressions on an object's tree; throws an {@link IllegalArgumentException} if one fails. */
   List<Group> groups(Map<?, ?> object) {
-    Map<String, Object> variables = new HashMap<>(Map.of("item", Map.of(), "index", 0L));
-    List.of("metadata", "spec", "status").forEach(part -> variables.put(part, Objects.requireNonNullElse(object.get(part), Map.of())));
+    Map<String, Object> variables = variables(object);
     List<Group> groups = new ArrayList<>();
     var budget = new CostBudget();
     List<?> items = forEach.evaluate(variables, budget, List.class, "a list");
@@ -50,8 +50,16 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
       }
       groups.add(new Group(name.evaluate(variables, budget, String.class, "text"),
           replicas.evaluate(variables, budget, Long.class, "a whole number"),
+          minimum.evaluate(variables, budget, Long.class, "a whole number"),
           labels.evaluate(variables, budget, Map.class, "an object"), template));
     }
     return groups;
+  }
+
+  /** Returns the mutable variables for the expressions about an object. */
+  static Map<String, Object> variables(Map<?, ?> object) {
+    Map<String, Object> variables = new HashMap<>(Map.of("item", Map.of(), "index", 0L));
+    List.of("metadata", "spec", "status").forEach(part -> variables.put(part, Objects.requireNonNullElse(object.get(part), Map.of())));
+    return variables;
   }
 }

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class WorkloadRules {
   private final Map<String, Rule> byKind = new LinkedHashMap<>();
 
-  record Rule(String file, ResourceKind<?> kind, List<PodRule> pods) {}
+  record Rule(String file, ResourceKind<?> kind, List<PodRule> pods, Gang gang) {}
+
+  /** The minimum of all pods of an object together, and the node labels whose values they must or should share. */
+  record Gang(Expression minimum, Expression requiredKey, Expression preferredKey) {}
 
   private WorkloadRules() {}
 
@@ -36,9 +39,9 @@ public final class WorkloadRules {
     Source.Opener bundled = () -> Objects.requireNonNull(WorkloadRules.class.getResourceAsStream("workload-rules.yaml"));
     rules.add(new Source("the bundled rules", 0, true, bundled), problems);
     for (Path file : files) {
-      for (PodRule rule : rules.add(new Source(file.toString(), 0, true, () -> Files.newInputStream(file)), problems)) {
+      for (Expression expression : rules.add(new Source(file.toString(), 0, true, () -> Files.newInputStream(file)), problems)) {
         try {
-          rule.expressions().forEach(Expression::compile);
+          expression.compile();
         } catch (IllegalArgumentException e) {
           problems.error(Problem.ofFile(file.toString(), String.valueOf(e.getMessage()), "write a CEL expression; text needs quotes"));
         }
@@ -47,13 +50,13 @@ public final class WorkloadRules {
     return rules;
   }
 
-  private List<PodRule> add(Source source, Problems problems) {
+  private List<Expression> add(Source source, Problems problems) {
     Map<String, Object> tree = DocumentTree.read(source, problems);
     if (tree == null) {
       return List.of();
     }
     ArgsReader file = ArgsReader.of("WorkloadRules", tree);
-    List<PodRule> added = file.objects("rules").stream().flatMap(rule -> add(source.name(), rule).stream()).toList();
+    List<Expression> added = file.objects("rules").stream().flatMap(rule -> add(source.name(), rule).stream()).toList();
     try {
       file.finish();
     } catch (InvalidArgsException e) {
@@ -62,21 +65,25 @@ public final class WorkloadRules {
     return added;
   }
 
-  private List<PodRule> add(String file, ArgsReader rule) {
+  private List<Expression> add(String file, ArgsReader rule) {
     String group = Objects.requireNonNullElse(rule.string("group"), "");
     String name = Objects.requireNonNullElse(rule.string("kind"), "");
     List<String> versions = rule.strings("versions");
     List<PodRule> pods = rule.objects("pods").stream().map(PodRule::read).toList();
+    var gang = new Gang(PodRule.field(rule, "minimum", "0"), PodRule.field(rule, "requiredTopologyKey", "''"),
+        PodRule.field(rule, "preferredTopologyKey", "''"));
+    List<Expression> expressions =
+        Stream.concat(pods.stream().flatMap(PodRule::expressions), Stream.of(gang.minimum, gang.requiredKey, gang.preferredKey)).toList();
     if (!group.contains(".") || group.contains("/") || name.isEmpty() || versions.isEmpty() || versions.contains("")) {
       rule.problems().add(rule.path("kind"), "give a custom kind like this: group: ray.io, versions: [v1], kind: RayCluster");
-      return pods;
+      return expressions;
     }
     String plural = Pluralize.toPlural(name.toLowerCase(Locale.ROOT));
     for (String version : versions) {
       var kind = new ResourceKind<>(group, version, plural, name, true, GenericKubernetesResource.class);
-      byKind.put(kind.apiVersion() + " " + name, new Rule(file, kind, pods));
+      byKind.put(kind.apiVersion() + " " + name, new Rule(file, kind, pods, gang));
     }
-    return pods;
+    return expressions;
   }
 
   /** Returns the kinds that have rules, followed by the given ones, which a reader therefore prefers. */

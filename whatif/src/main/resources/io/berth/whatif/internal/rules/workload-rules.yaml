@@ -6,6 +6,7 @@ rules:
   pods:
   - name: "'head'"
     replicas: "spec.?suspend.orValue(false) ? 0 : 1"
+    minimum: "1"
     labels: "{'ray.io/cluster': metadata.name, 'ray.io/node-type': 'head'}"
     template: spec.headGroupSpec.template
     overlays:
@@ -18,16 +19,19 @@ rules:
     replicas: |
       spec.?suspend.orValue(false) || item.?suspend.orValue(false) ? 0 : item.?numOfHosts.orValue(1)
         * math.least(item.?maxReplicas.orValue(2147483647), math.greatest(item.?minReplicas.orValue(0), item.?replicas.orValue(0)))
+    minimum: item.?numOfHosts.orValue(1) * item.?minReplicas.or(item.?replicas).orValue(0)
     labels: "{'ray.io/cluster': metadata.name, 'ray.io/node-type': 'worker', 'ray.io/group': item.groupName}"
     template: item.template
 
 - group: batch.volcano.sh
   versions: [v1alpha1]
   kind: Job
+  minimum: spec.?minAvailable.orValue(-1)
   pods:
   - forEach: "status.?state.phase.orValue('') in ['Completed', 'Failed', 'Aborted', 'Terminated'] ? [] : spec.tasks"
     name: item.?name.orValue('default' + string(index))
     replicas: item.?replicas.orValue(0)
+    minimum: item.?minAvailable.or(item.?replicas).orValue(0)
     labels: "{'volcano.sh/job-name': metadata.name, 'volcano.sh/task-spec': item.?name.orValue('default' + string(index))}"
     template: "{'spec': {'schedulerName': spec.?schedulerName.orValue('volcano'), ?'priorityClassName': spec.?priorityClassName}}"
     overlays: [item.template]

@@ -1,0 +1,190 @@
+package io.berth.app.simulate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Gangs through the commands. */
+final class GangCommandsTest {
+  private static final String GANGS = "../examples/config/gangs.yaml";
+  private static final String GATES = "--feature-gates=GenericWorkload=true,TopologyAwareWorkloadScheduling=true,CompositePodGroup=true";
+
+  @TempDir private Path folder;
+
+  private static String node(String name, String zone, int cpus) {
+    return """
+        {apiVersion: v1, kind: Node, metadata: {name: %s, labels: {topology.kubernetes.io/zone: %s}},
+         status: {allocatable: {cpu: %d, pods: 110}}}
+        ---
+        """.formatted(name, zone, cpus);
+  }
+
+  /** Returns a Deployment with one CPU for each pod, and its PodGroup. */
+  private static String gang(int replicas, int minimum, boolean inOneZone) {
+    return """
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: g}, spec: {schedulingPolicy: {gang: {minCount: %d}}%s}}
+        ---
+        {apiVersion: apps/v1, kind: Deployment, metadata: {name: train}, spec: {replicas: %d, selector: {matchLabels: {app: t}}, template: {
+         metadata: {labels: {app: t}},
+         spec: {schedulingGroup: {podGroupName: g}, containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}}}
+        ---
+        """.formatted(minimum, inOneZone ? ", schedulingConstraints: {topology: [{key: topology.kubernetes.io/zone}]}" : "", replicas);
+  }
+
+  private static JsonNode simulate(String input, String... more) {
+    Ran ran = Ran.withStdin(input, Stream.concat(Stream.of("simulate", "-", "-o", "json"), Stream.of(more)).toArray(String[]::new));
+    assertThat(ran.status()).as(ran.err()).isZero();
+    return new JsonMapper().readTree(ran.out());
+  }
+
+  private static int placed(JsonNode report) {
+    return report.at("/summary/placed").asInt(-1);
+  }
+
+  private String config(String scheduler, String... plugins) throws IOException {
+    return Files.writeString(folder.resolve("config.yaml"), """
+        {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
+         profiles: [{schedulerName: %s, plugins: {multiPoint: {enabled: [{name: %s}]}}}]}
+        """.formatted(scheduler, String.join("}, {name: ", plugins))).toString();
+  }
+
+  @Test
+  void aPodGroupOfKubernetesIsAGangWithItsGateAndAWarningWithout() {
+    String input = node("n1", "a", 2) + gang(3, 3, false);
+    assertThat(placed(simulate(input, GATES))).isZero();
+    JsonNode without = simulate(input);
+    assertThat(placed(without)).isEqualTo(2);
+    assertThat(without.get("warnings").toString()).contains("a gang is placed pod by pod; enable the feature gate GenericWorkload");
+  }
+
+  @Test
+  void aCompositePodGroupIsReadFromAManifest() {
+    String tree = """
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: CompositePodGroup, metadata: {name: top},
+         spec: {schedulingPolicy: {gang: {minGroupCount: 2}}}}
+        ---
+        """ + gang(1, 1, false).replace("spec: {schedulingPolicy", "spec: {parentCompositePodGroupName: top, schedulingPolicy");
+    assertThat(simulate(node("n1", "a", 2) + tree, GATES).get("pending").toString()).contains("1 of 2 child groups exist");
+  }
+
+  @Test
+  void ofTwoJobsWithKaiPodGroupsOneRunsWhole() throws IOException {
+    String job = """
+        {apiVersion: batch/v1, kind: Job, metadata: {name: NAME}, spec: {parallelism: 3, template: {
+         metadata: {annotations: {pod-group-name: NAME}},
+         spec: {schedulerName: berth, restartPolicy: Never, containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}}}
+        ---
+        {apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: NAME}, spec: {queue: q, minMember: 3}}
+        ---
+        """;
+    String input = node("n1", "a", 4) + job.replace("NAME", "one") + job.replace("NAME", "two")
+        + "{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q}, spec: {resources: {cpu: {quota: -1, limit: -1}}}}";
+    JsonNode whole = simulate(input, "--config", config("berth", "QueueCapacity", "KaiPodGroups"));
+    assertThat(placed(whole)).isEqualTo(3);
+    assertThat(whole.toString()).doesNotContain("one by one");
+    assertThat(simulate(input, "--config", config("berth", "QueueCapacity")).get("warnings").toString()).contains("is a gang");
+  }
+
+  @Test
+  void aVolcanoJobIsAGangByItsRule() throws IOException {
+    String task = "{name: %s, replicas: %d, template: {spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}}";
+    String input = node("n1", "a", 3) + "{apiVersion: batch.volcano.sh/v1alpha1, kind: Job, metadata: {name: j}, spec: {MIN tasks: ["
+        + task.formatted("ps", 1) + ", " + task.formatted("worker", 3) + "]}}";
+    String config = config("volcano", "VolcanoPodGroups");
+    assertThat(placed(simulate(input.replace("MIN", ""), "--config", config))).isZero();
+    assertThat(placed(simulate(input.replace("MIN", "minAvailable: 3,"), "--config", config))).isEqualTo(3);
+    assertThat(simulate(input.replace("MIN", ""), "--scheduler-name", "volcano").get("warnings").toString())
+        .contains("Job default/j: is a gang");
+  }
+
+  @Test
+  void thePodGroupsOfVolcanoAndSchedulerPluginsAreReadFromManifests() throws IOException {
+    String pods = """
+        {apiVersion: API, kind: PodGroup, metadata: {name: g}, spec: {minMember: 2, minResources: {cpu: 2}}, status: {phase: Pending}}
+        ---
+        {apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {parallelism: 2, template: {metadata: LINK,
+         spec: {restartPolicy: Never, containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}}}
+        """;
+    String config = config("default-scheduler", "VolcanoPodGroups", "SchedulerPluginsPodGroups");
+    Map.of("scheduling.volcano.sh/v1beta1", "{annotations: {scheduling.k8s.io/group-name: g}}",
+        "scheduling.x-k8s.io/v1alpha1", "{labels: {scheduling.x-k8s.io/pod-group: g}}").forEach((api, link) ->
+        assertThat(simulate(node("n1", "a", 1) + pods.replace("API", api).replace("LINK", link), "--config", config).get("pending")
+            .toString())
+            .contains("gang default/g needs 2 pods, but only 1 fits"));
+  }
+
+  @Test
+  void anExplanationNamesTheBestDomainAndTheNextMember() {
+    assertThat(simulate(node("a0", "a", 1) + node("b0", "b", 2) + gang(3, 3, true), GATES, "--explain", "deployment/train")
+        .findValue("gang").asString()).contains("only 2 fit in topology.kubernetes.io/zone=b; pod train-", "Insufficient cpu");
+  }
+
+  @Test
+  void nodesAreCountedUntilTheWholeGangFits() {
+    assertThat(simulate(node("n1", "a", 1) + gang(4, 4, false), GATES, "--nodes-needed", "n1").get("nodes").asInt()).isEqualTo(3);
+    String zones = node("a0", "a", 1) + node("b0", "b", 3) + gang(4, 4, true);
+    assertThat(simulate(zones, GATES, "--nodes-needed", "a0").get("nodes").asInt()).isEqualTo(3);
+  }
+
+  @Test
+  void headroomStaysInTheGangsDomainAndWaitsForAQuorum() {
+    String nodes = node("a0", "a", 5) + node("b0", "b", 2);
+    assertThat(simulate(nodes + gang(3, 3, true), GATES, "--headroom", "deployment/train").get("replicas").asInt()).isEqualTo(2);
+    assertThat(simulate(nodes + gang(0, 4, true), GATES, "--headroom", "deployment/train").get("replicas").asInt()).isEqualTo(5);
+    assertThat(simulate(nodes + gang(0, 6, true), GATES, "--headroom", "deployment/train").get("replicas").asInt()).isZero();
+  }
+
+  @Test
+  void aDrainAndALostZoneNameTheGangsThatTheyBreak() {
+    String input = node("a0", "a", 2) + node("b0", "b", 2);
+    assertThat(simulate(input + gang(4, 4, false), GATES, "--lose-zone", "a").get("warnings").toString())
+        .contains("gang default/g: stays below its minimum");
+    assertThat(simulate(input + gang(2, 2, false), GATES, "--drain", "a0").get("warnings").toString())
+        .contains("gang default/g: falls below its minimum until its replacements run");
+    assertThat(simulate(input + gang(2, 1, false), GATES, "--drain", "a0").get("warnings").toString()).doesNotContain("gang");
+  }
+
+  @Test
+  void aPlanMovesNoCoreAndPlacesNoPartOfAGang() {
+    String nodes = node("a0", "a", 2) + node("b0", "b", 2);
+    String large = "{apiVersion: v1, kind: Pod, metadata: {name: large}, spec: {containers: [{name: c, image: i, resources: {requests: "
+        + "{cpu: 2}}}]}}";
+    Function<String, JsonNode> withLargePod = gang -> simulate(nodes + gang, GATES, "--opsche", "scheduling-failure", "--apply",
+        write(large));
+    assertThat(withLargePod.apply(gang(2, 1, false)).get("pending")).isEmpty();
+    assertThat(withLargePod.apply(gang(2, 2, false)).get("pending").toString()).contains("large");
+    assertThat(placed(simulate(nodes + gang(5, 5, false), GATES, "--opsche", "periodic", "--until", "5m"))).isZero();
+  }
+
+  private String write(String text) {
+    try {
+      return Files.writeString(folder.resolve("more.yaml"), text).toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void aRecordingKeepsItsGangs() {
+    String recording = folder.resolve("gang.berth").toString();
+    assertThat(Ran.withStdin(node("n1", "a", 2) + gang(3, 3, false), "record", "-", GATES, "--out", recording).status()).isZero();
+    assertThat(Ran.berth("simulate", "--replay", recording, GATES).out()).contains("gang default/g needs 3 pods");
+  }
+
+  @Test
+  void thePageShowsWhyAGangWaits() throws IOException {
+    Path page = folder.resolve("page.html");
+    assertThat(Ran.berth("simulate", "../examples/manifests/gangs", "--config", GANGS, "--html", page.toString()).status()).isZero();
+    assertThat(Files.readString(page)).contains("needs 3 pods, but only 1 fits");
+  }
+}
