@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugin, PostFilterPlugin {
   static final String NAME = "SlowPlugins";
   private static final int CLEARED_NOMINATIONS = 10;
+  /** As upstream, a flush of the queue retries the pod in flight. Pods that are slow for ever could keep the queue busy for ever. */
+  private static final int SLOW_POST_FILTERS = 25;
 
   private final Handle handle;
   private final Consumer<PodInfo> whenUnfit;
@@ -128,7 +130,7 @@ final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugi
     whenUnfit.accept(pod);
     PostFilterResult result = nomination(pod);
     String think = word(pod, "think");
-    if (think == null) {
+    if (think == null || calls.merge(pod.uid() + "think", 1, Integer::sum) > SLOW_POST_FILTERS) {
       return CompletableFuture.completedStage(result);
     }
     CompletableFuture<PostFilterResult> done = new CompletableFuture<>();

@@ -67,10 +67,10 @@ final class FailureHandler {
   /** Without a word the nomination stays as it is here, which may be ahead of the pod's status; unless that has changed meanwhile. */
   private void nominate(Attempt attempt, PodInfo latest, NominatingInfo nominating) {
     Nominator nominator = context.queue().nominator();
-    if (nominating.mode() == NominatingInfo.Mode.NOOP) {
-      nominator.updateNominatedPod(attempt.pod(), latest);
-    } else {
+    if (nominating.mode() != NominatingInfo.Mode.NOOP) {
       nominator.addNominatedPod(latest, nominating);
+    } else if (nominator.nominatedNode(latest.uid()) != null || !latest.nominatedNodeName().equals(attempt.pod().nominatedNodeName())) {
+      nominator.updateNominatedPod(attempt.pod(), latest);
     }
   }
 
