@@ -108,7 +108,8 @@ final class WriteBack {
   /** A role that allows a plugin to watch and update a kind need not allow {@code get}. */
   private CompletionStage<Answer> readByList(Answer forbidden) {
     WatchScope<?> scope = (kind.namespaced() ? kind.all().inNamespace(ref.namespace()) : kind.all()).named(ref.name());
-    return calls.get(KindResources.list(new Selection<>(scope, ""), 0, ""), JSON).thenApply(list -> list.code() == 403 ? forbidden : onlyItem(list));
+    return calls.get(KindResources.list(new Selection<>(scope, ""), 0, ""), JSON)
+        .thenApply(list -> list.code() == 403 ? forbidden : onlyItem(list));
   }
 
   private Answer onlyItem(Answer list) {

@@ -54,7 +54,8 @@ final class EvictionTest {
             429,
             "TooManyRequests",
             "Cannot evict pod as it would violate the pod's disruption budget.",
-            "\"causes\":[{\"reason\":\"DisruptionBudget\",\"message\":\"The disruption budget b needs 1 healthy pods and has 1 currently\"}]"));
+            "\"causes\":[{\"reason\":\"DisruptionBudget\","
+                + "\"message\":\"The disruption budget b needs 1 healthy pods and has 1 currently\"}]"));
 
     var outcome = Answers.is(evict(null), EvictionOutcome.BlockedByBudget.class);
 

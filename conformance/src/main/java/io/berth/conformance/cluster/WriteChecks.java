@@ -187,6 +187,9 @@ final class WriteChecks {
     expectEquals(pod.uid(), event.getRegarding().getUid(), "the UID of whom it regards");
     expectEquals("conformance", event.getReportingController(), "the reporting controller");
     expect(event.getEventTime() != null, "there is no event time");
+    world.cluster().event(pod, null, EventNote.normal("Repeated", "", "again", "conformance"));
+    world.cluster().event(pod, null, EventNote.normal("Repeated", "", "again", "conformance"));
+    Checks.await(Duration.ofSeconds(20), "a series", () -> told().stream().anyMatch(e -> e.getSeries() != null));
   }
 
   private List<Event> told() {
