@@ -1,9 +1,9 @@
 rules:
 - group: kubeflow.org
   versions: [v1]
-  kind: PyTorchJob
+  kind: TFJob
   pods:
-  - forEach: spec.pytorchReplicaSpecs.map(role, role)
+  - forEach: spec.tfReplicaSpecs.map(role, role)
     name: item
-    replicas: spec.pytorchReplicaSpecs[item].?replicas.orValue(1)
-    template: spec.pytorchReplicaSpecs[item].template
+    replicas: spec.tfReplicaSpecs[item].?replicas.orValue(1)
+    template: spec.tfReplicaSpecs[item].template

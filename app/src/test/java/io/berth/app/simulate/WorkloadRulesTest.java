@@ -106,7 +106,7 @@ class WorkloadRulesTest {
           spec: {nodeName: n1, containers: [{name: c, image: i}]}}
         """, "--apply", file(ray("replicas: 2")));
     assertRequested(ran, "pods", "3");
-    assertThat(ran.err()).contains("already has 1 of the pods of x-head");
+    assertThat(ran.err()).contains("RayCluster default/x: is known only from its pods");
   }
 
   @Test
@@ -122,8 +122,8 @@ class WorkloadRulesTest {
   void theGuidesRuleServesSimulateAndPlan() throws IOException {
     String rules = "../examples/config/workload-rules.yaml";
     assertThat(Files.readString(Path.of("../docs/reference/simulation.md"))).contains(Files.readString(Path.of(rules)));
-    String job = object("kubeflow.org/v1", "PyTorchJob",
-        "pytorchReplicaSpecs: {Master: {template: TEMPLATE}, Worker: {replicas: 3, template: TEMPLATE}}");
+    String job = object("kubeflow.org/v1", "TFJob",
+        "tfReplicaSpecs: {Master: {template: TEMPLATE}, Worker: {replicas: 3, template: TEMPLATE}}");
     assertThat(simulate(job, "--workload-rules", rules).out()).contains("x-master-", "4 placed");
     assertThat(Ran.berth("plan", file(NODE + job), "--workload-rules", rules).out()).startsWith("4 of 4 pending pods");
   }

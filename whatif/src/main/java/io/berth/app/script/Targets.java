@@ -6,6 +6,7 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.script.Action.Target;
 import io.berth.app.script.Action.TargetKind;
 import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.Namesakes;
 import io.berth.app.workload.internal.PodHistory;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
@@ -49,11 +50,15 @@ final class Targets {
     } else if (target.kind() == TargetKind.POD && Workloads.isOrdinal(target.namespace(), target.name(), cluster)) {
       problems.warning("ordinal", new Problem(origin, "", "", what, "its StatefulSet waits for an earlier pod, so the step is skipped"));
     } else if (target.kind().isWorkload()) {
-      problems.error(new Problem(origin, "", "", "there is no " + target, "name one of the input, or create it first"));
+      problems.error(new Problem(origin, "", "", "there is no " + target + namesakes(target), "name one of the input, or create it first"));
     } else {
-      problems.error(new Problem(origin, "", "", what, "check the name; a star stands for any letters"));
+      problems.error(new Problem(origin, "", "", what + namesakes(target), "check the name; a star stands for any letters"));
     }
     return List.of();
+  }
+
+  private String namesakes(Target target) {
+    return new Namesakes(cluster).remark(target.kind() == TargetKind.POD ? ResourceKind.PODS : kind(target), target.name());
   }
 
   private List<? extends HasMetadata> lookUp(Target target) {

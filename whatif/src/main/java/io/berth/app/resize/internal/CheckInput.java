@@ -6,6 +6,7 @@ import io.berth.app.manifest.ManifestReader;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Sources;
+import io.berth.app.workload.internal.Namesakes;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.kai.KaiConfig;
@@ -94,7 +95,8 @@ public final class CheckInput {
   public Pod pod(String name) {
     List<Pod> found = all(Pod.class).filter(pod -> ("/" + ResizeRequest.key(pod)).endsWith("/" + name)).toList();
     if (found.isEmpty()) {
-      throw new IllegalArgumentException("there is no pod " + name + " in the input; add it as kubectl get pod -o yaml prints it");
+      String elsewhere = Namesakes.remark(all(Pod.class), name.substring(name.indexOf('/') + 1));
+      throw new IllegalArgumentException("there is no pod " + name + " in the input" + elsewhere + "; add it as kubectl get pod -o yaml prints it");
     }
     if (found.size() > 1) {
       throw new IllegalArgumentException(name + " can mean " + found.stream().map(ResizeRequest::key).toList() + "; add the namespace");
@@ -132,9 +134,11 @@ public final class CheckInput {
     return accounting;
   }
 
-  private static void warnIfUncharged(@Nullable QueuePod pod, QueueAccounting accounting, Problems problems) {
+  private void warnIfUncharged(@Nullable QueuePod pod, QueueAccounting accounting, Problems problems) {
     if (pod != null && accounting.membership(pod).podGroupMissing()) {
-      String what = "pod " + pod.key() + " counts in no queue: its PodGroup " + accounting.membership(pod).podGroup() + " is missing";
+      String group = accounting.membership(pod).podGroup();
+      String what = "pod " + pod.key() + " counts in no queue: its PodGroup " + group + " is missing from its namespace"
+          + Namesakes.remark(all(KaiPodGroup.class), group);
       problems.warning("PodGroup missing", new Problem(null, "", "", what, "add it, or correct the annotation " + KaiPodGroup.ANNOTATION));
     }
   }

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -275,6 +276,11 @@ public final class ControlPlane {
     return List.copyOf(createdNodes);
   }
 
+  /** Returns a pod of this workload's template with the containers that webhooks have added to the workload's other pods. */
+  public Pod withInjectedContainers(Pod draft, HasMetadata workload) {
+    return injected.addTo(draft, Workloads.subject(Workloads.root(workload, cluster)));
+  }
+
   public List<Shortfall> shortfalls() {
     return Shortfall.findAll(cluster, creator, failedAtStart);
   }
@@ -284,6 +290,12 @@ public final class ControlPlane {
     shortfalls().stream()
         .filter(Shortfall::isRefusal)
         .forEach(shortfall -> problems.warning("refused pods", new Problem(null, shortfall.workload(), "", shortfall.reason(), "")));
+  }
+
+  /** Warns of the workloads among these manifests that have had no pod so far. */
+  public void warnOfIdleWorkloads(List<Manifest> manifests, Problems out) {
+    Supplier<Set<String>> withPods = () -> history.all().stream().flatMap(replica -> owners(replica.pod())).collect(Collectors.toSet());
+    IdleWorkloads.warn(manifests, cluster, withPods, out);
   }
 
   /** Returns the pods of the namespace whose names begin with the prefix. */

@@ -5,9 +5,11 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Stands in for webhooks that inject sidecars. If a workload's newest pod in a dump has containers that its template lacks, the workload's
- * new pods get them too.
+ * new pods get them too. Other differences between loaded pods and their template cause a warning when the workload creates a pod.
  */
 final class InjectedContainers {
   private static final Comparator<Pod> BY_CREATION =
@@ -32,6 +34,11 @@ final class InjectedContainers {
   private final Map<String, Injection> byWorkload = new HashMap<>();
   private final Set<String> warned = new HashSet<>();
 
+  /** The controllers with loaded pods that have not created a pod yet, by subject. */
+  private final Map<String, Loaded> loaded = new HashMap<>();
+
+  private record Loaded(PodSpec template, List<Pod> pods) {}
+
   private record Injection(List<Container> initContainers, List<Container> containers) {}
 
   InjectedContainers(InMemoryCluster cluster, Problems problems) {
@@ -41,14 +48,21 @@ final class InjectedContainers {
 
   /** Compares the input's pods with the templates of their controllers, which must be stored already. */
   void learn(List<Manifest> input) {
-    Map<String, Pod> newest = new LinkedHashMap<>();
+    Map<String, List<Pod>> byOwner = new LinkedHashMap<>();
     for (Manifest manifest : input) {
       OwnerReference owner = Workloads.controllerOf(manifest.object());
-      if (manifest.object() instanceof Pod pod && owner != null && owner.getUid() != null) {
-        newest.merge(owner.getUid(), pod, BinaryOperator.maxBy(BY_CREATION));
+      if (manifest.object() instanceof Pod pod && owner != null) {
+        String key = owner.getKind() + " " + pod.getMetadata().getNamespace() + "/" + owner.getName();
+        byOwner.computeIfAbsent(key, unused -> new ArrayList<>()).add(pod);
       }
     }
-    newest.values().stream().sorted(BY_CREATION).forEach(this::compareWithTemplate);
+    byOwner.forEach((owner, pods) -> {
+      if (Fields.get(Workloads.owner(pods.get(0), cluster), "spec.template.spec") instanceof PodSpec template) {
+        loaded.put(owner, new Loaded(template, pods));
+      }
+    });
+    byOwner.values().stream().map(pods -> pods.stream().reduce(BinaryOperator.maxBy(BY_CREATION)).orElseThrow())
+        .sorted(BY_CREATION).forEach(this::compareWithTemplate);
     byWorkload.values().removeIf(injection -> injection.initContainers.isEmpty() && injection.containers.isEmpty());
   }
 
@@ -64,17 +78,31 @@ final class InjectedContainers {
 
   /** Returns a controller's new pod with the injected containers of its workload. */
   Pod addTo(Pod draft) {
-    Injection injection = byWorkload.isEmpty() ? null : byWorkload.get(workloadOf(draft));
+    warnOfDrift(draft);
+    return byWorkload.isEmpty() ? draft : addTo(draft, workloadOf(draft));
+  }
+
+  Pod addTo(Pod draft, String workload) {
+    Injection injection = byWorkload.get(workload);
     if (injection == null) {
       return draft;
     }
     PodSpec spec = draft.getSpec();
     List<Container> init = missingFrom(spec, injection.initContainers);
     List<Container> others = missingFrom(spec, injection.containers);
-    warn(workloadOf(draft), names(init, others));
+    warn(workload, names(init, others));
     Pod pod = Fields.with(draft, "spec.initContainers", concat(init, spec.getInitContainers()));
     pod.getSpec().setContainers(concat(spec.getContainers(), others));
     return pod;
+  }
+
+  /** A template that has been changed since it was loaded is meant to differ from the loaded pods. */
+  private void warnOfDrift(Pod draft) {
+    HasMetadata owner = loaded.isEmpty() ? null : Workloads.owner(draft, cluster);
+    Loaded before = owner == null ? null : loaded.remove(Workloads.subject(owner));
+    if (owner != null && before != null && before.template.equals(Workloads.template(owner).getSpec())) {
+      TemplateDrift.warn(workloadOf(draft), before.template, before.pods, problems);
+    }
   }
 
   private void warn(String workload, List<String> added) {

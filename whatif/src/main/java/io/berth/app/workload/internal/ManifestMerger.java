@@ -11,6 +11,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.ByteArrayInputStream;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Computes what {@code kubectl apply} makes of a live object, and remembers the last applied manifest of each object. */
-final class ManifestMerger {
+public final class ManifestMerger {
   private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
   private static final String TEMPLATE = "spec.template";
   private static final List<String> BUDGET_BOUNDS = List.of("spec.minAvailable", "spec.maxUnavailable");
@@ -40,6 +41,14 @@ final class ManifestMerger {
   ManifestMerger(Problems problems, Collection<ResourceKind<?>> kinds) {
     this.problems = problems;
     reader = new PatchReader(problems, kinds);
+  }
+
+  /** Returns the tree of a custom object after {@code kubectl apply}. A live object without a UID counts as applied as it stands. */
+  public static Map<?, ?> mergeCustom(HasMetadata live, HasMetadata manifest, Problems problems) {
+    Map<?, ?> before = Fields.tree(live);
+    Map<?, ?> original =
+        Workloads.hasUid(live) ? new ManifestMerger(problems, List.of()).original(live) : without(before, Set.of("status"));
+    return ThreeWayMerge.JSON.merge("", original, configuration(manifest), before);
   }
 
   /** Records that the stored object was applied with this manifest. */
@@ -67,6 +76,9 @@ final class ManifestMerger {
     if (live instanceof PodDisruptionBudget && keepsOtherBound(manifest, modified, after)) {
       return null;
     }
+    if (live instanceof StatefulSet && keepsRollingUpdate(manifest, after, live)) {
+      return null;
+    }
     HasMetadata merged = after.equals(before) ? live : reader.read(after, manifest.origin());
     if (merged == null || !builtIn) {
       return merged;
@@ -89,6 +101,19 @@ final class ManifestMerger {
     }
     String what = "is kept from the live object, so the budget would have both bounds and kubectl apply would fail";
     problems.error(new Problem(manifest.origin(), manifest.subject(), kept.get(0), what, "set it to null in the manifest"));
+    return true;
+  }
+
+  /** Reports a StatefulSet that would have {@code OnDelete} beside the {@code rollingUpdate} that the API server has filled in. */
+  private boolean keepsRollingUpdate(Manifest manifest, Map<?, ?> after, HasMetadata live) {
+    String field = "spec.updateStrategy.rollingUpdate";
+    boolean cleared = ClearedFields.of(manifest.object()).contains(List.<Object>of("spec", "updateStrategy", "rollingUpdate"));
+    boolean defaulted = Fields.get(live, "spec.updateStrategy.type") == null && !isInferred(live) && !cleared;
+    if (!"OnDelete".equals(Fields.get(after, "spec.updateStrategy.type")) || (Fields.get(after, field) == null && !defaulted)) {
+      return false;
+    }
+    String what = "is kept from the live object, but OnDelete does not allow it, so kubectl apply would fail";
+    problems.error(new Problem(manifest.origin(), manifest.subject(), field, what, "set it to null in the manifest"));
     return true;
   }
 

@@ -53,7 +53,7 @@ public final class PodStates {
   }
 
   /** Returns the status of a condition; empty if the pod does not have it. */
-  static String condition(Pod pod, String type) {
+  public static String condition(Pod pod, String type) {
     for (PodCondition condition : pod.getStatus() == null ? List.<PodCondition>of() : pod.getStatus().getConditions()) {
       if (type.equals(condition.getType())) {
         return String.valueOf(condition.getStatus());

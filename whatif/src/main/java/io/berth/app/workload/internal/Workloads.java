@@ -33,6 +33,9 @@ public final class Workloads {
   /** The annotation of an object that was not in the input, but was derived from pods. */
   public static final String INFERRED = "berth.io/inferred";
 
+  /** The annotation of a Deployment that runs the pods of a custom object: that object's {@code Kind/name}. */
+  public static final String CUSTOM_SOURCE = "berth.io/custom-workload";
+
   private static final Pattern ORDINAL = Pattern.compile("(.+)-([0-9]{1,10})");
 
   private static final Set<Class<?>> TYPES = KINDS.stream().map(ResourceKind::type).collect(Collectors.toUnmodifiableSet());

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.app.workload.internal.Namesakes;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -16,7 +17,7 @@ final class ClaimReasons {
   private ClaimReasons() {}
 
   /** What is missing, for people. */
-  static String of(Pod pod, InMemoryCluster cluster) {
+  static String of(Pod pod, InMemoryCluster cluster, Namesakes namesakes) {
     String namespace = pod.getMetadata().getNamespace();
     List<String> missing = new ArrayList<>();
     for (PodResourceClaim entry : pod.getSpec().getResourceClaims()) {
@@ -26,10 +27,12 @@ final class ClaimReasons {
       if (claim != null && claim.getMetadata().getDeletionTimestamp() != null) {
         missing.add("claim " + name + " is being deleted");
       } else if (claim == null && template == null) {
-        missing.add("there is no claim " + name);
+        missing.add("there is no claim " + name + " in namespace " + namespace + namesakes.remark(ResourceKind.RESOURCE_CLAIMS, name));
       } else if (claim == null) {
-        boolean there = cluster.get(ResourceKind.RESOURCE_CLAIM_TEMPLATES, namespace, template) != null;
-        missing.add(there ? "claim " + entry.getName() + " has not been made from its template" : "there is no claim template " + template);
+        var templates = ResourceKind.RESOURCE_CLAIM_TEMPLATES;
+        missing.add(cluster.get(templates, namespace, template) != null
+            ? "claim " + entry.getName() + " has not been made from its template"
+            : "there is no claim template " + template + " in namespace " + namespace + namesakes.remark(templates, template));
       }
     }
     return String.join(", ", missing);

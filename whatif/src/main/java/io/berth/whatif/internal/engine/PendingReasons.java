@@ -1,11 +1,14 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.app.workload.internal.Namesakes;
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.Status;
+import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.opsche.plan.Verdict;
 import io.berth.plugins.schedulinggates.SchedulingGates;
+import io.berth.resize.kai.KaiPodGroup;
 import io.berth.scheduler.Explanation;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.report.Caveats;
@@ -19,6 +22,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +36,17 @@ public final class PendingReasons {
   /** Beyond so many different groups a table is not read anyway. */
   private static final int GROUPS_FOR_A_TABLE = 20;
 
+  private static final Pattern MISSING_VOLUME_CLAIM = Pattern.compile("persistentvolumeclaim \"([^\"]+)\" not found");
+  private static final Pattern MISSING_GROUP = Pattern.compile("PodGroup \"?(?:[\\w-]+/)?([\\w.-]+)\"? does not exist");
+
   private final World world;
+  private final Namesakes namesakes;
   private final Progress progress;
   private final Map<String, List<Rejection>> byGroup = new HashMap<>();
 
   public PendingReasons(World world, Progress progress) {
     this.world = world;
+    namesakes = new Namesakes(world.cluster());
     this.progress = progress;
   }
 
@@ -52,19 +62,27 @@ public final class PendingReasons {
       String namespace = pod.getMetadata().getNamespace();
       String key = namespace + "/" + pod.getMetadata().getName();
       String message = conditionMessage(pod);
-      String waiting = whyNotTried(world, pod, key);
+      String waiting = whyNotTried(pod, key);
       if (waiting != null) {
         pending.add(new PendingPod(namespace, pod.getMetadata().getName(), waiting, List.of()));
       } else {
-        String named = VolumeTies.named(message, pod, world.cluster());
+        String named = located(VolumeTies.named(message, pod, world.cluster()), namespace);
         pending.add(new PendingPod(namespace, pod.getMetadata().getName(), named, rejections(pod, key, message, all)));
       }
     }
     return pending;
   }
 
+  /** Adds to the name of a missing object its namespace, and the namespaces that have such an object. */
+  private String located(String message, String namespace) {
+    String ofClaims = MISSING_VOLUME_CLAIM.matcher(message).replaceAll(found ->
+        Matcher.quoteReplacement(found.group() + " in namespace " + namespace + namesakes.remark(VolumeKinds.CLAIMS, found.group(1))));
+    return MISSING_GROUP.matcher(ofClaims).replaceAll(found ->
+        Matcher.quoteReplacement(found.group() + namesakes.remark(KaiPodGroup.KIND, found.group(1))));
+  }
+
   /** Returns why a pod waits for something other than a node, or {@code null}. */
-  static @Nullable String whyNotTried(World world, Pod pod, String key) {
+  @Nullable String whyNotTried(Pod pod, String key) {
     String name = pod.getSpec().getSchedulerName();
     if (name != null && !world.schedulerNames().contains(name)) {
       String served = String.join(", ", world.schedulerNames());
@@ -74,16 +92,16 @@ public final class PendingReasons {
     if (pod.getMetadata().getDeletionTimestamp() != null) {
       return "is being deleted";
     }
-    return world.holdOf(key).map(hold -> describe(world, pod, hold)).orElse(null);
+    return world.holdOf(key).map(hold -> located(describe(pod, hold), pod.getMetadata().getNamespace())).orElse(null);
   }
 
-  private static String describe(World world, Pod pod, PodWait hold) {
+  private String describe(Pod pod, PodWait hold) {
     if (hold.stage() != PodWait.Stage.PRE_ENQUEUE) {
       return "is " + hold.message();
     }
     String plugin = hold.holds().keySet().iterator().next();
     // A simulation also sees claim templates, which the plugin does not.
-    String detail = DynamicResources.NAME.equals(plugin) ? ClaimReasons.of(pod, world.cluster()) : "";
+    String detail = DynamicResources.NAME.equals(plugin) ? ClaimReasons.of(pod, world.cluster(), namesakes) : "";
     if (SchedulingGates.NAME.equals(plugin)) {
       detail = String.join(", ", hold.pod().schedulingGates());
     }

@@ -90,7 +90,7 @@ public final class SimulatedGangs implements SimulationFeature {
       if (gang == null || enabled == null) {
         continue;
       }
-      String custom = gang.object().getMetadata().getAnnotations().get(CustomWorkloads.SOURCE);
+      String custom = gang.object().getMetadata().getAnnotations().get(Workloads.CUSTOM_SOURCE);
       String subject = custom == null ? gang.subject() : custom.replace("/", " " + namespace + "/");
       List<String> sources = custom == null ? List.of(KaiPodGroups.NAME) : SOURCES;
       if (Collections.disjoint(enabled, sources) && reported.add(subject)) {

@@ -172,6 +172,7 @@ public final class Simulation {
     List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
     List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
     VolumeGaps.warn(input, world.cluster(), scheduled, out);
+    plane.warnOfIdleWorkloads(known, out);
     InputGaps.warn(known, scheduled, evictions, world.pluginInputs().kinds(), out);
     world.gangs().warnOfIgnored(known, scheduled, plane::owners, out);
   }

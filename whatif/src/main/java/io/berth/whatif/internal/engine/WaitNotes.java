@@ -5,6 +5,7 @@ import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.timeline.internal.Timeline;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.whatif.internal.input.Progress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -54,7 +55,7 @@ final class WaitNotes {
   private Optional<Note> note(String key) {
     int slash = key.indexOf('/');
     return Optional.ofNullable(world.cluster().get(ResourceKind.PODS, key.substring(0, slash), key.substring(slash + 1)))
-        .map(pod -> PendingReasons.whyNotTried(world, pod, key))
+        .map(pod -> new PendingReasons(world, Progress.NONE).whyNotTried(pod, key))
         .map(reason -> Note.of("", HELD_BACK, key + " " + reason).about(key).tone(Note.Tone.HOLD));
   }
 }

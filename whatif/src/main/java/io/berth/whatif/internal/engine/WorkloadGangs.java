@@ -3,6 +3,7 @@ package io.berth.whatif.internal.engine;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
@@ -59,7 +60,7 @@ final class WorkloadGangs implements PodGroupSource, ResourceEventHandler<Deploy
   }
 
   private void set(Deployment deployment, boolean exists) {
-    if (deployment.getMetadata().getAnnotations().containsKey(CustomWorkloads.SOURCE)) {
+    if (deployment.getMetadata().getAnnotations().containsKey(Workloads.CUSTOM_SOURCE)) {
       String link = deployment.getMetadata().getNamespace() + "/"
           + deployment.getSpec().getSelector().getMatchLabels().get(CustomWorkloads.SELECTOR_LABEL);
       Map<String, Deployment> parts = byObject.computeIfAbsent(objectOf(deployment), object -> new HashMap<>());
@@ -71,7 +72,7 @@ final class WorkloadGangs implements PodGroupSource, ResourceEventHandler<Deploy
 
   /** Returns {@code Kind/namespace/name} of the custom object. */
   private static String objectOf(Deployment deployment) {
-    return annotation(deployment, CustomWorkloads.SOURCE, "").replace("/", "/" + deployment.getMetadata().getNamespace() + "/");
+    return annotation(deployment, Workloads.CUSTOM_SOURCE, "").replace("/", "/" + deployment.getMetadata().getNamespace() + "/");
   }
 
   private static String annotation(Deployment deployment, String key, String absent) {

@@ -44,14 +44,14 @@ public final class InputReader {
     WorkloadRules rules = WorkloadRules.read(request.ruleFiles(), problems);
     List<ResourceKind<?>> kinds = rules.kindsAnd(watched);
     List<Manifest> changes = new ArrayList<>();
-    Inventory inventory = readCluster(sources(request, rules, watches, problems), changes, kinds, progress, problems);
+    Inventory read = readCluster(sources(request, rules, watches, problems), changes, kinds, progress, problems);
     changes.addAll(readApplied(request, kinds, progress, problems));
     if (problems.hasErrors()) {
       return null;
     }
-    var custom = new CustomWorkloads(rules, inventory, problems);
-    custom.addToCluster();
-    List<Manifest> applied = custom.replaceIn(changes, watched);
+    CustomWorkloads.Expansion expansion = CustomWorkloads.expand(rules, read, changes, watched, problems);
+    Inventory inventory = expansion.cluster();
+    List<Manifest> applied = expansion.changes();
     ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), later.stream()).toList());
     SimulationInput input = SimulationInput.of(inventory, rules, watched, problems).withChanges(applied);
     return problems.hasErrors() ? null : input;

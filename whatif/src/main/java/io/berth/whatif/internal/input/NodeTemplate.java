@@ -31,7 +31,12 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
 
   /** The beginnings of taints that describe the state of one node rather than its kind. */
   private static final List<String> STATE_TAINTS = List.of("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/",
-      "ToBeDeletedByClusterAutoscaler", "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupted");
+      "ToBeDeletedByClusterAutoscaler", "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupt", "karpenter.sh/unregistered",
+      "startup-taint.cluster-autoscaler.kubernetes.io/", "status-taint.cluster-autoscaler.kubernetes.io/",
+      "ignore-taint.cluster-autoscaler.kubernetes.io/", "cloud.google.com/impending-node-termination", "NodeWithImpairedVolumes");
+
+  /** The ending of the taints that network and storage agents remove when they have started. */
+  private static final String AGENT_TAINT = "/agent-not-ready";
 
   /** Returns the template of the node, with those of the objects that belong to it. */
   public static NodeTemplate of(Node node, List<HasMetadata> objects) {
@@ -70,7 +75,7 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
   /** Returns the objects of a new node. */
   public List<Manifest> copy(String name) {
     List<Taint> taints = Stream.ofNullable(node.getSpec()).flatMap(spec -> spec.getTaints().stream())
-        .filter(taint -> STATE_TAINTS.stream().noneMatch(taint.getKey()::startsWith))
+        .filter(taint -> STATE_TAINTS.stream().noneMatch(taint.getKey()::startsWith) && !taint.getKey().endsWith(AGENT_TAINT))
         .toList();
     Node copy = new NodeBuilder()
         .withNewMetadata().withName(name).addToLabels(renamed(node.getMetadata().getLabels(), node, name))

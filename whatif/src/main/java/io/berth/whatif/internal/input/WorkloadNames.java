@@ -5,7 +5,6 @@ import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
-import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
@@ -47,7 +46,7 @@ public final class WorkloadNames {
 
   /** Returns whether the object runs the pods of the custom workload with this name. */
   private static boolean standsFor(HasMetadata object, String name) {
-    String[] source = object.getMetadata().getAnnotations().getOrDefault(CustomWorkloads.SOURCE, "").split("/", 2);
+    String[] source = object.getMetadata().getAnnotations().getOrDefault(Workloads.CUSTOM_SOURCE, "").split("/", 2);
     return source.length == 2 && matches(name, source[0], object.getMetadata().getNamespace() + "/" + source[1]);
   }
 

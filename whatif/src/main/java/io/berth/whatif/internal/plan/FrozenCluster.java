@@ -86,6 +86,7 @@ public final class FrozenCluster implements AutoCloseable {
     world.check();
     frozen.restoreOrder();
     plane.warnOfRefusals();
+    plane.warnOfIdleWorkloads(input.manifests(), problems);
     Caveats.tellIgnoredDevices(cluster.events(), problems);
     return frozen;
   }

@@ -2,35 +2,59 @@ package io.berth.whatif.internal.questions;
 
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.NodeTemplate;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The fate of the pods that run when some nodes are taken away. It includes pods of other nodes that are preempted in consequence. */
+/**
+ * The fate of the pods that run when some nodes are taken away. It includes pods of other nodes that are preempted in consequence. A
+ * Deployment is judged by its number of running pods, since a rollout that goes on meanwhile deletes pods without any loss.
+ */
 final class Displacement {
-
   private final Set<String> nodes;
-  private final Map<Replica, Pod> running = new LinkedHashMap<>();
   private final Simulation simulation;
+  private final ControlPlane plane;
   private final List<PodGroupInfo> gangs = new ArrayList<>();
+  private final Map<Replica, Pod> running = new LinkedHashMap<>();
+
+  /**
+   * The state after the nodes were taken away.
+   *
+   * @param moved the number of pods whose replacements run on another node
+   * @param pending the replacements that have no node
+   * @param notReplaced the pods that were deleted without a replacement, or are still on one of the nodes
+   */
+  record Outcome(int moved, List<Pod> pending, List<Pod> notReplaced) {}
 
   /** Notes the running pods, except those that belong to their nodes. */
-  Displacement(Simulation simulation, Set<String> nodes) {
+  Displacement(Simulation simulation, Set<String> nodes, Problems problems) {
     this.nodes = nodes;
-    for (Replica replica : simulation.controlPlane().history().all()) {
+    plane = simulation.controlPlane();
+    for (Replica replica : plane.history().all()) {
       Pod pod = replica.pod();
       if (!replica.isGone() && PodStates.isBound(pod) && PodStates.isActive(pod) && !NodeTemplate.isNodeAgent(pod)) {
         running.put(replica, pod);
+        if (isOnNodes(pod) && PodStates.condition(pod, "Ready").equals("False") && Owner.of(pod).isPresent()) {
+          problems.warning("not ready", new Problem(null, "Pod " + Workloads.key(pod), "", "is not ready",
+              "its replacement is assumed to become ready, which may let a rollout go on or a budget allow more"));
+        }
       }
     }
     this.simulation = simulation;
@@ -39,22 +63,59 @@ final class Displacement {
         .forEach(gang -> gangs.add(gang.root()));
   }
 
-  /** Returns the number of pods whose replacements run on another node. */
-  int moved() {
-    return (int) running.entrySet().stream()
-        .filter(entry -> !isLost(entry.getKey()) && PodStates.isBound(entry.getKey().pod()))
-        .filter(entry -> !PodStates.node(entry.getKey().pod()).equals(PodStates.node(entry.getValue())))
-        .count();
+  Outcome outcome() {
+    int moved = 0;
+    List<Pod> pending = new ArrayList<>();
+    Set<Replica> lost = new LinkedHashSet<>();
+    for (Map.Entry<Replica, Pod> entry : running.entrySet()) {
+      Pod pod = entry.getKey().pod();
+      if (entry.getKey().isGone() || isOnNodes(pod)) {
+        lost.add(entry.getKey());
+      } else if (!PodStates.isBound(pod)) {
+        pending.add(pod);
+      } else if (!PodStates.node(pod).equals(PodStates.node(entry.getValue()))) {
+        moved++;
+      }
+    }
+    if (!lost.isEmpty()) {
+      for (List<Replica> replicas : byDeployment().values()) {
+        moved += excuseRollout(replicas, lost, pending);
+      }
+    }
+    return new Outcome(moved, pending, lost.stream().map(Replica::pod).toList());
   }
 
-  /** Returns the replacements that have no node. */
-  List<Pod> pending() {
-    return running.keySet().stream().filter(replica -> !isLost(replica)).map(Replica::pod).filter(pod -> !PodStates.isBound(pod)).toList();
+  private Map<String, List<Replica>> byDeployment() {
+    Map<String, List<Replica>> byKey = new LinkedHashMap<>();
+    for (Replica replica : plane.history().all()) {
+      if (Workloads.root(replica.pod(), plane.cluster()) instanceof Deployment deployment) {
+        byKey.computeIfAbsent(Workloads.key(deployment), key -> new ArrayList<>()).add(replica);
+      }
+    }
+    return byKey;
   }
 
-  /** Returns the pods that were deleted without a replacement, or are still on one of the nodes. */
-  List<Pod> notReplaced() {
-    return running.keySet().stream().filter(this::isLost).map(Replica::pod).toList();
+  /**
+   * Takes those of one Deployment's replicas out of {@code lost} for which it has other pods or no more need. Adds such other pods to
+   * {@code pending} if they have no node. Returns how many of the replicas were on the nodes and have a running successor.
+   */
+  private int excuseRollout(List<Replica> replicas, Set<Replica> lost, List<Pod> pending) {
+    List<Replica> gone = replicas.stream().filter(replica -> replica.isGone() && lost.contains(replica))
+        .sorted(Comparator.comparing(this::wasOnNodes))
+        .toList();
+    if (gone.isEmpty()) {
+      return 0;
+    }
+    long before = replicas.stream().filter(running::containsKey).count();
+    long wanted = Math.min(before, Workloads.replicas(Workloads.root(gone.get(0).pod(), plane.cluster())));
+    Map<Boolean, List<Replica>> counted = replicas.stream()
+        .filter(replica -> !replica.isGone() && PodStates.isActive(replica.pod()))
+        .collect(Collectors.partitioningBy(replica -> running.containsKey(replica) || PodStates.isBound(replica.pod())));
+    long lacking = Math.max(0, wanted - counted.getOrDefault(true, List.of()).size());
+    List<Pod> waiting = counted.getOrDefault(false, List.of()).stream().limit(lacking).map(Replica::pod).toList();
+    pending.addAll(waiting);
+    gone.stream().limit(Math.max(0, gone.size() - (lacking - waiting.size()))).forEach(lost::remove);
+    return (int) Math.max(0, gone.stream().filter(this::wasOnNodes).count() - lacking);
   }
 
   /** Warns of the gangs that had their minimum and needed pods on the nodes for it. Most jobs restart when such a pod is replaced. */
@@ -69,7 +130,11 @@ final class Displacement {
     });
   }
 
-  private boolean isLost(Replica replica) {
-    return replica.isGone() || nodes.contains(PodStates.node(replica.pod()));
+  private boolean wasOnNodes(Replica replica) {
+    return isOnNodes(Objects.requireNonNull(running.get(replica)));
+  }
+
+  private boolean isOnNodes(Pod pod) {
+    return nodes.contains(PodStates.node(pod));
   }
 }

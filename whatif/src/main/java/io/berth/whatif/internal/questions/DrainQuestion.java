@@ -77,7 +77,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     }
     List<Displacement> drained = new ArrayList<>();
     for (String node : order) {
-      var displaced = new Displacement(simulation, Set.of(node));
+      var displaced = new Displacement(simulation, Set.of(node), inquiry.problems());
       List<String> obstacles = drain(inquiry, simulation, node, displaced);
       if (!obstacles.isEmpty()) {
         return new Drain(node, false, obstacles);
@@ -89,10 +89,11 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
   }
 
   /** Drains one node and returns the obstacles. */
-  private static List<String> drain(Inquiry inquiry, Simulation simulation, String node, Displacement displaced) {
+  private static List<String> drain(Inquiry inquiry, Simulation simulation, String node, Displacement displacement) {
     NodeOperations operations = simulation.controlPlane().nodes();
     operations.drain(node);
     simulation.settle();
+    Displacement.Outcome displaced = displacement.outcome();
     Drain drain = operations.drains().stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
     Map<String, List<String>> pods = new LinkedHashMap<>();
     for (PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {

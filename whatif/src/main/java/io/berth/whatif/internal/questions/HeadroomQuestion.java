@@ -4,7 +4,9 @@ import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
@@ -57,12 +59,20 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
     List<HasMetadata> candidates =
         !name.isFile() ? WorkloadNames.find(name.name(), cluster)
             : file.stream().map(Manifest::object).filter(HeadroomQuestion::hasPods).toList();
+    List<HasMetadata> namesakes = candidates.isEmpty() && !name.isFile()
+        ? WorkloadNames.find(name.name().substring(name.name().lastIndexOf('/') + 1), cluster)
+        : List.of();
+    if (!namesakes.isEmpty()) {
+      String names = TableReport.names(namesakes.stream().map(WorkloadNames::of).toList());
+      throw inquiry.invalid("--headroom " + name, "there is no such pod or workload", "the input has " + names);
+    }
     HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
     refuseFixedPlacement(subject, inquiry);
     boolean hasCurrentPods = file.isEmpty() && simulation.controlPlane().shortfalls().stream()
         .noneMatch(shortfall -> shortfall.isRefusal() && shortfall.workload().equals(Workloads.subject(subject)));
     simulation.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
-    Pod model = model(subject, hasCurrentPods ? WorkloadNames.pods(WorkloadNames.of(subject), cluster) : List.of());
+    List<Pod> pods = hasCurrentPods ? WorkloadNames.pods(WorkloadNames.of(subject), cluster) : List.of();
+    Pod model = model(subject, pods, simulation.controlPlane(), inquiry.problems());
     if (subject instanceof StatefulSet set && VolumeKinds.ALL.stream().anyMatch(kind -> !cluster.list(kind).isEmpty())) {
       giveOwnClaims(model, set);
     }
@@ -79,7 +89,9 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
   private List<Manifest> read(Inquiry inquiry, List<ResourceKind<?>> watched) {
     Problems problems = inquiry.problems();
     WorkloadRules rules = inquiry.input().rules();
-    return new CustomWorkloads(rules, new Inventory(problems), problems).replaceIn(inquiry.read(name, rules.kindsAnd(watched)), watched);
+    var templates = new Inventory(new Problems()); // objects that those of the file may refer to
+    inquiry.input().manifests().stream().filter(manifest -> rules.isOnlyReferredTo(manifest.object())).forEach(templates::accept);
+    return CustomWorkloads.expand(rules, templates, inquiry.read(name, rules.kindsAnd(watched)), watched, problems).changes();
   }
 
   private void refuseFixedPlacement(HasMetadata subject, Inquiry inquiry) {
@@ -106,11 +118,34 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
     return object instanceof Pod || Workloads.isWorkload(object);
   }
 
-  /** The newest pod is preferred to the template, because it has what the controller and webhooks add, such as sidecars. */
-  private static Pod model(HasMetadata subject, List<Pod> pods) {
-    Comparator<Pod> byCreation = Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp());
-    HasMetadata source = pods.isEmpty() ? subject : Collections.max(pods, byCreation);
-    PodTemplateSpec template = source instanceof Pod pod ? PodTemplates.of(pod) : Workloads.template(source);
+  /**
+   * The newest pod of the present revision has what the controller and webhooks add, such as sidecars and tolerations. Where it contradicts
+   * the template, the template counts.
+   */
+  private static Pod model(HasMetadata subject, List<Pod> pods, ControlPlane plane, Problems problems) {
+    if (subject instanceof Pod pod) {
+      return podOf(subject, PodTemplates.of(pod));
+    }
+    PodTemplateSpec template = Workloads.template(subject);
+    TemplateDrift.warn(Workloads.subject(subject), template.getSpec(), pods, problems);
+    return pods.stream()
+        .filter(pod -> isOfPresentRevision(pod, subject, plane.cluster()))
+        .max(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp()))
+        .map(PodTemplates::of)
+        .map(copy -> podOf(subject, new PodTemplateSpec(copy.getMetadata(), TemplateDrift.corrected(template.getSpec(), copy.getSpec()))))
+        .orElseGet(() -> plane.withInjectedContainers(podOf(subject, template), subject));
+  }
+
+  private static boolean isOfPresentRevision(Pod pod, HasMetadata workload, InMemoryCluster cluster) {
+    if (workload instanceof StatefulSet set && set.getStatus() != null) {
+      String revision = pod.getMetadata().getLabels().get("controller-revision-hash");
+      return revision == null || revision.equals(set.getStatus().getUpdateRevision());
+    }
+    HasMetadata owner = Workloads.owner(pod, cluster);
+    return owner == null || Workloads.template(owner).getSpec().equals(Workloads.template(workload).getSpec());
+  }
+
+  private static Pod podOf(HasMetadata subject, PodTemplateSpec template) {
     return new PodBuilder()
         .withNewMetadataLike(template.getMetadata()).withNamespace(subject.getMetadata().getNamespace())
         .withName(null).withGenerateName(subject.getMetadata().getName() + "-").endMetadata()

@@ -130,8 +130,12 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     return NodeTemplate.of(inquiry.single(nodes.toList(), "--nodes-needed " + name, "node"), file.isEmpty() ? existing.toList() : file);
   }
 
+  /** Counts also the pods that are gone again, since a rollout deletes an old pod for each new one that gets a node. */
   private static int placed(Simulation simulation) {
-    return (int) pods(simulation).filter(PodStates::isBound).count();
+    return (int) simulation.controlPlane().history().toPlace().stream()
+        .map(PodHistory.Replica::pod)
+        .filter(pod -> PodStates.isBound(pod) && !NodeTemplate.isNodeAgent(pod))
+        .count();
   }
 
   private static Stream<Pod> pods(Simulation simulation) {

@@ -45,17 +45,18 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     zones.forEach(zone -> lost.addAll(nodes(zone, inquiry, plane.cluster().list(ResourceKind.NODES))));
     VolumeTies.warnIfIgnored(lost, simulation.world(), inquiry.problems());
     Map<String, List<String>> lostVolumes = VolumeTies.lostWith(lost, plane.cluster());
-    var displaced = new Displacement(simulation, lost);
+    var displacement = new Displacement(simulation, lost, inquiry.problems());
     lost.forEach(plane.nodes()::lose);
     simulation.settle();
     if (!plane.shortfalls().isEmpty()) {
       simulation.world().goTo(simulation.world().time().now().plus(QUOTA_RELEASE));
       simulation.settle();
     }
+    Displacement.Outcome displaced = displacement.outcome();
     List<PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
     List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
     Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), inquiry.problems());
-    displaced.warnOfGangs(inquiry.problems());
+    displacement.warnOfGangs(inquiry.problems());
     simulation.warnOfGaps(false, inquiry.problems());
 
     var changes = new ControllerReport(simulation.differences(), List.of(), plane.shortfalls());

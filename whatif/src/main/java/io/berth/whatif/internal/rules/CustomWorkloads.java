@@ -2,39 +2,40 @@ package io.berth.whatif.internal.rules;
 
 import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
-import io.berth.app.manifest.PatchReader;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.IdleWorkloads;
+import io.berth.app.workload.internal.ManifestMerger;
+import io.berth.app.workload.internal.Namesakes;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.whatif.internal.rules.PodRule.Group;
-import io.berth.whatif.internal.rules.WorkloadRules.Rule;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
-import java.util.function.ToLongFunction;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The Deployments that stand for the custom objects of one input. Pods that the input already has are not created again. */
+/**
+ * Turns the custom objects of an input into Deployments, one for each group of equal pods. The existing pods of an object that stays as it
+ * is keep their owners, and only missing pods are added. Those of an object that is applied are adopted, so that they scale and roll out.
+ */
 public final class CustomWorkloads {
-  /** An annotation of each Deployment: the {@code Kind/name} of its custom object. */
-  public static final String SOURCE = "berth.io/custom-workload";
-
   /** The label by which a Deployment selects its pods. */
   public static final String SELECTOR_LABEL = "berth.io/workload";
 
@@ -53,135 +54,224 @@ public final class CustomWorkloads {
   private final WorkloadRules rules;
   private final Inventory cluster;
   private final Problems problems;
-  /** The Deployments of each object so far, by name. */
-  private final Map<String, Map<String, Deployment>> generated = new HashMap<>();
-  private @Nullable ExistingPods existing;
+  private final GroupDeployments deployments;
+  private final ExistingPods existing;
 
-  /** Creates the expansion for the objects of the cluster, and for later changes to it. */
-  public CustomWorkloads(WorkloadRules rules, Inventory cluster, Problems problems) {
+  /** The objects that rules can refer to, by {@code Kind/name}; changes come first. */
+  private final Map<String, List<HasMetadata>> withRules;
+
+  /** The subjects of the objects whose missing reference has been reported. */
+  private final Set<String> missing = new HashSet<>();
+
+  private final List<Manifest> added = new ArrayList<>();
+  private final Map<String, Pod> adopted = new HashMap<>();
+
+  /** The IDs of the owners that adopted pods had. */
+  private final Set<String> formerOwners = new HashSet<>();
+
+  /** The objects that have been applied so far, by ID. */
+  private final Map<String, Applied> applied = new HashMap<>();
+
+  private final Map<String, List<String>> idleByReason = new LinkedHashMap<>();
+
+  /** A cluster and the changes to it, with Deployments for the custom workloads. */
+  public record Expansion(Inventory cluster, List<Manifest> changes) {}
+
+  /** An object in its latest state, and its groups by the names of their Deployments. */
+  private record Applied(HasMetadata object, Map<String, Running> groups) {}
+
+  /** A group's Deployment, and the number of its pods that have succeeded and are not created again. */
+  private record Running(Deployment deployment, long succeeded) {}
+
+  private CustomWorkloads(WorkloadRules rules, Inventory cluster, List<Manifest> changes, Problems problems) {
     this.rules = rules;
     this.cluster = cluster;
     this.problems = problems;
+    deployments = new GroupDeployments(cluster);
+    existing = new ExistingPods(cluster);
+    withRules = Stream.concat(changes.stream(), cluster.manifests().stream()).map(Manifest::object)
+        .filter(object -> rules.ruleFor(object) != null)
+        .collect(Collectors.groupingBy(object -> object.getKind() + "/" + object.getMetadata().getName()));
   }
 
-  /** Adds the Deployments of the cluster's own custom objects to it. */
-  public void addToCluster() {
-    cluster.manifests().stream().flatMap(this::expand).toList().forEach(cluster::accept);
-  }
-
-  /** Returns the changes with Deployments in place of custom workloads. An object that a plugin watches is kept as well. */
-  public List<Manifest> replaceIn(List<Manifest> changes, Collection<ResourceKind<?>> watched) {
-    return changes.stream().flatMap(change -> {
+  /** Expands the cluster's objects and the changes. A change of an object that a plugin watches is kept as well. */
+  public static Expansion expand(
+      WorkloadRules rules, Inventory cluster, List<Manifest> changes, Collection<ResourceKind<?>> watched, Problems problems) {
+    if (Stream.concat(cluster.manifests().stream(), changes.stream()).allMatch(manifest -> rules.ruleFor(manifest.object()) == null)) {
+      return new Expansion(cluster, changes);
+    }
+    var custom = new CustomWorkloads(rules, cluster, changes, problems);
+    List<Manifest> expanded = changes.stream().flatMap(change -> {
       boolean kept = rules.ruleFor(change.object()) == null || watched.stream().anyMatch(kind -> kind.describes(change.object()));
-      return Stream.concat(kept ? Stream.of(change) : Stream.empty(), expand(change));
+      return Stream.concat(kept ? Stream.of(change) : Stream.empty(), custom.guarded(change, custom::apply).stream());
     }).toList();
+    Inventory inventory = custom.expandCluster();
+    custom.idleByReason.forEach((reason, subjects) -> IdleWorkloads.warn(subjects, reason, problems));
+    return new Expansion(inventory, expanded);
   }
 
-  private Stream<Manifest> expand(Manifest manifest) {
+  private Inventory expandCluster() {
+    List<Manifest> kept = cluster.manifests().stream().filter(manifest -> !isSuperseded(manifest)).toList();
+    Set<String> delegating = kept.stream().map(Manifest::object).filter(this::hasPods)
+        .flatMap(object -> existing.owners(object).stream()).collect(Collectors.toSet());
+    for (Manifest manifest : kept) {
+      if (!applied.containsKey(id(manifest)) && !delegating.contains(id(manifest))) {
+        added.addAll(guarded(manifest, this::missingPods));
+      }
+    }
+    if (applied.isEmpty()) {
+      added.forEach(cluster::accept);
+      return cluster;
+    }
+    var inventory = new Inventory(new Problems()); // its findings have been reported
+    for (Manifest manifest : kept) {
+      inventory.accept(new Manifest(Objects.requireNonNullElse(adopted.get(id(manifest)), manifest.object()), manifest.origin()));
+    }
+    added.forEach(inventory::accept);
+    return inventory;
+  }
+
+  private boolean hasPods(HasMetadata object) {
+    Rule rule = rules.ruleFor(object);
+    return Workloads.isWorkload(object) || (rule != null && !rule.pods().isEmpty());
+  }
+
+  /** Returns whether the object is a workload that an operator has created for an applied object, such as a Job of a JobSet. */
+  private boolean isSuperseded(Manifest manifest) {
+    return !applied.isEmpty() && hasPods(manifest.object()) && !applied.containsKey(id(manifest))
+        && (formerOwners.contains(id(manifest)) || existing.owners(manifest.object()).stream().anyMatch(applied::containsKey));
+  }
+
+  private static String id(Manifest manifest) {
+    return ExistingPods.id(manifest.object());
+  }
+
+  /** Expands an object that has a rule, and warns if it does not fit the rule. */
+  private List<Manifest> guarded(Manifest manifest, BiFunction<Manifest, Rule, List<Deployment>> expansion) {
     Rule rule = rules.ruleFor(manifest.object());
-    if (rule == null || manifest.object().isMarkedForDeletion()) {
-      return Stream.empty();
+    if (rule == null || rule.pods().isEmpty() || manifest.object().isMarkedForDeletion()) {
+      return List.of();
     }
     try {
-      Map<String, Deployment> now = deployments(manifest, rule);
-      Map<String, Deployment> before = generated.put(rule.kind().group() + " " + manifest.subject(), now);
-      if (before != null) { // a group that a change removes is scaled to zero
-        before.forEach((name, old) -> now.putIfAbsent(name,
-            old.edit().editMetadata().addToAnnotations(MINIMUM, "0").endMetadata().editSpec().withReplicas(0).endSpec().build()));
-      }
-      return now.values().stream().map(deployment -> new Manifest(deployment, manifest.origin()));
+      return expansion.apply(manifest, rule).stream().map(deployment -> new Manifest(deployment, manifest.origin())).toList();
     } catch (IllegalArgumentException e) {
       warn(manifest, "is left out (" + rule.file() + "): " + e.getMessage(), "correct it, or give another rule with --workload-rules");
-      return Stream.empty();
+      return List.of();
     }
   }
 
-  private Map<String, Deployment> deployments(Manifest manifest, Rule rule) {
-    HasMetadata object = manifest.object();
-    Map<?, ?> tree = JsonMapper.shared().readerFor(Map.class).with(DeserializationFeature.USE_LONG_FOR_INTS)
-        .readValue(JsonMapper.shared().writeValueAsBytes(object));
-    Map<String, Deployment> byName = new LinkedHashMap<>();
-    List<Group> groups = rule.pods().stream().flatMap(pods -> pods.groups(tree).stream()).toList();
-    for (Group group : groups) {
-      String suffix = group.name().isEmpty() ? object.getKind() : group.name();
-      String name = object.getMetadata().getName() + "-" + suffix.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
-      while (cluster.find("Deployment", object.getMetadata().getNamespace(), name) instanceof Deployment other
-          && !other.getSpec().getSelector().getMatchLabels().containsKey(SELECTOR_LABEL)) {
-        name += "-pods";
+  private List<Deployment> missingPods(Manifest manifest, Rule rule) {
+    Rule.Pods pods = podsOf(manifest, manifest.object(), rule);
+    noteIfIdle(manifest, pods, Workloads.hasUid(manifest.object()));
+    List<Deployment> created = new ArrayList<>();
+    for (Group group : pods.groups()) {
+      int present = existing.claim(manifest.object(), group).size();
+      if (present > 0 && !Workloads.hasUid(manifest.object())) {
+        warn(manifest, "the input already has " + present + " of the pods of " + deployments.name(manifest, group),
+            "they stay as they are; to change them, give the object with --apply");
       }
-      if (byName.put(name, deployment(manifest, name, group)) != null) {
-        throw new IllegalArgumentException("two groups of pods have the name " + name);
+      created.add(deployments.create(manifest, group, present == 0 ? group.replicas() : Math.max(0, group.replicas() - present)));
+    }
+    return IntStream.range(0, created.size()).mapToObj(i -> inGang(manifest, created.get(i), pods.groups().get(i), pods)).toList();
+  }
+
+  /** Pods of the input have PodGroups of their own, and the added ones could not reach the minimum without them. */
+  private Deployment inGang(Manifest manifest, Deployment deployment, Group group, Rule.Pods pods) {
+    return existing.hasClaimed(manifest.object()) ? deployment : GroupDeployments.inGang(deployment, group, pods);
+  }
+
+  private List<Deployment> apply(Manifest change, Rule rule) {
+    HasMetadata object = change.object();
+    Applied earlier = applied.get(id(change));
+    HasMetadata live = earlier != null ? earlier.object : existing.find(id(change));
+    HasMetadata merged = live == null
+        ? object
+        : JsonMapper.shared().convertValue(ManifestMerger.mergeCustom(live, object, problems), GenericKubernetesResource.class);
+    Rule.Pods pods = podsOf(change, merged, rule);
+    pods.groups().forEach(group -> deployments.create(change, group, group.replicas())); // fails before anything is adopted
+    Map<String, Running> before = earlier != null ? earlier.groups : adopt(change, live, pods, rule);
+
+    Map<String, Running> now = new LinkedHashMap<>();
+    for (Group group : pods.groups()) {
+      Running old = before.get(deployments.name(change, group));
+      long succeeded = old == null ? 0 : old.succeeded;
+      long least = old != null && group.autoscaled() ? Workloads.replicas(old.deployment) : 0;
+      Deployment deployment = deployments.create(change, group, Math.max(least, group.replicas() - succeeded));
+      now.put(deployment.getMetadata().getName(), new Running(inGang(change, deployment, group, pods), succeeded));
+    }
+    before.forEach((name, old) -> now.putIfAbsent(name, new Running(GroupDeployments.emptied(old.deployment), old.succeeded)));
+    if (before.values().stream().allMatch(old -> Workloads.replicas(old.deployment) == 0)) {
+      noteIfIdle(change, pods, false);
+    }
+    applied.put(id(change), new Applied(merged, now));
+    return now.values().stream().map(Running::deployment).toList();
+  }
+
+  /** Adds the Deployments of the object's state before the change to the cluster, with its existing pods as theirs. */
+  private Map<String, Running> adopt(Manifest change, @Nullable HasMetadata live, Rule.Pods changed, Rule rule) {
+    boolean known = live != null;
+    Rule.Pods pods = live != null ? podsOf(change, live, rule) : changed;
+    List<Group> groups = pods.groups();
+    groups.forEach(group -> deployments.create(change, group, group.replicas()));
+    Map<String, Running> before = new LinkedHashMap<>();
+    List<List<Pod>> claimed = groups.stream().map(group -> existing.claim(change.object(), group)).toList();
+    for (int i = 0; i < groups.size(); i++) {
+      Group group = groups.get(i);
+      List<Pod> all = claimed.get(i);
+      List<Pod> active = all.stream().filter(PodStates::isActive).toList();
+      long succeeded = all.size() - active.size();
+      Deployment given = deployments.create(change, group, Math.max(active.size(), known ? group.replicas() - succeeded : 0));
+      Deployment deployment = known ? inGang(change, given, group, pods) : GroupDeployments.inferredFrom(active, given);
+      for (Pod pod : active) {
+        adopted.put(ExistingPods.id(pod), GroupDeployments.adopted(pod, deployment));
+        formerOwners.addAll(existing.owners(pod));
+      }
+      if (known || !active.isEmpty()) {
+        added.add(new Manifest(deployment, change.origin()));
+      }
+      if (known || !all.isEmpty()) {
+        before.put(deployment.getMetadata().getName(), new Running(deployment, succeeded));
       }
     }
-    // Pods of the input have PodGroups of their own, and the added ones could not reach the minimum without them.
-    long added = byName.values().stream().mapToLong(deployment -> deployment.getSpec().getReplicas()).sum();
-    if (added == groups.stream().mapToLong(Group::replicas).sum()) {
-      markAsGang(byName, groups, rule.gang(), tree);
+    if (!known && !before.isEmpty()) {
+      warn(change, "is known only from its pods, which roll out if their images, requests or node selectors differ from the manifest's",
+          "berth dump includes the object");
     }
-    return byName;
+    return before;
   }
 
-  /** A negative total stands for the sum of the groups' minimums. As in Volcano, a total below that sum replaces them. */
-  private static void markAsGang(Map<String, Deployment> byName, List<Group> groups, WorkloadRules.Gang gang, Map<?, ?> object) {
-    Map<String, Object> variables = PodRule.variables(object);
-    var budget = new CostBudget();
-    ToLongFunction<Group> minimum = group -> Math.max(0, Math.min(group.minimum(), group.replicas()));
-    long sum = groups.stream().mapToLong(minimum).sum();
-    long total = gang.minimum().evaluate(variables, budget, Long.class, "a whole number");
-    Map<String, String> annotations = new TreeMap<>(Map.of(
-        TOTAL_MINIMUM, Long.toString(Math.min(total < 0 ? sum : total, Integer.MAX_VALUE)),
-        REQUIRED_KEY, gang.requiredKey().evaluate(variables, budget, String.class, "text"),
-        PREFERRED_KEY, gang.preferredKey().evaluate(variables, budget, String.class, "text")));
-    Iterator<Group> each = groups.iterator();
-    byName.replaceAll((name, deployment) -> {
-      long own = minimum.applyAsLong(each.next());
-      annotations.put(MINIMUM, Long.toString(total > 0 && total < sum ? 0 : own));
-      annotations.values().removeAll(Set.of("", "0"));
-      return deployment.edit().editMetadata().addToAnnotations(annotations).endMetadata().build();
-    });
+  private Rule.Pods podsOf(Manifest manifest, HasMetadata object, Rule rule) {
+    Rule.Pods pods = rule.podsOf(object, (kind, name) -> referenced(manifest, kind, name));
+    Set<String> names = new HashSet<>();
+    for (Group group : pods.groups()) {
+      if (!names.add(deployments.name(manifest, group))) {
+        throw new IllegalArgumentException("two groups of pods have the name " + deployments.name(manifest, group));
+      }
+    }
+    return pods;
   }
 
-  private long missingPods(Manifest manifest, String name, Group group) {
-    if (existing == null) {
-      existing = new ExistingPods(cluster.all(Pod.class));
+  /** Returns the object that a rule refers to, in the namespace of the referring one or in none; or an empty map after a warning. */
+  private Object referenced(Manifest from, String kind, String name) {
+    String namespace = from.object().getMetadata().getNamespace();
+    List<HasMetadata> namesakes = withRules.getOrDefault(kind + "/" + name, List.of());
+    for (HasMetadata object : namesakes) {
+      if (Objects.requireNonNullElse(object.getMetadata().getNamespace(), namespace).equals(namespace)) {
+        return object;
+      }
     }
-    long present = existing.count(manifest.object(), group);
-    if (present > 0 && manifest.object().getMetadata().getUid() == null) {
-      warn(manifest, "the input already has " + present + " of the pods of " + name, "they stay as they are; only missing pods are added");
+    if (missing.add(from.subject())) {
+      String where = rules.isClusterScoped(kind) ? "" : " in namespace " + namespace + Namesakes.remark(namesakes.stream(), name);
+      warn(from, "there is no " + kind + " " + name + where, "its pods have only what the object itself says; add the " + kind);
     }
-    return present == 0 ? group.replicas() : Math.max(0, group.replicas() - present);
+    return Map.of();
   }
 
-  private Deployment deployment(Manifest manifest, String name, Group group) {
-    Map<String, String> selector = Map.of(SELECTOR_LABEL, UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString());
-    Map<Object, Object> template =
-        Overlays.merge(group.template(), Map.of("metadata", Map.of("labels", Overlays.merge(group.labels(), selector))));
-    template.computeIfPresent("spec", (key, spec) -> spec instanceof Map<?, ?> fields ? forDeployment(fields) : spec);
-    HasMetadata source = manifest.object();
-    Map<String, Object> tree = new TreeMap<>(Map.of(
-        "apiVersion", "apps/v1",
-        "kind", "Deployment",
-        "metadata", Map.of("namespace", source.getMetadata().getNamespace(), "name", name,
-            "labels", Objects.requireNonNullElse(source.getMetadata().getLabels(), Map.of()),
-            "annotations", Map.of(SOURCE, source.getKind() + "/" + source.getMetadata().getName())),
-        "spec", Map.of("replicas", missingPods(manifest, name, group), "selector", Map.of("matchLabels", selector), "template", template)));
-    var findings = new Problems();
-    if (new PatchReader(findings).read(tree, manifest.origin()) instanceof Deployment deployment) {
-      return deployment;
+  private void noteIfIdle(Manifest manifest, Rule.Pods pods, boolean fromDump) {
+    if (pods.groups().stream().allMatch(group -> group.replicas() == 0) && (!fromDump || pods.inactive().contains("suspended"))) {
+      String reason = pods.inactive().isEmpty() ? "no replicas are asked for" : pods.inactive();
+      idleByReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(manifest.subject());
     }
-    throw new IllegalArgumentException(findings.errors().get(0).replace(manifest.origin() + ": ", ""));
-  }
-
-  /** Drops the fields that a Deployment must not have, and names containers, which operators do for their users. */
-  private static Map<Object, Object> forDeployment(Map<?, ?> podSpec) {
-    Map<Object, Object> spec = new LinkedHashMap<>(podSpec);
-    spec.keySet().removeAll(List.of("restartPolicy", "activeDeadlineSeconds"));
-    if (spec.get("containers") instanceof List<?> all) {
-      spec.put("containers", IntStream.range(0, all.size())
-          .mapToObj(i -> all.get(i) instanceof Map<?, ?> given ? Overlays.merge(Map.of("name", "container-" + i), given) : all.get(i))
-          .toList());
-    }
-    return spec;
   }
 
   private void warn(Manifest manifest, String what, String advice) {

@@ -6,17 +6,22 @@ import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelException;
 import dev.cel.common.CelFunctionDecl;
 import dev.cel.common.CelOverloadDecl;
+import dev.cel.common.types.ListType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.extensions.CelExtensions;
+import dev.cel.extensions.CelListsExtensions;
 import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelFunctionBinding;
 import dev.cel.runtime.CelRuntime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** A CEL expression of a rule. It is compiled at its first use, so an input without custom workloads does not load CEL. */
@@ -58,6 +63,19 @@ final class Expression {
     }
   }
 
+  /** Returns the value, which is an object or a list of objects, as a list. */
+  List<Map<?, ?>> objects(Map<String, Object> variables, CostBudget budget) {
+    Object value = evaluate(variables, budget, Object.class, "an object");
+    List<Map<?, ?>> objects = new ArrayList<>();
+    for (Object each : value instanceof List<?> list ? list : List.of(value)) {
+      if (!(each instanceof Map<?, ?> object)) {
+        throw new IllegalArgumentException(field + ": must be an object, but is " + each);
+      }
+      objects.add(object);
+    }
+    return objects;
+  }
+
   private IllegalArgumentException failure(CelException cause) {
     String message = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
     return new IllegalArgumentException(field + ": " + message.replaceFirst("^.*<input>[:\\d]* ", ""), cause);
@@ -65,6 +83,9 @@ final class Expression {
 
   private static final class Environment {
     private static final String MEBIBYTES = "jvmMebibytes";
+    private static final String EXCLUSIVE = "exclusiveTopology";
+    private static final String INDEXES = "indexes";
+    private static final int MAX_INDEXES = 10_000;
     private static final Pattern JVM_SIZE = Pattern.compile("(\\d{1,9})(?:([kmgt])b?)?");
 
     static final Cel CEL = CelFactory.plannerCelBuilder()
@@ -72,15 +93,33 @@ final class Expression {
         .addVar("metadata", SimpleType.DYN)
         .addVar("spec", SimpleType.DYN)
         .addVar("status", SimpleType.DYN)
+        .addVar("ref", SimpleType.DYN)
+        .addVar("vars", SimpleType.DYN)
         .addVar("item", SimpleType.DYN)
         .addVar("index", SimpleType.INT)
         .addCompilerLibraries(CelExtensions.optional(), CelExtensions.bindings(), CelExtensions.math(), CelExtensions.strings(),
-            CelExtensions.comprehensions())
-        .addRuntimeLibraries(CelExtensions.optional(), CelExtensions.math(), CelExtensions.strings(), CelExtensions.comprehensions())
+            CelExtensions.comprehensions(), CelExtensions.lists(CelListsExtensions.Function.FLATTEN))
+        .addRuntimeLibraries(CelExtensions.optional(), CelExtensions.math(), CelExtensions.strings(), CelExtensions.comprehensions(),
+            CelExtensions.lists(CelListsExtensions.Function.FLATTEN))
         .addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
             MEBIBYTES, CelOverloadDecl.newGlobalOverload(MEBIBYTES, SimpleType.INT, SimpleType.STRING)))
+        .addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(EXCLUSIVE,
+            CelOverloadDecl.newGlobalOverload(EXCLUSIVE, SimpleType.DYN, SimpleType.STRING, SimpleType.STRING, SimpleType.STRING)))
+        .addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+            INDEXES, CelOverloadDecl.newGlobalOverload(INDEXES, ListType.create(SimpleType.INT), SimpleType.INT)))
+        .addFunctionBindings(CelFunctionBinding.from(INDEXES, Long.class, Environment::indexes))
+        .addFunctionBindings(CelFunctionBinding.from(EXCLUSIVE, List.of(String.class, String.class, String.class),
+            args -> Overlays.exclusiveTopology((String) args[0], (String) args[1], (String) args[2])))
         .addFunctionBindings(CelFunctionBinding.from(MEBIBYTES, String.class, Environment::mebibytes))
         .build();
+
+    /** Unlike CEL's {@code lists.range}, it refuses a size before it has filled the memory. */
+    private static List<Long> indexes(long size) throws CelEvaluationException {
+      if (size > MAX_INDEXES) {
+        throw new CelEvaluationException(size + " groups are more than the " + MAX_INDEXES + " that are simulated");
+      }
+      return LongStream.range(0, size).boxed().toList();
+    }
 
     private static long mebibytes(String text) throws CelEvaluationException {
       Matcher size = JVM_SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));

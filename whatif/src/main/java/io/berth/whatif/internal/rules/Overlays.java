@@ -1,9 +1,11 @@
 package io.berth.whatif.internal.rules;
 
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The merge of trees of maps and lists. Objects merge by key; list items with the same {@code name} merge, and others are appended. */
@@ -14,6 +16,22 @@ final class Overlays {
     Map<Object, Object> merged = new LinkedHashMap<>(base);
     overlay.forEach((key, value) -> merged.merge(key, value, Overlays::mergeValues));
     return merged;
+  }
+
+  /** Returns the overlay by which the pods of one group share a domain of the topology, and no other group with this label does. */
+  static Map<String, Object> exclusiveTopology(String label, String group, String topologyKey) {
+    String value = UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8)).toString();
+    List<Object> own = List.of(Map.of("key", label, "operator", "In", "values", List.of(value)));
+    List<Object> others =
+        List.of(Map.of("key", label, "operator", "Exists"), Map.of("key", label, "operator", "NotIn", "values", List.of(value)));
+    return Map.of(
+        "metadata", Map.of("labels", Map.of(label, value)),
+        "spec", Map.of("affinity", Map.of("podAffinity", required(own, topologyKey), "podAntiAffinity", required(others, topologyKey))));
+  }
+
+  private static Object required(List<Object> expressions, String topologyKey) {
+    Object term = Map.of("topologyKey", topologyKey, "labelSelector", Map.of("matchExpressions", expressions));
+    return Map.of("requiredDuringSchedulingIgnoredDuringExecution", List.of(term));
   }
 
   private static Object mergeValues(Object base, Object overlay) {

@@ -9,13 +9,21 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** One entry of a rule's {@code pods}: the expressions that find a group of equal pods, or one group for each item of a list. */
-record PodRule(Expression forEach, Expression name, Expression replicas, Expression minimum, Expression labels, List<Expression> layers) {
+record PodRule(Expression forEach, Expression name, Expression replicas, Expression minimum, Expression labels, List<Expression> layers,
+    Expression strategy, Expression autoscaled) {
   /**
    * The equal pods that an object asks for.
    *
+   * @param minimum the number of these pods that the gang needs
    * @param labels the labels by which the operator marks these pods; empty if the rule names none
+   * @param strategy the way in which changed pods are replaced, as in a Deployment
+   * @param autoscaled whether the replicas are only a minimum
    */
-  record Group(String name, long replicas, long minimum, Map<?, ?> labels, Map<?, ?> template) {}
+  record Group(String name, long replicas, long minimum, Map<?, ?> labels, Map<?, ?> template, Map<?, ?> strategy, boolean autoscaled) {
+    Group withoutPods() {
+      return new Group(name, 0, 0, labels, template, strategy, false);
+    }
+  }
 
   static PodRule read(ArgsReader entry) {
     if (!entry.has("template")) {
@@ -24,7 +32,8 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
     Stream<Expression> overlays = entry.strings("overlays").stream().map(text -> new Expression(entry.path("overlays"), text));
     return new PodRule(field(entry, "forEach", "[{}]"), field(entry, "name", "''"), field(entry, "replicas", "1"),
         field(entry, "minimum", "0"), field(entry, "labels", "{}"),
-        Stream.concat(Stream.of(field(entry, "template", "{}")), overlays).toList());
+        Stream.concat(Stream.of(field(entry, "template", "{}")), overlays).toList(),
+        field(entry, "strategy", "{}"), field(entry, "autoscaled", "false"));
   }
 
   static Expression field(ArgsReader entry, String name, String otherwise) {
@@ -32,12 +41,12 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
   }
 
   Stream<Expression> expressions() {
-    return Stream.concat(Stream.of(forEach, name, replicas, minimum, labels), layers.stream());
+    return Stream.concat(Stream.of(forEach, name, replicas, minimum, labels, strategy, autoscaled), layers.stream());
   }
 
-  /** Evaluates the expressions on an object's tree; throws an {@link IllegalArgumentException} if one fails. */
-  List<Group> groups(Map<?, ?> object) {
-    Map<String, Object> variables = variables(object);
+  /** Evaluates the expressions with an object's variables; throws an {@link IllegalArgumentException} if one fails. */
+  List<Group> groups(Map<String, Object> ofObject) {
+    Map<String, Object> variables = new HashMap<>(ofObject);
     List<Group> groups = new ArrayList<>();
     var budget = new CostBudget();
     List<?> items = forEach.evaluate(variables, budget, List.class, "a list");
@@ -46,20 +55,17 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
       variables.put("index", (long) groups.size());
       Map<?, ?> template = Map.of();
       for (Expression layer : layers) {
-        template = Overlays.merge(template, layer.evaluate(variables, budget, Map.class, "an object"));
+        for (Map<?, ?> overlay : layer.objects(variables, budget)) {
+          template = Overlays.merge(template, overlay);
+        }
       }
       groups.add(new Group(name.evaluate(variables, budget, String.class, "text"),
           replicas.evaluate(variables, budget, Long.class, "a whole number"),
           minimum.evaluate(variables, budget, Long.class, "a whole number"),
-          labels.evaluate(variables, budget, Map.class, "an object"), template));
+          labels.evaluate(variables, budget, Map.class, "an object"), template,
+          strategy.evaluate(variables, budget, Map.class, "an object"),
+          autoscaled.evaluate(variables, budget, Boolean.class, "true or false")));
     }
     return groups;
-  }
-
-  /** Returns the mutable variables for the expressions about an object. */
-  static Map<String, Object> variables(Map<?, ?> object) {
-    Map<String, Object> variables = new HashMap<>(Map.of("item", Map.of(), "index", 0L));
-    List.of("metadata", "spec", "status").forEach(part -> variables.put(part, Objects.requireNonNullElse(object.get(part), Map.of())));
-    return variables;
   }
 }

@@ -24,12 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The bundled workload rules and those of a user's files. A later rule for a kind replaces an earlier one. Not thread-safe. */
 public final class WorkloadRules {
+  private final Map<String, ResourceKind<?>> kinds = new LinkedHashMap<>();
   private final Map<String, Rule> byKind = new LinkedHashMap<>();
-
-  record Rule(String file, ResourceKind<?> kind, List<PodRule> pods, Gang gang) {}
-
-  /** The minimum of all pods of an object together, and the node labels whose values they must or should share. */
-  record Gang(Expression minimum, Expression requiredKey, Expression preferredKey) {}
 
   private WorkloadRules() {}
 
@@ -39,9 +35,9 @@ public final class WorkloadRules {
     Source.Opener bundled = () -> Objects.requireNonNull(WorkloadRules.class.getResourceAsStream("workload-rules.yaml"));
     rules.add(new Source("the bundled rules", 0, true, bundled), problems);
     for (Path file : files) {
-      for (Expression expression : rules.add(new Source(file.toString(), 0, true, () -> Files.newInputStream(file)), problems)) {
+      for (Rule rule : rules.add(new Source(file.toString(), 0, true, () -> Files.newInputStream(file)), problems)) {
         try {
-          expression.compile();
+          rule.expressions().forEach(Expression::compile);
         } catch (IllegalArgumentException e) {
           problems.error(Problem.ofFile(file.toString(), String.valueOf(e.getMessage()), "write a CEL expression; text needs quotes"));
         }
@@ -50,13 +46,13 @@ public final class WorkloadRules {
     return rules;
   }
 
-  private List<Expression> add(Source source, Problems problems) {
+  private List<Rule> add(Source source, Problems problems) {
     Map<String, Object> tree = DocumentTree.read(source, problems);
     if (tree == null) {
       return List.of();
     }
     ArgsReader file = ArgsReader.of("WorkloadRules", tree);
-    List<Expression> added = file.objects("rules").stream().flatMap(rule -> add(source.name(), rule).stream()).toList();
+    List<Rule> added = file.objects("rules").stream().map(rule -> add(source.name(), rule)).toList();
     try {
       file.finish();
     } catch (InvalidArgsException e) {
@@ -65,33 +61,42 @@ public final class WorkloadRules {
     return added;
   }
 
-  private List<Expression> add(String file, ArgsReader rule) {
-    String group = Objects.requireNonNullElse(rule.string("group"), "");
-    String name = Objects.requireNonNullElse(rule.string("kind"), "");
-    List<String> versions = rule.strings("versions");
-    List<PodRule> pods = rule.objects("pods").stream().map(PodRule::read).toList();
-    var gang = new Gang(PodRule.field(rule, "minimum", "0"), PodRule.field(rule, "requiredTopologyKey", "''"),
-        PodRule.field(rule, "preferredTopologyKey", "''"));
-    List<Expression> expressions =
-        Stream.concat(pods.stream().flatMap(PodRule::expressions), Stream.of(gang.minimum, gang.requiredKey, gang.preferredKey)).toList();
+  /** Adds the rule for each of its versions. */
+  private Rule add(String file, ArgsReader entry) {
+    String group = Objects.requireNonNullElse(entry.string("group"), "");
+    String name = Objects.requireNonNullElse(entry.string("kind"), "");
+    List<String> versions = entry.strings("versions");
+    boolean namespaced = !entry.bool("clusterScoped", false);
+    Rule rule = Rule.read(file, entry);
     if (!group.contains(".") || group.contains("/") || name.isEmpty() || versions.isEmpty() || versions.contains("")) {
-      rule.problems().add(rule.path("kind"), "give a custom kind like this: group: ray.io, versions: [v1], kind: RayCluster");
-      return expressions;
+      entry.problems().add(entry.path("kind"), "give a custom kind like this: group: ray.io, versions: [v1], kind: RayCluster");
+      return rule;
     }
     String plural = Pluralize.toPlural(name.toLowerCase(Locale.ROOT));
     for (String version : versions) {
-      var kind = new ResourceKind<>(group, version, plural, name, true, GenericKubernetesResource.class);
-      byKind.put(kind.apiVersion() + " " + name, new Rule(file, kind, pods, gang));
+      var kind = new ResourceKind<>(group, version, plural, name, namespaced, GenericKubernetesResource.class);
+      kinds.put(kind.apiVersion() + " " + name, kind);
+      byKind.put(kind.apiVersion() + " " + name, rule);
     }
-    return expressions;
+    return rule;
   }
 
   /** Returns the kinds that have rules, followed by the given ones, which a reader therefore prefers. */
   public List<ResourceKind<?>> kindsAnd(Collection<ResourceKind<?>> others) {
-    return Stream.concat(byKind.values().stream().<ResourceKind<?>>map(Rule::kind), others.stream()).toList();
+    return Stream.concat(kinds.values().stream(), others.stream()).toList();
   }
 
   @Nullable Rule ruleFor(HasMetadata object) {
     return object instanceof Pod ? null : byKind.get(object.getApiVersion() + " " + object.getKind());
+  }
+
+  boolean isClusterScoped(String kind) {
+    return kinds.values().stream().anyMatch(known -> known.kind().equals(kind) && !known.namespaced());
+  }
+
+  /** Returns whether the object's kind has a rule without pods, such as that of a template which other objects refer to. */
+  public boolean isOnlyReferredTo(HasMetadata object) {
+    Rule rule = ruleFor(object);
+    return rule != null && rule.pods().isEmpty();
   }
 }

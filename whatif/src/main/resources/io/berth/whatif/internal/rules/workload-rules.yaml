@@ -1,34 +1,203 @@
 # The pods that operators create for their custom objects. docs/reference/simulation.md describes the format.
 rules:
+# Operators that leave running pods alone when their template changes have the strategy Recreate, which is what their users do.
 - group: ray.io
   versions: [v1, v1alpha1]
   kind: RayCluster
+  inactive: &suspended "spec.?suspend.orValue(false) ? 'the object is suspended' : ''"
+  vars: "{'cluster': spec, 'name': metadata.name, 'strategy': {'type': 'Recreate'}}"
   pods:
-  - name: "'head'"
-    replicas: "spec.?suspend.orValue(false) ? 0 : 1"
+  - &ray-head
+    forEach: "size(vars.cluster) == 0 ? [] : ['head']"
+    name: item
     minimum: "1"
-    labels: "{'ray.io/cluster': metadata.name, 'ray.io/node-type': 'head'}"
-    template: spec.headGroupSpec.template
+    labels: "{'ray.io/cluster': vars.name, 'ray.io/node-type': 'head'}"
+    strategy: vars.strategy
+    template: vars.cluster.headGroupSpec.template
     overlays:
     - |
-      !spec.?enableInTreeAutoscaling.orValue(false) ? {} : {'spec': {'containers': [{
-        'name': 'autoscaler', 'image': spec.headGroupSpec.template.spec.containers[0].image,
-        'resources': spec.?autoscalerOptions.resources.orValue({'limits': {'cpu': '500m', 'memory': '512Mi'}})}]}}
-  - forEach: spec.?workerGroupSpecs.orValue([])
+      !vars.cluster.?enableInTreeAutoscaling.orValue(false) ? {} : {'spec': {'containers': [{
+        'name': 'autoscaler', 'image': vars.cluster.headGroupSpec.template.spec.containers[0].image,
+        'resources': vars.cluster.?autoscalerOptions.resources.orValue({'limits': {'cpu': '500m', 'memory': '512Mi'}})}]}}
+    - "spec.?submissionMode.orValue('') == 'SidecarMode' ? vars.submitter : {}"
+  - &ray-workers
+    forEach: vars.cluster.?workerGroupSpecs.orValue([])
     name: item.groupName + '-worker'
     replicas: |
-      spec.?suspend.orValue(false) || item.?suspend.orValue(false) ? 0 : item.?numOfHosts.orValue(1)
+      item.?suspend.orValue(false) ? 0 : item.?numOfHosts.orValue(1)
         * math.least(item.?maxReplicas.orValue(2147483647), math.greatest(item.?minReplicas.orValue(0), item.?replicas.orValue(0)))
     minimum: item.?numOfHosts.orValue(1) * item.?minReplicas.or(item.?replicas).orValue(0)
-    labels: "{'ray.io/cluster': metadata.name, 'ray.io/node-type': 'worker', 'ray.io/group': item.groupName}"
+    labels: "{'ray.io/cluster': vars.name, 'ray.io/node-type': 'worker', 'ray.io/group': item.groupName}"
+    strategy: vars.strategy
+    autoscaled: "!('replicas' in item) || vars.?generated.orValue(false) && vars.cluster.?enableInTreeAutoscaling.orValue(false)"
     template: item.template
-
+- group: ray.io
+  versions: [v1, v1alpha1]
+  kind: RayJob
+  inactive: |
+    spec.?suspend.orValue(false) ? 'the object is suspended'
+      : vars.finished && spec.?shutdownAfterJobFinishes.orValue(false) ? 'the job has finished' : ''
+  vars: |
+    {'cluster': size(spec.?clusterSelector.orValue({})) > 0 ? {} : spec.rayClusterSpec, 'generated': true,
+      'name': status.?rayClusterName.orValue(metadata.name), 'strategy': {'type': 'Recreate'},
+      'finished': status.?jobDeploymentStatus.orValue('') in ['Complete', 'Failed', 'ValidationFailed'],
+      'submitter': {'spec': {'containers': [{'name': 'ray-job-submitter',
+        'image': spec.?rayClusterSpec.headGroupSpec.template.spec.containers[0].image.orValue('ray'),
+        'resources': {'requests': {'cpu': '500m', 'memory': '200Mi'}, 'limits': {'cpu': '1', 'memory': '1Gi'}}}]}}}
+  pods:
+  - *ray-head
+  - *ray-workers
+  - name: "'submitter'"
+    replicas: "spec.?submissionMode.orValue('K8sJobMode') == 'K8sJobMode' && !vars.finished ? 1 : 0"
+    labels: "{'job-name': metadata.name}"
+    strategy: vars.strategy
+    template: spec.?submitterPodTemplate.orValue(vars.submitter)
+# An upgrade starts a second cluster beside the first.
+- group: ray.io
+  versions: [v1, v1alpha1]
+  kind: RayService
+  inactive: *suspended
+  vars: |
+    {'cluster': spec.rayClusterConfig, 'generated': true, 'name': status.?activeServiceStatus.rayClusterName.orValue(metadata.name),
+      'strategy': spec.?upgradeStrategy.type.orValue('') == 'None' ? dyn({'type': 'Recreate'}) : {'rollingUpdate': {'maxUnavailable': 0,
+        'maxSurge': string(dyn(spec.?upgradeStrategy.clusterUpgradeOptions.maxSurgePercent.orValue(100))) + '%'}}}
+  pods: [*ray-head, *ray-workers]
+- group: kubeflow.org
+  versions: [v1]
+  kind: PyTorchJob
+  inactive: &training-inactive |
+    spec.?runPolicy.suspend.orValue(false) ? 'the object is suspended'
+      : status.?conditions.orValue([]).exists(c, c.type in ['Succeeded', 'Failed'] && c.status == 'True') ? 'the job has finished' : ''
+  vars: "{'roles': spec.pytorchReplicaSpecs, 'label': 'replica-type', 'workers': 1}"
+  pods:
+  - &training-roles
+    forEach: vars.roles.map(role, role)
+    name: item
+    replicas: "vars.roles[item].?replicas.orValue(item == 'Worker' ? vars.workers : 1)"
+    labels: "{'training.kubeflow.org/job-name': metadata.name, 'training.kubeflow.org/' + vars.label: item.lowerAscii()}"
+    strategy: &recreate "{'type': 'Recreate'}"
+    autoscaled: item == 'Worker' && size(spec.?elasticPolicy.metrics.orValue([])) > 0
+    template: vars.roles[item].template
+    overlays:
+    - "item == 'Master' ? {'metadata': {'labels': {'training.kubeflow.org/job-role': 'master'}}} : {}"
+- group: kubeflow.org
+  versions: [v1]
+  kind: MPIJob
+  inactive: *training-inactive
+  vars: "{'roles': spec.mpiReplicaSpecs, 'label': 'replica-type', 'workers': 0}"
+  pods: [*training-roles]
+- group: kubeflow.org
+  versions: [v2beta1]
+  kind: MPIJob
+  inactive: *training-inactive
+  vars: "{'roles': spec.mpiReplicaSpecs, 'label': 'job-role', 'workers': 0}"
+  pods: [*training-roles]
+# Jobs that must complete before others start are left out: they never run beside those. With an exclusive topology each Job is a group.
+- group: jobset.x-k8s.io
+  versions: [v1alpha2]
+  kind: JobSet
+  inactive: |
+    spec.?suspend.orValue(false) ? 'the object is suspended' : status.?terminalState.orValue('') != '' ? 'the job has finished' : ''
+  vars: "{'jobs': spec.replicatedJobs}"
+  pods:
+  - forEach: |
+      vars.jobs.filter(job, !vars.jobs.exists(other, other.?dependsOn.orValue([]).exists(d, d.name == job.name && d.status == 'Complete')))
+        .map(job, cel.bind(key, 'alpha.jobset.sigs.k8s.io/exclusive-topology',
+          cel.bind(topology, job.template.?metadata.annotations[key].or(metadata.?annotations[key]).orValue(''),
+            topology == '' ? [{'job': job, 'jobs': job.?replicas.orValue(1), 'name': job.name}] : indexes(job.?replicas.orValue(1))
+              .map(i, {'job': job, 'jobs': 1, 'name': job.name + '-' + string(i), 'index': string(i), 'topology': topology}))))
+        .flatten()
+    name: item.name
+    replicas: item.jobs * math.least(item.job.template.spec.?parallelism.orValue(1), item.job.template.spec.?completions.orValue(2147483647))
+    labels: |
+      {'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name,
+        ?'jobset.sigs.k8s.io/job-index': item.?index}
+    strategy: *recreate
+    template: item.job.template.spec.template
+    overlays:
+    - |
+      !has(item.topology) ? {} : exclusiveTopology('jobset.sigs.k8s.io/job-key', metadata.name + '/' + item.name, item.topology)
+- {group: trainer.kubeflow.org, versions: [v1alpha1], kind: ClusterTrainingRuntime, clusterScoped: true, pods: []}
+- {group: trainer.kubeflow.org, versions: [v1alpha1], kind: TrainingRuntime, pods: []}
+# Without its runtime, a TrainJob is one Job with one container, as in the runtime torch-distributed.
+- group: trainer.kubeflow.org
+  versions: [v1alpha1]
+  kind: TrainJob
+  ref: "{'kind': spec.runtimeRef.?kind.orValue('ClusterTrainingRuntime'), 'name': spec.runtimeRef.name}"
+  inactive: |
+    spec.?suspend.orValue(false) ? 'the object is suspended'
+      : status.?conditions.orValue([]).exists(c, c.type in ['Complete', 'Failed'] && c.status == 'True') ? 'the job has finished' : ''
+  vars: |
+    {'step': 'trainer.kubeflow.org/trainjob-ancestor-step', 'mpi': ref.?spec.mlPolicy.mpi.hasValue(),
+      'launcherIsNode': ref.?spec.mlPolicy.mpi.runLauncherAsNode.orValue(false),
+      'nodes': spec.?trainer.numNodes.or(ref.?spec.mlPolicy.numNodes).orValue(1),
+      'jobs': ref.?spec.template.spec.replicatedJobs.orValue([{'name': 'node', 'template': {
+        'metadata': {'labels': {'trainer.kubeflow.org/trainjob-ancestor-step': 'trainer'}},
+        'spec': {'template': {'spec': {'containers': [{'name': 'node', 'image': 'trainer'}]}}}}}])}
+  pods:
+  - forEach: |
+      vars.jobs.filter(job, !vars.jobs.exists(other, other.?dependsOn.orValue([]).exists(d, d.name == job.name && d.status == 'Complete')))
+        .map(job, {'job': job, 'trainer': job.template.?metadata.labels[vars.step].orValue('') == 'trainer'})
+    name: item.job.name
+    replicas: |
+      vars.mpi && item.job.name == 'node' && spec.?trainer.numNodes.hasValue()
+        ? (vars.launcherIsNode ? math.greatest(vars.nodes - 1, 1) : vars.nodes)
+        : item.trainer && !vars.mpi ? vars.nodes : item.job.?replicas.orValue(1) * item.job.template.spec.?parallelism.orValue(1)
+    labels: "{'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name}"
+    strategy: *recreate
+    template: item.job.template.spec.template
+    overlays:
+    - |
+      !(item.trainer || vars.launcherIsNode && item.job.name == 'node')
+        || !item.job.template.spec.template.spec.containers.exists(c, c.name == 'node') ? {}
+        : {'spec': {'containers': [{'name': 'node', ?'image': spec.?trainer.image, ?'resources': spec.?trainer.resourcesPerNode}]}}
+    # The three forms in which the versions of Kubeflow Trainer 2 change the runtime's pods.
+    - |
+      spec.?podSpecOverrides.orValue([]).filter(o, o.targetJobs.exists(job, job.name == item.job.name))
+        .map(o, {'spec': o.transformMap(key, value, key != 'targetJobs', value)})
+    - |
+      spec.?podTemplateOverrides.orValue([]).filter(o, o.targetJobs.exists(job, job.name == item.job.name))
+        .map(o, {?'metadata': o.?metadata, ?'spec': o.?spec})
+    - |
+      spec.?runtimePatches.orValue([]).map(patch, patch.?trainingRuntimeSpec.template.spec.replicatedJobs.orValue([])).flatten()
+        .filter(job, job.name == item.job.name).map(job, job.?template.spec.template.orValue({}))
+# The limits of a rollout count groups of a leader and its workers. With an exclusive topology each of these has its own Deployments.
+- group: leaderworkerset.x-k8s.io
+  versions: [v1]
+  kind: LeaderWorkerSet
+  vars: |
+    {'group': spec.leaderWorkerTemplate, 'replicas': spec.?replicas.orValue(1),
+      'topology': metadata.?annotations['leaderworkerset.sigs.k8s.io/exclusive-topology'].orValue(''),
+      'roles': [{'role': 'leader', 'size': 1}, {'role': 'worker', 'size': spec.leaderWorkerTemplate.?size.orValue(1) - 1}]
+        .filter(role, role.size > 0)}
+  pods:
+  - forEach: |
+      vars.topology == '' ? vars.roles : indexes(vars.replicas)
+        .map(i, vars.roles.map(role, {'role': role.role, 'size': role.size, 'index': string(i)})).flatten()
+    name: "has(item.index) ? item.index + '-' + item.role : item.role"
+    replicas: "has(item.index) ? item.size : item.size * vars.replicas"
+    labels: |
+      {'leaderworkerset.sigs.k8s.io/name': metadata.name, ?'leaderworkerset.sigs.k8s.io/group-index': item.?index,
+        ?'leaderworkerset.sigs.k8s.io/worker-index': item.role == 'leader' ? optional.of('0') : optional.none()}
+    strategy: |
+      has(item.index) ? dyn({'type': 'Recreate'}) : {'rollingUpdate': {'maxUnavailable': 1, 'maxSurge': 0}.transformMap(key, otherwise,
+        cel.bind(limit, dyn(spec.?rolloutStrategy.rollingUpdateConfiguration[key].orValue(otherwise)),
+          type(limit) == int ? dyn(limit * item.size) : limit))}
+    template: "item.role == 'leader' && has(vars.group.leaderTemplate) ? vars.group.leaderTemplate : vars.group.workerTemplate"
+    overlays:
+    - |
+      vars.group.?volumeClaimTemplates.orValue([]).map(claim,
+        {'spec': {'volumes': [{'name': claim.metadata.name, 'ephemeral': {'volumeClaimTemplate': {'spec': claim.spec}}}]}})
+    - |
+      !has(item.index) ? {} : exclusiveTopology('leaderworkerset.sigs.k8s.io/group-key', metadata.name + '/' + item.index, vars.topology)
 - group: batch.volcano.sh
   versions: [v1alpha1]
   kind: Job
   minimum: spec.?minAvailable.orValue(-1)
+  inactive: "status.?state.phase.orValue('') in ['Completed', 'Failed', 'Aborted', 'Terminated'] ? 'the job has finished' : ''"
   pods:
-  - forEach: "status.?state.phase.orValue('') in ['Completed', 'Failed', 'Aborted', 'Terminated'] ? [] : spec.tasks"
+  - forEach: spec.tasks
+    strategy: *recreate
     name: item.?name.orValue('default' + string(index))
     replicas: item.?replicas.orValue(0)
     minimum: item.?minAvailable.or(item.?replicas).orValue(0)
@@ -39,11 +208,18 @@ rules:
 - group: sparkoperator.k8s.io
   versions: [v1beta2]
   kind: SparkApplication
+  inactive: |
+    spec.?suspend.orValue(false) ? 'the object is suspended'
+      : status.?applicationState.state.orValue('') in ['COMPLETED', 'FAILED'] ? 'the job has finished' : ''
   pods:
-  - forEach: "status.?applicationState.state.orValue('') in ['COMPLETED', 'FAILED'] ? [] : ['driver', 'executor']"
+  - forEach: "['driver', 'executor']"
+    strategy: *recreate
+    autoscaled: |
+      item == 'executor'
+        && string(dyn(spec.?dynamicAllocation.enabled.or(spec.?sparkConf['spark.dynamicAllocation.enabled']).orValue(''))) == 'true'
     name: item
     replicas: |
-      spec.?suspend.orValue(false) ? 0 : item == 'driver' ? 1 :
+      item == 'driver' ? 1 :
         cel.bind(instances, spec.executor.?instances.or(spec.?sparkConf['spark.executor.instances']),
         cel.bind(dynamic, ['enabled', 'initialExecutors', 'minExecutors'].map(key,
             string(dyn(spec.?dynamicAllocation[key].or(spec.?sparkConf['spark.dynamicAllocation.' + key]).orValue(0)))),
@@ -90,6 +266,9 @@ rules:
   pods:
   - replicas: spec.?replicas.orValue(1)
     labels: spec.?selector.matchLabels.orValue({})
+    strategy: |
+      {'rollingUpdate': spec.?strategy.blueGreen.hasValue() ? dyn({'maxSurge': '100%', 'maxUnavailable': 0})
+        : {?'maxSurge': spec.?strategy.canary.maxSurge, ?'maxUnavailable': spec.?strategy.canary.maxUnavailable}}
     template: spec.template
 
 - group: serving.knative.dev
@@ -103,6 +282,8 @@ rules:
         has(metadata.uid) ? 0 :
           int(given[?'autoscaling.knative.dev/initial-scale'].or(given[?'autoscaling.knative.dev/initialScale']).orValue('1'))))
     labels: "{'serving.knative.dev/service': metadata.name}"
+    strategy: "{'rollingUpdate': {'maxSurge': '100%', 'maxUnavailable': 0}}"
+    autoscaled: "true"
     template: spec.template
     overlays:
     - "{'spec': {'containers': [{'name': 'queue-proxy', 'image': 'queue-proxy', 'resources': {'requests': {'cpu': '25m'}}}]}}"

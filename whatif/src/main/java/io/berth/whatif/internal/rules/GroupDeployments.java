@@ -1,0 +1,139 @@
+package io.berth.whatif.internal.rules;
+
+import io.berth.app.manifest.Inventory;
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.PatchReader;
+import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.TemplateDrift;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.whatif.internal.rules.PodRule.Group;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+
+/** Creates the Deployments that run the groups of pods of custom objects, and hands existing pods over to them. */
+final class GroupDeployments {
+  private static final String ADOPTED_HASH = "adopted";
+
+  private final Inventory cluster;
+
+  /** The ID of the custom object for which each name has been given out, by {@code namespace/name}. */
+  private final Map<String, String> names = new HashMap<>();
+
+  GroupDeployments(Inventory cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Returns {@code OBJECT-GROUP}, with a suffix if a Deployment of the input or another custom object has that name. */
+  String name(Manifest source, Group group) {
+    ObjectMeta meta = source.object().getMetadata();
+    String id = ExistingPods.id(source.object());
+    String suffix = group.name().isEmpty() ? source.object().getKind() : group.name();
+    String name = meta.getName() + "-" + suffix.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
+    while (cluster.find("Deployment", meta.getNamespace(), name) != null
+        || !names.computeIfAbsent(meta.getNamespace() + "/" + name, unused -> id).equals(id)) {
+      name += "-pods";
+    }
+    return name;
+  }
+
+  /** Returns the group's Deployment; throws an {@link IllegalArgumentException} if it is invalid. */
+  Deployment create(Manifest manifest, Group group, long replicas) {
+    String name = name(manifest, group);
+    Map<String, String> selector =
+        Map.of(CustomWorkloads.SELECTOR_LABEL, UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString());
+    Map<Object, Object> template =
+        Overlays.merge(group.template(), Map.of("metadata", Map.of("labels", Overlays.merge(group.labels(), selector))));
+    template.computeIfPresent("spec", (key, spec) -> spec instanceof Map<?, ?> fields ? forDeployment(fields) : spec);
+    HasMetadata source = manifest.object();
+    Map<String, Object> tree = new TreeMap<>(Map.of(
+        "apiVersion", "apps/v1",
+        "kind", "Deployment",
+        "metadata", Map.of("namespace", source.getMetadata().getNamespace(), "name", name,
+            "labels", Objects.requireNonNullElse(source.getMetadata().getLabels(), Map.of()),
+            "annotations", Map.of(Workloads.CUSTOM_SOURCE, source.getKind() + "/" + source.getMetadata().getName())),
+        "spec", Map.of("replicas", replicas, "selector", Map.of("matchLabels", selector),
+            "strategy", group.strategy(), "template", template)));
+    var findings = new Problems();
+    if (new PatchReader(findings).read(tree, manifest.origin()) instanceof Deployment deployment) {
+      return deployment;
+    }
+    throw new IllegalArgumentException(findings.errors().get(0).replace(manifest.origin() + ": ", ""));
+  }
+
+  /**
+   * Returns the group's Deployment as a part of its object's gang. A negative total stands for the sum of the groups' minimums. As in
+   * Volcano, a total below that sum replaces them.
+   */
+  static Deployment inGang(Deployment deployment, Group group, Rule.Pods pods) {
+    ToLongFunction<Group> minimum = each -> Math.max(0, Math.min(each.minimum(), each.replicas()));
+    long sum = pods.groups().stream().mapToLong(minimum).sum();
+    long total = pods.gang().minimum();
+    Map<String, String> annotations = new TreeMap<>(Map.of(
+        CustomWorkloads.TOTAL_MINIMUM, Long.toString(Math.min(total < 0 ? sum : total, Integer.MAX_VALUE)),
+        CustomWorkloads.MINIMUM, Long.toString(total > 0 && total < sum ? 0 : minimum.applyAsLong(group)),
+        CustomWorkloads.REQUIRED_KEY, pods.gang().requiredKey(),
+        CustomWorkloads.PREFERRED_KEY, pods.gang().preferredKey()));
+    annotations.values().removeAll(Set.of("", "0"));
+    return deployment.edit().editMetadata().addToAnnotations(annotations).endMetadata().build();
+  }
+
+  /** Returns the Deployment of a group that a change removes. */
+  static Deployment emptied(Deployment deployment) {
+    return deployment.edit().editMetadata().addToAnnotations(CustomWorkloads.MINIMUM, "0").endMetadata()
+        .editSpec().withReplicas(0).endSpec().build();
+  }
+
+  /** Drops the fields that a Deployment must not have, and names containers, which operators do for their users. */
+  private static Map<Object, Object> forDeployment(Map<?, ?> podSpec) {
+    Map<Object, Object> spec = new LinkedHashMap<>(podSpec);
+    spec.keySet().removeAll(List.of("restartPolicy", "activeDeadlineSeconds"));
+    if (spec.get("containers") instanceof List<?> all) {
+      spec.put("containers", IntStream.range(0, all.size())
+          .mapToObj(i -> all.get(i) instanceof Map<?, ?> given ? Overlays.merge(Map.of("name", "container-" + i), given) : all.get(i))
+          .toList());
+    }
+    return spec;
+  }
+
+  /** Returns the Deployment as it must have been to create these pods: unchanged, unless one of them contradicts its template. */
+  static Deployment inferredFrom(List<Pod> pods, Deployment deployment) {
+    PodSpec template = deployment.getSpec().getTemplate().getSpec();
+    return pods.stream().map(Pod::getSpec)
+        .filter(spec -> TemplateDrift.firstDifference(template, spec).isPresent() || TemplateDrift.imagesDiffer(template, spec))
+        .findFirst()
+        .map(spec -> deployment.edit()
+            .editSpec().editTemplate().withSpec(new PodSpecBuilder(template)
+                .withContainers(spec.getContainers()).withInitContainers(spec.getInitContainers())
+                .withNodeSelector(spec.getNodeSelector()).withTolerations(spec.getTolerations()).build())
+            .endTemplate().endSpec()
+            .build())
+        .orElse(deployment);
+  }
+
+  /** Returns the pod as one of the Deployment's. The control plane creates the ReplicaSet that it names. */
+  static Pod adopted(Pod pod, Deployment deployment) {
+    String set = deployment.getMetadata().getName() + "-" + ADOPTED_HASH;
+    return pod.edit().editMetadata()
+        .addToLabels(deployment.getSpec().getSelector().getMatchLabels())
+        .addToLabels("pod-template-hash", ADOPTED_HASH)
+        .withOwnerReferences(new OwnerReference("apps/v1", true, true, "ReplicaSet", set, null))
+        .endMetadata().build();
+  }
+}

@@ -1,0 +1,72 @@
+package io.berth.whatif.internal.rules;
+
+import io.berth.framework.config.ArgsReader;
+import io.berth.whatif.internal.rules.PodRule.Group;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The rule for a custom kind.
+ *
+ * @param file the name of the file that has the rule
+ * @param ref the kind and name of another object that the rule reads
+ * @param vars values that several expressions share
+ * @param inactive the reason why an object has no pods now, or an empty text
+ */
+record Rule(String file, Expression ref, Expression vars, Expression inactive, List<PodRule> pods,
+    Expression minimum, Expression requiredKey, Expression preferredKey) {
+  /** The minimum of all pods of an object together, and the node labels whose values they must or should share. */
+  record Gang(long minimum, String requiredKey, String preferredKey) {}
+
+  /**
+   * The pods that an object asks for.
+   *
+   * @param inactive the reason why all groups are empty; empty if the rule gives none
+   */
+  record Pods(List<Group> groups, String inactive, Gang gang) {}
+
+  static Rule read(String file, ArgsReader entry) {
+    return new Rule(file, PodRule.field(entry, "ref", "{}"), PodRule.field(entry, "vars", "{}"), PodRule.field(entry, "inactive", "''"),
+        entry.objects("pods").stream().map(PodRule::read).toList(), PodRule.field(entry, "minimum", "0"),
+        PodRule.field(entry, "requiredTopologyKey", "''"), PodRule.field(entry, "preferredTopologyKey", "''"));
+  }
+
+  Stream<Expression> expressions() {
+    return Stream.concat(Stream.of(ref, vars, inactive, minimum, requiredKey, preferredKey),
+        pods.stream().flatMap(PodRule::expressions));
+  }
+
+  /**
+   * Evaluates the expressions on an object; throws an {@link IllegalArgumentException} if one fails.
+   *
+   * @param objects returns the object of a kind and name, or an empty map
+   */
+  Pods podsOf(Object object, BiFunction<String, String, Object> objects) {
+    Map<?, ?> tree = tree(object);
+    Map<String, Object> variables = new HashMap<>(Map.of("item", Map.of(), "index", 0L, "ref", Map.of(), "vars", Map.of()));
+    List.of("metadata", "spec", "status").forEach(part -> variables.put(part, Objects.requireNonNullElse(tree.get(part), Map.of())));
+    var budget = new CostBudget();
+    Map<?, ?> reference = ref.evaluate(variables, budget, Map.class, "an object");
+    if (reference.get("kind") instanceof String otherKind && reference.get("name") instanceof String name) {
+      variables.put("ref", tree(objects.apply(otherKind, name)));
+    }
+    variables.put("vars", vars.evaluate(variables, budget, Map.class, "an object"));
+    String reason = inactive.evaluate(variables, budget, String.class, "text");
+    Stream<Group> groups = pods.stream().flatMap(entry -> entry.groups(variables).stream());
+    var gang = new Gang(minimum.evaluate(variables, budget, Long.class, "a whole number"),
+        requiredKey.evaluate(variables, budget, String.class, "text"), preferredKey.evaluate(variables, budget, String.class, "text"));
+    return new Pods((reason.isEmpty() ? groups : groups.map(Group::withoutPods)).toList(), reason, gang);
+  }
+
+  /** Returns the object as maps and lists whose whole numbers are longs, as CEL needs them. */
+  private static Map<?, ?> tree(Object object) {
+    return JsonMapper.shared().readerFor(Map.class).with(DeserializationFeature.USE_LONG_FOR_INTS)
+        .readValue(JsonMapper.shared().writeValueAsBytes(object));
+  }
+}
