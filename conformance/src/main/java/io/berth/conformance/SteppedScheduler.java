@@ -11,6 +11,7 @@ import io.berth.scheduler.SchedulerInvariants;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.engine.Assembly;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +33,8 @@ final class SteppedScheduler implements AutoCloseable {
   static final Instant EPOCH = Instant.parse("2026-05-01T00:00:00Z");
 
   private final VirtualTime time = VirtualTime.startingAt(EPOCH);
-  private final InMemoryCluster cluster = InMemoryCluster.on(time);
+  private final Assembly assembly = new Assembly(time, defaults -> {});
+  private final InMemoryCluster cluster = assembly.cluster();
   private final Scheduler scheduler;
 
   SteppedScheduler() {
@@ -44,18 +46,11 @@ final class SteppedScheduler implements AutoCloseable {
   }
 
   SteppedScheduler(Profile profile, FeatureGates gates) {
-    scheduler =
-        Scheduler.builder()
-            .cluster(cluster)
-            .profile(profile)
-            // Cases record placements only: the oracle, too, runs no cycle for the deferred resizes among a case's running pods.
-            .featureGates(gates.with(FeatureGates.IN_PLACE_POD_VERTICAL_SCALING_SCHEDULER_PREEMPTION, false))
-            .timers(time)
-            .schedulingExecutor(time.executor())
-            .workExecutor(time.executor())
-            .random(new Random(1))
-            .options(SchedulerOptions.builder().percentageOfNodesToScore(100).manualCycles(true).build())
-            .build();
+    scheduler = assembly.buildScheduler(List.of(profile), builder -> builder
+        // Cases record placements only: the oracle, too, runs no cycle for the deferred resizes among a case's running pods.
+        .featureGates(gates.with(FeatureGates.IN_PLACE_POD_VERTICAL_SCALING_SCHEDULER_PREEMPTION, false))
+        .random(new Random(1))
+        .options(SchedulerOptions.builder().percentageOfNodesToScore(100).manualCycles(true).build()));
     scheduler.start();
     settle();
   }

@@ -242,6 +242,18 @@ class BatchWorkloadsTest {
   }
 
   @Test
+  void groupsOfARuleWithoutLabelsShareTheObjectsPods() {
+    String job = object("kubeflow.org/v1", "TFJob", "tfReplicaSpecs: {Chief: {template: CPU1}, Worker: {replicas: 2, template: CPU2}}");
+    String owner = "apiVersion: kubeflow.org/v1, kind: TFJob, name: x, uid: x";
+    String dump = live(job) + pod("a", 2, "", owner) + pod("b", 1, "", owner) + pod("c", 2, "", owner);
+    String rules = "--workload-rules=../examples/config/workload-rules.yaml";
+    String smaller = new WhatIf(folder).file("change.yaml", job.replace("replicas: 2", "replicas: 1"));
+
+    assertThat(used(simulate(dump, rules))).isEqualTo("3 pods, 5 CPU");
+    assertThat(used(simulate(dump, rules, "--apply", smaller))).isEqualTo("2 pods, 3 CPU");
+  }
+
+  @Test
   void thePodsOfADeploymentWithTheSameLabelsAreNotAdopted() {
     String rollout = object("argoproj.io/v1alpha1", "Rollout", "selector: {matchLabels: {app: web}}, template: CPU2");
     String dump = WhatIf.workload("ReplicaSet", "web", "") + pod("a", 1, "app: web", "apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: w");

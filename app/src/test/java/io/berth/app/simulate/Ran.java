@@ -1,5 +1,7 @@
 package io.berth.app.simulate;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.berth.app.BerthCommand;
 import io.berth.app.Console;
 import java.io.ByteArrayInputStream;
@@ -8,7 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 
-/** What a command line wrote, and its exit status. */
+/** What a command line wrote, and its exit status. Each report in JSON is checked against the schema. */
 record Ran(int status, String out, String err) {
 
   static Ran berth(String... args) {
@@ -25,6 +27,9 @@ record Ran(int status, String out, String err) {
     long[] clock = {0};
     var console = new Console(stdin, new PrintWriter(out), new PrintWriter(err), terminal, () -> clock[0] += 1_000_000_000L);
     int status = BerthCommand.execute(console, args);
+    if (out.toString().startsWith("{") && !args[0].equals("dump")) {
+      assertThat(OutputSchema.violations(OutputSchema.reportOf(args), out.toString())).as("output.schema.json").isEmpty();
+    }
     return new Ran(status, out.toString(), err.toString());
   }
 }

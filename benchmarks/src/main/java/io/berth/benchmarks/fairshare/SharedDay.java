@@ -27,6 +27,7 @@ import io.berth.simulator.trace.TracePlayer;
 import io.berth.simulator.trace.TraceSettings;
 import io.berth.simulator.trace.WorkloadTrace;
 import io.berth.simulator.trace.WorkloadTrace.Workload;
+import io.berth.whatif.internal.engine.Assembly;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,8 @@ public final class SharedDay implements FairShareObserver {
       new Department("research", 64, 1, 0.40, 12, 22),
       new Department("batch", 0, 1, 0.50, 0, 24));
   private final VirtualTime time = VirtualTime.create();
-  private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).admission(true).historySize(1).build();
+  private final Assembly assembly = new Assembly(time, builder -> builder.admission(true).historySize(1));
+  private final InMemoryCluster cluster = assembly.cluster();
   private final Map<String, Integer> victims = new HashMap<>();
   private Map<String, QueueShare> shares = Map.of();
   private @Nullable Usage<String> usage;
@@ -95,8 +97,8 @@ public final class SharedDay implements FairShareObserver {
     player.prepare();
     try (var kubelet = new SimulatedKubelet(cluster, time, time.executor(), KubeletOptions.defaults());
         var replicas = new ReplicaSetController(cluster, time, time.executor(), Duration.ZERO);
-        Scheduler scheduler =
-            Scheduler.builder().cluster(cluster).profile(profile()).random(new Random(1)).singleThreaded(time, time.executor()).build()) {
+        assembly) {
+      Scheduler scheduler = assembly.buildScheduler(List.of(profile()), builder -> builder.random(new Random(1)));
       kubelet.start();
       replicas.start();
       scheduler.start();

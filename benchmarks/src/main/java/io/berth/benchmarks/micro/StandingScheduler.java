@@ -6,32 +6,22 @@ import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.engine.Assembly;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** A scheduler that does only what it is told, on the thread that tells it. Not thread-safe. */
 final class StandingScheduler implements AutoCloseable {
   final VirtualTime time = VirtualTime.create();
-  final InMemoryCluster cluster = InMemoryCluster.on(time);
+  private final Assembly assembly = new Assembly(time, defaults -> {});
+  final InMemoryCluster cluster = assembly.cluster();
   final Scheduler scheduler;
 
   /** A scheduler of one profile, which retries without backoff. */
   StandingScheduler(Profile profile) {
-    scheduler =
-        Scheduler.builder()
-            .cluster(cluster)
-            .profile(profile)
-            .timers(time)
-            .schedulingExecutor(time.executor())
-            .workExecutor(time.executor())
-            .random(new SplittableRandom(1))
-            .options(
-                SchedulerOptions.builder()
-                    .manualCycles(true)
-                    .podInitialBackoff(Duration.ZERO)
-                    .podMaxBackoff(Duration.ZERO)
-                    .build())
-            .build();
+    var options = SchedulerOptions.builder().manualCycles(true).podInitialBackoff(Duration.ZERO).podMaxBackoff(Duration.ZERO).build();
+    scheduler = assembly.buildScheduler(List.of(profile), builder -> builder.random(new SplittableRandom(1)).options(options));
     scheduler.start();
     time.run();
   }

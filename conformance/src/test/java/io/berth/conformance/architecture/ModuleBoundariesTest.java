@@ -45,7 +45,7 @@ final class ModuleBoundariesTest {
       "plugin-queues", Set.of("conformance"),
       "manifests", Set.of("whatif", "app"),
       "cluster-fabric8", Set.of("app"),
-      "whatif", Set.of("testkit-scenario", "app"));
+      "whatif", Set.of("testkit-scenario", "app", "conformance", "benchmarks"));
 
   @ArchTest
   static void noPackageIsSplitBetweenModules(JavaClasses unused) {

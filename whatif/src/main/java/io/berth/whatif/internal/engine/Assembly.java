@@ -40,11 +40,6 @@ public final class Assembly implements AutoCloseable {
     cluster = builder.eventListener(event -> features.forEach(feature -> feature.eventRecorded(event))).build();
   }
 
-  /** Creates an empty cluster with the default settings on a new clock. */
-  public Assembly() {
-    this(VirtualTime.create(), defaults -> {});
-  }
-
   public VirtualTime time() {
     return time;
   }

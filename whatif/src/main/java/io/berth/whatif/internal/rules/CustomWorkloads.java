@@ -8,15 +8,18 @@ import io.berth.app.workload.internal.IdleWorkloads;
 import io.berth.app.workload.internal.ManifestMerger;
 import io.berth.app.workload.internal.Namesakes;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -165,7 +168,7 @@ public final class CustomWorkloads {
     noteIfIdle(manifest, pods, Workloads.hasUid(manifest.object()));
     List<Deployment> created = new ArrayList<>();
     for (Group group : pods.groups()) {
-      int present = existing.claim(manifest.object(), group).size();
+      int present = claim(manifest, group, pods.groups()).size();
       if (present > 0 && !Workloads.hasUid(manifest.object())) {
         warn(manifest, "the input already has " + present + " of the pods of " + deployments.name(manifest, group),
             "they stay as they are; to change them, give the object with --apply");
@@ -178,6 +181,16 @@ public final class CustomWorkloads {
   /** Pods of the input have PodGroups of their own, and the added ones could not reach the minimum without them. */
   private Deployment inGang(Manifest manifest, Deployment deployment, Group group, Rule.Pods pods) {
     return existing.hasClaimed(manifest.object()) ? deployment : GroupDeployments.inGang(deployment, group, pods);
+  }
+
+  /** Groups without labels share the pods that their object owns: each takes its number, first those that match its template. */
+  private List<Pod> claim(Manifest manifest, Group group, List<Group> all) {
+    if (!group.labels().isEmpty() || all.size() == 1) {
+      return existing.claim(manifest.object(), group, pods -> pods);
+    }
+    PodSpec template = Workloads.template(deployments.create(manifest, group, 0)).getSpec();
+    Comparator<Pod> matchingFirst = Comparator.comparing(pod -> TemplateDrift.firstDifference(template, pod.getSpec()).isPresent());
+    return existing.claim(manifest.object(), group, pods -> pods.sorted(matchingFirst).limit(Math.max(0, group.replicas())));
   }
 
   private List<Deployment> apply(Manifest change, Rule rule) {
@@ -214,7 +227,7 @@ public final class CustomWorkloads {
     List<Group> groups = pods.groups();
     groups.forEach(group -> deployments.create(change, group, group.replicas()));
     Map<String, Running> before = new LinkedHashMap<>();
-    List<List<Pod>> claimed = groups.stream().map(group -> existing.claim(change.object(), group)).toList();
+    List<List<Pod>> claimed = groups.stream().map(group -> claim(change, group, groups)).toList();
     for (int i = 0; i < groups.size(); i++) {
       Group group = groups.get(i);
       List<Pod> all = claimed.get(i);

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The pods of an input that an operator would not replace, indexed by label and by owner, and the chains of their owners. */
@@ -44,17 +46,19 @@ final class ExistingPods {
   /**
    * Returns the pods that have the group's labels or, if it has none, that the object owns. A pod is returned only once, and never if it
    * belongs to a workload of its own, such as a Deployment with the same labels.
+   *
+   * @param choice chooses among these pods
    */
-  List<Pod> claim(HasMetadata object, Group group) {
+  List<Pod> claim(HasMetadata object, Group group, UnaryOperator<Stream<Pod>> choice) {
     String namespace = object.getMetadata().getNamespace();
     List<Pod> candidates = group.labels().entrySet().stream()
         .map(label -> index.getOrDefault(new Key(namespace, false, label.getKey(), label.getValue()), List.of()))
         .min(Comparator.comparingInt(List::size))
         .orElse(index.getOrDefault(new Key(namespace, true, object.getKind(), object.getMetadata().getName()), List.of()));
-    List<Pod> pods = candidates.stream()
+    Stream<Pod> free = candidates.stream()
         .filter(pod -> pod.getMetadata().getLabels().entrySet().containsAll(group.labels().entrySet()))
-        .filter(pod -> !claimed.contains(Workloads.key(pod)) && owners(pod).stream().noneMatch(this::isIndependent))
-        .toList();
+        .filter(pod -> !claimed.contains(Workloads.key(pod)) && owners(pod).stream().noneMatch(this::isIndependent));
+    List<Pod> pods = choice.apply(free).toList();
     pods.forEach(pod -> claimed.add(Workloads.key(pod)));
     if (!pods.isEmpty()) {
       claimants.add(id(object));
