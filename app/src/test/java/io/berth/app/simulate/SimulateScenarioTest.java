@@ -105,7 +105,7 @@ class SimulateScenarioTest {
   @Test
   void aClaimThatIsNotThereKeepsAPodPending() {
     var ran = Ran.withStdin(node("n1", "2") + pod("a", "1", "resourceClaims: [{name: gpu, resourceClaimName: g}], "), "simulate", "-");
-    assertThat(ran.out()).contains("is held back by DynamicResources: there is no claim g\n");
+    assertThat(ran.out()).contains("is held back by DynamicResources: there is no claim g in namespace default\n");
     assertThat(lastLine(ran.out())).endsWith("0 placed, 1 pending");
   }
 

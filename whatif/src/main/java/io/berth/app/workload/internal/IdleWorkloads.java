@@ -7,6 +7,7 @@ import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,10 +32,14 @@ public final class IdleWorkloads {
    */
   static void warn(List<Manifest> manifests, InMemoryCluster cluster, Supplier<Set<String>> withPods, Problems problems) {
     Map<String, Set<String>> byReason = new LinkedHashMap<>();
+    Set<String> dumped = new HashSet<>();
     for (Manifest manifest : manifests) {
       HasMetadata given = manifest.object();
       HasMetadata stored = Workloads.isWorkload(given) ? cluster.get(given) : null;
-      String reason = stored == null ? null : reason(stored, Workloads.hasUid(given));
+      if (stored != null && Workloads.hasUid(given)) {
+        dumped.add(manifest.subject()); // also when a manifest is applied over it
+      }
+      String reason = stored == null ? null : reason(stored, dumped.contains(manifest.subject()));
       if (reason != null && !given.getMetadata().getAnnotations().containsKey(Workloads.CUSTOM_SOURCE)) {
         byReason.computeIfAbsent(reason, unused -> new LinkedHashSet<>()).add(manifest.subject());
       }
