@@ -21,6 +21,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.berth.framework.FeatureGates;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.resize.internal.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
@@ -34,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The group cycle. Most cases are reduced from faults that users have reported against other gang schedulers. */
@@ -219,5 +223,29 @@ class GangPlacementScenarioTest {
         .arrives(pod("earlier").cpu("1")).after(SETTLE).arrives(pod("again").podGroupName("g").cpu("1")).after(SETTLE)
         .when("the drained node is back", stage -> stage.create(node("n1").cpu("1"))).after(SETTLE)
         .then(bound("again", 1)).then(bound("earlier", 0)).run();
+  }
+
+  @Test
+  void aUsersSourceMakesGangsAndItsExceptionHoldsOnlyThatPod() {
+    PodGroupSource byLabel = new PodGroupSource() {
+      @Override
+      public String name() {
+        return "BySize";
+      }
+
+      @Override
+      public @Nullable String linkOf(PodInfo pod) {
+        return pod.labels().get("size");
+      }
+
+      @Override
+      public Resolution resolve(PodInfo pod) {
+        PodGroupInfo group = PodGroupInfo.builder("Team", "all").minPods(Integer.parseInt(pod.labels().get("size"))).build();
+        return new Resolution.Member(group, group);
+      }
+    };
+    Scenario.withNodes(nodes(4)).using(byLabel).arrives(pod("g-0").label("size", "2"), pod("typo").label("size", "two"))
+        .then(bound("", 0)).then(stage -> assertThat(stage.pod("typo")).isHeldBecause("plugin BySize failed", "two"))
+        .arrives(pod("g-1").label("size", "2")).then(bound("g", 2)).run();
   }
 }

@@ -12,6 +12,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,7 +37,7 @@ public final class IndexedGroup implements PodGroupState {
   final PodGroupSource source;
   private final PodGroupIndex index;
   private final Map<String, Member> members = new LinkedHashMap<>();
-  private final Map<String, int[]> countsByLeaf = new HashMap<>();
+  private final Map<String, Map<Member.Phase, Integer>> countsByLeaf = new HashMap<>();
   private final Map<String, List<PodGroupInfo>> paths = new HashMap<>();
   private final Set<String> reportedBound = new HashSet<>();
   private PodGroupInfo root;
@@ -85,7 +86,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   private void tally(Member member, int difference) {
-    countsByLeaf.computeIfAbsent(member.leaf, leaf -> new int[Member.Phase.values().length])[member.phase.ordinal()] += difference;
+    countsByLeaf.computeIfAbsent(member.leaf, leaf -> new EnumMap<>(Member.Phase.class)).merge(member.phase, difference, Integer::sum);
     missingCore = null;
   }
 
@@ -94,8 +95,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   int count(PodGroupInfo leaf, Member.Phase phase) {
-    int[] counts = countsByLeaf.get(leaf.toString());
-    return counts == null ? 0 : counts[phase.ordinal()];
+    return countsByLeaf.getOrDefault(leaf.toString(), Map.of()).getOrDefault(phase, 0);
   }
 
   private int boundIn(PodGroupInfo leaf) {
