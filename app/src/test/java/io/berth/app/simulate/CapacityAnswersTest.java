@@ -142,6 +142,18 @@ class CapacityAnswersTest {
   }
 
   @Test
+  void aMissingPodGroupIsFoundInAnotherNamespace() {
+    Ran ran = simulate(node("n1", 2) + """
+        {apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {minMember: 1, queue: q}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: a, namespace: shop, annotations: {pod-group-name: g}},
+          spec: {schedulerName: kai-scheduler, containers: [{name: c, image: i}]}}
+        """, "--config", "../examples/config/queues.yaml");
+
+    assertThat(ran.out()).contains("PodGroup \"shop/g\" does not exist (there is one in namespace default)");
+  }
+
+  @Test
   void aQuestionOrAStepInTheWrongNamespaceNamesTheRightOne() {
     String cluster = node("n1", 2) + workload("Deployment", "web", "");
     String script = new WhatIf(folder).file("script.yaml", "- {at: 1s, scale: deployment/shop/web, replicas: 2}");

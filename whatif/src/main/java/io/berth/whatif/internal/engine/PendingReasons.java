@@ -8,7 +8,6 @@ import io.berth.framework.Status;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.opsche.plan.Verdict;
 import io.berth.plugins.schedulinggates.SchedulingGates;
-import io.berth.resize.kai.KaiPodGroup;
 import io.berth.scheduler.Explanation;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.report.Caveats;
@@ -22,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,7 +37,8 @@ public final class PendingReasons {
   private static final int GROUPS_FOR_A_TABLE = 20;
 
   private static final Pattern MISSING_VOLUME_CLAIM = Pattern.compile("persistentvolumeclaim \"([^\"]+)\" not found");
-  private static final Pattern MISSING_GROUP = Pattern.compile("PodGroup \"?(?:[\\w-]+/)?([\\w.-]+)\"? does not exist");
+  private static final Pattern MISSING_GROUP =
+      Pattern.compile("PodGroup \"[\\w-]+/([\\w.-]+)\" does not exist|create PodGroup [\\w-]+/([\\w.-]+)");
 
   private final World world;
   private final Namesakes namesakes;
@@ -77,8 +78,11 @@ public final class PendingReasons {
   private String located(String message, String namespace) {
     String ofClaims = MISSING_VOLUME_CLAIM.matcher(message).replaceAll(found ->
         Matcher.quoteReplacement(found.group() + " in namespace " + namespace + namesakes.remark(VolumeKinds.CLAIMS, found.group(1))));
-    return MISSING_GROUP.matcher(ofClaims).replaceAll(found ->
-        Matcher.quoteReplacement(found.group() + namesakes.remark(KaiPodGroup.KIND, found.group(1))));
+    return MISSING_GROUP.matcher(ofClaims).replaceAll(found -> Matcher.quoteReplacement(found.group() + world.kinds().stream()
+        .filter(kind -> kind.kind().equals("PodGroup"))
+        .map(kind -> namesakes.remark(kind, Objects.requireNonNullElse(found.group(1), found.group(2))))
+        .filter(remark -> !remark.isEmpty())
+        .findFirst().orElse("")));
   }
 
   /** Returns why a pod waits for something other than a node, or {@code null}. */
