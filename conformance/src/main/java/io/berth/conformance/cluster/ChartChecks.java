@@ -4,6 +4,7 @@ import static io.berth.conformance.cluster.ChartRelease.NAMESPACE;
 import static io.berth.conformance.cluster.Checks.expect;
 import static io.berth.conformance.cluster.Checks.expectEquals;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -173,8 +175,8 @@ public final class ChartChecks {
 
     upgradeToAllFeatures();
 
-    expect(!due.getData().get("tls.crt").equals(certificate().getData().get("tls.crt")), "the certificate was not renewed");
-    expectEquals(due.getData().get("ca.crt"), client.admissionRegistration().v1().validatingWebhookConfigurations()
+    expect(!Objects.equals(due.getData().get("tls.crt"), certificate().getData().get("tls.crt")), "the certificate was not renewed");
+    expectEquals(requireNonNull(due.getData().get("ca.crt")), client.admissionRegistration().v1().validatingWebhookConfigurations()
         .withName("berth-webhook").require().getWebhooks().get(0).getClientConfig().getCaBundle(), "the bundle");
     expectEquals(webhooks, release.pods("webhook"), "the pods");
     release.requireRoute();

@@ -1,6 +1,7 @@
 package io.berth.conformance.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
@@ -61,7 +62,7 @@ final class ChartPod implements AutoCloseable {
     String token = token(client, namespace(), template().getSpec().getServiceAccountName());
     builder.environment().put("KUBECONFIG", kubeconfig(berth, folder.resolve("kubeconfig"), token).toString());
     // The JVM sizes its heap by the container's limit. The processes are too short-lived to gain from the optimising compiler.
-    String limit = container.getResources().getLimits().get("memory").getNumericalAmount().toPlainString();
+    String limit = requireNonNull(container.getResources().getLimits().get("memory")).getNumericalAmount().toPlainString();
     builder.environment().put("BERTH_JAVA_OPTS", "-XX:MaxRAM=" + limit + " -XX:TieredStopAtLevel=1");
     process = builder.start();
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "kill-pod"));
