@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /**
  * The plugins that a configuration file can name, in their default order. Each has a weight, and is either enabled in every profile by
- * default or only where a file enables it. Immutable. Programs register their plugins through {@link io.berth.app.Berth}.
+ * default or only where a file enables it. Immutable. Programs register their plugins through {@code Berth.command()}.
  *
  * <p>Source: pkg/scheduler/framework/runtime/registry.go, v1.38.0-rc.0.
  */

@@ -173,7 +173,7 @@ final class QuantityParser {
       return null;
     }
     long result = mantissa << exponent;
-    if (result >> exponent != mantissa) {
+    if (result >> exponent != mantissa || result == Long.MIN_VALUE) { // the cap is the same for both signs
       return null;
     }
     boolean canonical = 14 - digits.length() - exponent * 3 / 10 >= 0 && (mantissa & 7) != 0;

@@ -6,9 +6,11 @@ import java.io.Reader;
 import java.util.BitSet;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.ScannerException;
 import org.snakeyaml.engine.v2.scanner.Scanner;
 import org.snakeyaml.engine.v2.scanner.ScannerImpl;
@@ -34,11 +36,13 @@ final class TabTolerantScanner implements Scanner {
   private final Scanner scanner;
   private int flowDepth;
   private @Nullable Token emptyBlock;
+  private Optional<Mark> endOfLast;
 
   TabTolerantScanner(LoadSettings settings, Reader text) {
     indentation = new Indentation(text);
     input = new StreamReader(settings, indentation);
     scanner = new ScannerImpl(settings, input);
+    endOfLast = input.getMark();
   }
 
   @Override
@@ -49,7 +53,7 @@ final class TabTolerantScanner implements Scanner {
       } catch (ScannerException e) {
         boolean atTab = input.peek() == '\t' && e.getProblem().contains("cannot start any token");
         if (e.getProblem().contains("leading empty lines")) {
-          emptyBlock = new ScalarToken("", false, ScalarStyle.LITERAL, input.getMark(), input.getMark());
+          emptyBlock = new ScalarToken("", false, ScalarStyle.LITERAL, endOfLast, input.getMark());
         } else if (!atTab || !skipSeparation()) {
           throw e;
         }
@@ -92,6 +96,7 @@ final class TabTolerantScanner implements Scanner {
   public Token next() {
     Token token = emptyBlock == null ? scanner.next() : emptyBlock;
     emptyBlock = null;
+    endOfLast = token.getEndMark();
     indentation.sinceToken = 0;
     switch (token.getTokenId()) {
       case FlowMappingStart, FlowSequenceStart -> flowDepth++;
