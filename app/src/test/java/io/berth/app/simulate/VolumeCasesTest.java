@@ -106,7 +106,8 @@ class VolumeCasesTest {
   @Test
   void aZonalVolumeMovesWithinItsZoneOnly() {
     assertThat(run("simulate", EXAMPLE, "--drain", "a1").out()).contains("1 of 1 node can be drained");
-    assertThat(run("simulate", EXAMPLE, "--lose-zone", "b").out()).contains("0 pods moved", "Pods whose volumes are lost\ndefault/db-1: pvc-");
+    assertThat(run("simulate", EXAMPLE, "--lose-zone", "b").out())
+        .contains("0 pods moved", "Pods whose volumes are lost\ndefault/db-1: pvc-");
   }
 
   @Test

@@ -25,7 +25,7 @@ record ControlledCluster(World world, SharedCluster cluster, BerthProcess.Comman
   static void runAndExit(String[] args, KubeletOptions options, Suite suite) throws IOException, InterruptedException {
     var checks = new Checks(System.out);
     var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[1]), Path.of(args[3]));
-    startControllerManager(args[0], berth.folder());
+    berth.startControllers(Path.of(args[0]), "deployment,replicaset,statefulset,job,disruption,resourceclaim-controller,garbagecollector");
     ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     try (var world = new World(Path.of(args[0]), List.of(args).subList(4, args.length));
         var definitions = new WebhookInstallation(world.client(), berth);
@@ -46,16 +46,6 @@ record ControlledCluster(World world, SharedCluster cluster, BerthProcess.Comman
     }
     checks.close();
     System.exit(checks.failed() == 0 ? 0 : 1);
-  }
-
-  private static void startControllerManager(String kubeconfig, Path folder) throws IOException {
-    Process manager = new ProcessBuilder(System.getenv("BIN_DIR") + "/kube-controller-manager", "--kubeconfig=" + kubeconfig,
-            "--controllers=deployment,replicaset,statefulset,job,disruption,resourceclaim-controller,garbagecollector",
-            "--leader-elect=false", "--secure-port=0")
-        .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("controller-manager.log").toFile())
-        .start();
-    Runtime.getRuntime().addShutdownHook(new Thread(manager::destroyForcibly, "kill-controller-manager"));
   }
 
   /** Grants the rights that the manual names for the Lease. */

@@ -209,7 +209,8 @@ public final class VolumeChecks {
   }
 
   private void awaitMessage(String part) throws InterruptedException {
-    Checks.await(TIMEOUT, "a pod that says: " + part, () -> world.pods(NAME).stream().flatMap(pod -> pod.getStatus().getConditions().stream())
+    Checks.await(TIMEOUT, "a pod that says: " + part, () -> world.pods(NAME).stream()
+        .flatMap(pod -> pod.getStatus().getConditions().stream())
         .anyMatch(condition -> String.valueOf(condition.getMessage()).contains(part)));
   }
 }

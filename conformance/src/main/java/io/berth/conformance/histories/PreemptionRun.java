@@ -40,7 +40,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   /** When a pod became one that can be preempted, or that gives back more when it is: placed, or given a claim. */
   private final Map<String, Long> placedAt = new HashMap<>();
   private long newPlaceAt;
-  /** The nodes that lacked devices or volumes for a pod, with the plugin, in the dry runs of an attempt that is under way; of its last attempt. */
+  /** The nodes that lacked devices or volumes for a pod, with the plugin, in the dry runs of its current and of its last attempt. */
   private final Map<String, Map<String, String>> lacking = new HashMap<>();
   private final Map<String, Map<String, String>> lacked = new HashMap<>();
   private @Nullable World world;

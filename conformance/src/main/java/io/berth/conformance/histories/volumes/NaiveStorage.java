@@ -186,7 +186,8 @@ final class NaiveStorage {
 
   /** Returns how many disks the node can attach; -1 if it lacks the driver and the driver is required. */
   int limit(String node) {
-    boolean required = seen.all(DRIVERS).stream().anyMatch(driver -> Boolean.TRUE.equals(driver.getSpec().getPreventPodSchedulingIfMissing()));
+    boolean required = seen.all(DRIVERS).stream()
+        .anyMatch(driver -> Boolean.TRUE.equals(driver.getSpec().getPreventPodSchedulingIfMissing()));
     return seen.all(CSI_NODES).stream().filter(csiNode -> csiNode.getMetadata().getName().equals(node)).findFirst()
         .map(csiNode -> csiNode.getSpec().getDrivers().get(0).getAllocatable().getCount()).orElse(required ? -1 : Integer.MAX_VALUE);
   }

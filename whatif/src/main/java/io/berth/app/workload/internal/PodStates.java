@@ -83,7 +83,8 @@ public final class PodStates {
   /** Returns a claim of the pod that is unbound and waits for a scheduler's choice, which a pod that names its node never gets. */
   public static Optional<String> unscheduledClaim(Pod pod, InMemoryCluster cluster) {
     return PodVolumes.claimNames(pod).stream()
-        .flatMap(name -> Stream.ofNullable(cluster.get(VolumeKinds.CLAIMS, pod.getMetadata().getNamespace(), name))).map(VolumeClaimInfo::new)
+        .flatMap(name -> Stream.ofNullable(cluster.get(VolumeKinds.CLAIMS, pod.getMetadata().getNamespace(), name)))
+        .map(VolumeClaimInfo::new)
         .filter(claim -> claim.volumeName().isEmpty() && claim.selectedNode() == null
             && Stream.ofNullable(cluster.get(VolumeKinds.CLASSES, "", claim.className())).map(ClassInfo::of).anyMatch(ClassInfo::delayed))
         .map(VolumeClaimInfo::name).findFirst();
