@@ -91,7 +91,8 @@ public final class LeaderElection {
   /**
    * Returns a stage that completes when this process has acquired the Lease, and the open watches of {@link #cluster()} have delivered all
    * that was written before. It fails with an {@link IllegalStateException} that names the cause if the first attempts show that rights
-   * or the namespace are missing, or that the name is invalid. Other failures are logged and retried.
+   * or the namespace are missing, or that the name is invalid, and if the Lease is {@linkplain #lost() lost} before the watches have
+   * caught up. Other failures are logged and retried.
    */
   public CompletionStage<Void> elected() {
     return elected.minimalCompletionStage();
@@ -254,7 +255,11 @@ public final class LeaderElection {
 
   private void lose(String how) {
     end(State.LOST);
-    cluster.post(() -> lost.complete("the Lease " + options + " " + how));
+    String cause = "the Lease " + options + " " + how;
+    cluster.post(() -> {
+      lost.complete(cause);
+      elected.completeExceptionally(new IllegalStateException(cause));
+    });
   }
 
   private void end(State last) {

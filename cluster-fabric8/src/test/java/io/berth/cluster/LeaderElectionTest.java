@@ -247,6 +247,22 @@ final class LeaderElectionTest {
   }
 
   @Test
+  void aLeaseThatIsLostWhileTheWatchesCatchUpEndsBothStages() throws InterruptedException {
+    Replica a = new Replica("a");
+    server.serve(PODS, "5");
+    try (var watch = a.election.cluster().watch(ResourceKind.PODS, new QueuedSink<>())) {
+      server.nextWatch();
+      server.serve(PODS, "7");
+      a.start().pass(10);
+
+      a.delays.expire(RETRY);
+
+      assertThat(Answers.of(a.election.lost())).contains("was not renewed");
+      assertThat(a.election.elected()).failsWithin(Duration.ofSeconds(20));
+    }
+  }
+
+  @Test
   void timesThatLeaveNoMarginAreRefused() {
     LeaseOptions options = LeaseOptions.of("team", "berth");
 

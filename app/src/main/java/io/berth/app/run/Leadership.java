@@ -72,7 +72,7 @@ final class Leadership {
   /** Returns how the Lease was lost, if it was. */
   Optional<String> loss() throws UnusableException {
     String problem = unusable;
-    if (problem != null) {
+    if (problem != null && lost == null) {
       throw new UnusableException(problem + ", or run one process with --leader-elect=false");
     }
     return Optional.ofNullable(lost);

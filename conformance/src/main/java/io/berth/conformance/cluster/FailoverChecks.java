@@ -117,7 +117,7 @@ public final class FailoverChecks {
     });
     checks.check("failover: the preemptor gets its GPUs without further victims", () -> {
       Checks.await(SOON, "the preemptor", () -> cluster.running().containsKey(pool + "-high"));
-      Checks.expectEquals(2L, cluster.evictions().get(pool + "-low"), "victims");
+      Checks.expectEquals(2L, cluster.evictions().getOrDefault(pool + "-low", 0L), "victims");
     });
     return leader;
   }

@@ -40,6 +40,7 @@ public final class SendGuard {
     waiting.forEach(wait -> wait.complete(true));
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // the futures are meant to be compared by identity
   CompletableFuture<?> awaitRateLimit(HttpRequest request, Duration wait) {
     onRateLimit.accept(request, wait);
     if (wait.isZero()) {
