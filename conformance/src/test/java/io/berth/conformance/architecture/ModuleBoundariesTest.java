@@ -42,7 +42,6 @@ final class ModuleBoundariesTest {
       "framework-api", Set.of(
           "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
           "simulator", "cluster-fabric8", "admission-webhook", "manifests", "config", "whatif", "app"),
-      "plugin-queues", Set.of("conformance"),
       "manifests", Set.of("whatif", "app"),
       "cluster-fabric8", Set.of("app"),
       "whatif", Set.of("testkit-scenario", "app", "conformance", "benchmarks"));

@@ -13,7 +13,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.resize.internal.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;

@@ -4,7 +4,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.resize.internal.SpecObject;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,6 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.resize.internal.SpecObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

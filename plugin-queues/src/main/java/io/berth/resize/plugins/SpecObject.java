@@ -1,4 +1,4 @@
-package io.berth.resize.internal;
+package io.berth.resize.plugins;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
-/** A custom resource of which Berth reads a few fields of the spec, as a JSON parser returns them. */
+/** A custom resource of which a source of pod groups reads a few fields of the spec, as a JSON parser returns them. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @SuppressWarnings("serial") // written as JSON only
