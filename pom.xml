@@ -223,6 +223,8 @@
             </additionalJOptions>
             <!-- What remains, without the types tagged @hidden, is the list in api.txt. -->
             <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+            <!-- The pages of uses would show hidden types, and JDK 17 fails on some. -->
+            <use>false</use>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <failOnWarnings>false</failOnWarnings>
