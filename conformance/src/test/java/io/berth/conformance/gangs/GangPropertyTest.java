@@ -33,6 +33,7 @@ class GangPropertyTest {
   private static final int RUNS = Integer.getInteger("gangs.runs", 25);
   private static final int NODES = 4;
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared or changed
   private record Gang(String name, int minimum, int[] cpus, int priority, boolean inOneRack) {
     int cpusOf(Pod pod) {
       return cpus[Integer.parseInt(pod.getMetadata().getName().substring(name.length() + 1))];
