@@ -139,9 +139,9 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     return promises.stream().filter(Promise::isHeld).toList();
   }
 
-  /** Returns whether a reclaim holds room for the pod on the node. */
-  boolean isReclaimedFor(PodInfo pod, String node) {
-    return held().stream().filter(promise -> promise.room.cause() == EvictionCause.RECLAIM)
+  /** Returns whether a request with this cause holds room for the pod on the node. */
+  boolean isHeldFor(PodInfo pod, String node, EvictionCause cause) {
+    return held().stream().filter(promise -> promise.room.cause() == cause)
         .flatMap(promise -> promise.room.winners().stream())
         .anyMatch(winner -> winner.uid().equals(pod.uid()) && winner.nodeName().equals(node));
   }

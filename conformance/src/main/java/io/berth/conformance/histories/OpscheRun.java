@@ -146,9 +146,6 @@ final class OpscheRun implements ThemeRun, WorldObserver {
 
   @Override
   public @Nullable String objection(Question question) {
-    if (question.surely() && preemption == Preemption.LAST && !question.gone().isEmpty()) {
-      return "preemption works on the cycle's state, which aged while the solver ran";
-    }
     return question.surely() && mayHoldBack(question.pod(), question.node().getMetadata().getName())
         ? "a plan may keep the pod off the node"
         : null;

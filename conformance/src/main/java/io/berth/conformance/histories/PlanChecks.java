@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.OpscheArgs;
@@ -122,7 +123,8 @@ final class PlanChecks implements WorldObserver {
 
   /** Returns whether the plugin has a right to keep the pod off the node now. */
   boolean mayRestrict(Pod pod, String node) {
-    return isRestricted(pod) && (isBlocked() || (plan != null && plan.mayRestrict(pod, node, state)));
+    return isRestricted(pod) && (isBlocked() || (plan != null && plan.mayRestrict(pod, node, state))
+        || closedRoom(pod.getMetadata().getUid()) != null);
   }
 
   private boolean isRestricted(Pod pod) {
@@ -135,9 +137,17 @@ final class PlanChecks implements WorldObserver {
         "preemption", "pod " + pod.key() + " preempts on node " + node);
   }
 
+  /** Returns the closed node on which the pod has preempted, or {@code null}. That happened before the plan, by the rule of preemption. */
+  private @Nullable String closedRoom(String uid) {
+    return evictions.held().stream().filter(promise -> promise.room.cause() == EvictionCause.PREEMPTION)
+        .flatMap(promise -> promise.room.winners().stream()).filter(winner -> winner.uid().equals(uid)).map(PodInfo::nodeName)
+        .filter(node -> plan != null && plan.touches(node)).findFirst().orElse(null);
+  }
+
   @Override
   public void placed(World here, PodInfo pod, String node, KnownCluster known) {
-    if (known.equals(own) && isRestricted(pod.pod()) && !evictions.isReclaimedFor(pod, node)) {
+    if (known.equals(own) && isRestricted(pod.pod()) && !evictions.isHeldFor(pod, node, EvictionCause.RECLAIM)
+        && !node.equals(closedRoom(pod.uid()))) {
       check(!isBlocked(), "I2", "pod " + pod.key() + " is placed in blocking mode");
       if (plan != null) {
         count.accept(plan.touches(node) ? "pods placed by a plan" : "pods placed beside a plan");

@@ -222,7 +222,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
         here.violated("held in vain", "pod " + pod.key() + " has room in its queue, but is held");
       }
     }
-    if (!isBusy()) { // the status is written a second after a change
+    if (!isBusy() && requireNonNull(reclaims).isQuiet()) { // the status is written a second after a change
       checkStatus(here, queues);
     }
   }

@@ -90,7 +90,9 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     List<Pod> victims = reclaim.victims().stream().map(victim -> victim.pod().pod()).toList();
     world.story().tell(reclaim + " " + reclaim.victims().stream().map(victim -> victim.pod().key() + ": " + victim.reason()).toList());
     count(victims.isEmpty() ? "reclaims of room that is being released" : "reclaims with evictions");
-    if (isCertain(known)) {
+    boolean resumed = evictions.held().stream()
+        .anyMatch(promise -> promise.room.request().isResumed() && promise.room.isFor(reclaim.pod().uid()));
+    if (!resumed && isCertain(known)) { // an earlier scheduler has decided, on other facts
       count("reclaims compared with the rules");
       checkRules(known, reclaim, victims);
     }
@@ -161,7 +163,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   @Override
   public void placed(World here, PodInfo pod, String node, KnownCluster known) {
     // No hold excludes a system-critical pod. HoldChecks judges a winner in its own room, where a change may have left room for one only.
-    if (PodStates.isSystemCritical(pod.pod()) || evictions.isReclaimedFor(pod, node)) {
+    if (PodStates.isSystemCritical(pod.pod()) || evictions.isHeldFor(pod, node, EvictionCause.RECLAIM)) {
       return;
     }
     for (Reclaim reclaim : open.values()) {
@@ -219,6 +221,11 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   /** Returns whether a round, a reclaim or a termination is still to come, so that shares and waiting pods cannot be judged. */
   boolean isBusy() {
     return !open.isEmpty() || !rest.isQuiet() || Seen.in(world).all(ResourceKind.PODS).stream().anyMatch(Pod::isMarkedForDeletion);
+  }
+
+  /** Returns whether the scheduler has been told nothing for a second. */
+  boolean isQuiet() {
+    return rest.isQuiet();
   }
 
   boolean hasReclaimOlderThan(Duration age) {

@@ -41,6 +41,15 @@ final class AllThemesPropertyTest {
     assertThat(run(seed, "dra,opsche,preemption,profiles,queues,workloads").message()).as(rule).isEmpty();
   }
 
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "518, a withdrawn nomination does not come back without its devices",
+    "912, a preemptor takes its room on a node that a later plan has closed"
+  })
+  void nominationsOutlastPlansAndRestarts(long seed, String rule) {
+    assertThat(run(seed, "dra,opsche,preemption,profiles,queues,volumes,workloads").message()).as(rule).isEmpty();
+  }
+
   private static HistoryRun.Result run(long seed, String themes) {
     return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named(themes))));
   }

@@ -4,7 +4,9 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.Hold;
@@ -83,12 +85,14 @@ final class PlanMachine implements Enforcer {
   public Restriction restrictionOf(PodInfo pod) {
     Restriction restriction = byPlan(pod);
     Reservation other = restriction.equals(NONE) ? null : handle.room().reservationOf(pod);
-    if (other == null || !other.expires()) {
+    if (other == null) {
       return restriction;
     }
-    // The plan has left this pod's room alone, and the room would expire while the pod waits.
-    return other.placements().stream().filter(placement -> placement.pod().uid().equals(pod.uid())).findFirst()
-        .<Restriction>map(placement -> new Restriction.OneNode(placement.node())).orElse(restriction);
+    // The plan has left this pod's room alone. That room would expire while the pod waits, or a preemptor would evict others elsewhere.
+    boolean preempts = restriction.equals(OTHER_NODES) && other.request().cause() == EvictionCause.PREEMPTION;
+    return other.placements().stream().filter(placement -> placement.pod().uid().equals(pod.uid())).map(RoomRequest.Placement::node)
+        .filter(node -> other.expires() || (preempts && touches(node))).findFirst()
+        .<Restriction>map(Restriction.OneNode::new).orElse(restriction);
   }
 
   private Restriction byPlan(PodInfo pod) {
