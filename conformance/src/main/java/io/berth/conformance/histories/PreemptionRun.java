@@ -132,7 +132,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     candidates.forEach(candidate -> check(here, known, preemptor, candidate));
     if (!PodRules.dependOnOthers(preemptor.pod())) {
       candidates.forEach(candidate -> nobodyGoesInVain(here, known, preemptor, candidate));
-      rejected.keySet().forEach(node -> isRightlyRejected(here, known, preemptor, node));
+      rejected.forEach((node, status) -> isRightlyRejected(here, known, preemptor, node, status));
     }
     if (choice == null) {
       lacking.put(preemptor.uid(), withoutDevicesOrVolumes(rejected));
@@ -189,7 +189,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   }
 
   /** On a node that is no candidate the preemptor would not even fit if nobody of lower priority was there. */
-  private void isRightlyRejected(World here, KnownCluster known, PodInfo preemptor, String node) {
+  private void isRightlyRejected(World here, KnownCluster known, PodInfo preemptor, String node, Status status) {
     Set<String> lower = new HashSet<>();
     for (Pod pod : known.podsOn(node)) {
       Integer priority = pod.getSpec().getPriority();
@@ -198,7 +198,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
       }
     }
     if (!lower.isEmpty() && fit.surelyFitsWithout(here, known, preemptor.pod(), node, lower)) {
-      here.violated("preemption", "pod " + preemptor.key() + " could preempt " + lower + " on node " + node + ", which is not a candidate");
+      here.violated("preemption", "pod " + preemptor.key() + " could preempt " + lower + " on node " + node + ", but: " + status);
     }
   }
 

@@ -44,6 +44,7 @@ final class AllThemesPropertyTest {
   @ParameterizedTest(name = "{1}")
   @CsvSource({
     "518, a withdrawn nomination does not come back without its devices",
+    "806, a resumed preemption does not adopt the victim of a reclaim",
     "912, a preemptor takes its room on a node that a later plan has closed"
   })
   void nominationsOutlastPlansAndRestarts(long seed, String rule) {

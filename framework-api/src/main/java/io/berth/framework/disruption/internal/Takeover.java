@@ -81,8 +81,9 @@ public final class Takeover {
     PodInfo pod = nominee.pod;
     VictimRules rules = room.victimRules(EvictionCause.PREEMPTION, pod);
     List<PodInfo> victims = nominee.terminating.stream().filter(Evictor::isEvicted).toList();
-    boolean preempts = victims.stream()
-        .anyMatch(victim -> Evictor.isPreempted(victim) && rules.mayEvict(victim, nominee.node) instanceof PreemptionEligibility.Eligible);
+    List<PodInfo> preempted = victims.stream().filter(Evictor::isPreempted)
+        .filter(victim -> rules.mayEvict(victim, nominee.node) instanceof PreemptionEligibility.Eligible).toList();
+    boolean preempts = !preempted.isEmpty();
     if (fits && !preempts) {
       for (PreemptionExtensions plugin : room.pluginsOf(pod)) {
         plugin.resumeRequest(pod, nominee.node.name(), nominee.leaving());
@@ -92,7 +93,7 @@ public final class Takeover {
       }
     }
     RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().place(pod, nominee.node.name());
-    victims.forEach(victim -> request.evict(victim, ""));
+    (preempts ? preempted : victims).forEach(victim -> request.evict(victim, "")); // room is held up to the victims' priorities
     nominee.leaving().forEach(request::await);
     room.open(request.build(), RoomTracker.NO_LISTENER, fits && !preempts && !victims.isEmpty());
   }
