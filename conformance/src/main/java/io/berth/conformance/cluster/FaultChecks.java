@@ -15,7 +15,6 @@ public final class FaultChecks {
   private static final Duration THIRD = Duration.ofSeconds(100);
   /** Longer than an unanswered request and a Job's backoff, but shorter than the five minutes after which every pod is retried. */
   private static final Duration RECOVERY = Duration.ofMinutes(4);
-  private static final String TOO_LARGE = "too-large";
 
   private FaultChecks() {}
 
@@ -39,7 +38,7 @@ public final class FaultChecks {
       proxy.spoil(true);
       Map<String, Long> replicas = load.startMixed(Duration.ofSeconds(3));
       load.every(Duration.ofSeconds(3), () -> load.replaceOneOf("batch", "render"));
-      Pod tooLarge = world.create(World.pod("default", TOO_LARGE, SharedCluster.SCHEDULER, "64"));
+      Pod tooLarge = world.create(World.pod("default", "too-large", SharedCluster.SCHEDULER, "64"));
       for (String restart : List.of("restart-etcd", "restart-apiserver", "")) {
         int before = load.bound();
         TimeUnit.SECONDS.sleep(THIRD.toSeconds());
@@ -58,7 +57,7 @@ public final class FaultChecks {
           world.client().resource(tooLarge).get().getStatus().getConditions().stream().anyMatch(it -> "False".equals(it.getStatus())),
           "it has no condition"));
       TimeUnit.MINUTES.sleep(1);
-      checks.check("faults: a minute later no pod is assumed, and no request for room is open", () -> expectRest(scheduler));
+      checks.check("faults: a minute later no pod is assumed, and no request for room is open", () -> expectRest(scheduler, load));
       checks.check("faults: no pod was bound twice", () -> Checks.expectEquals(List.of(), bindings.faults(), "bindings"));
       checks.check("faults: no node, device or limit was given twice", () -> load.expectNothingTwice(60));
       watch.close();
@@ -68,15 +67,17 @@ public final class FaultChecks {
   private static void awaitPlacements(SharedCluster cluster, Load load, Map<String, Long> replicas) throws InterruptedException {
     try {
       Checks.await(RECOVERY, "the placements",
-          () -> load.pending().equals(List.of(TOO_LARGE)) && cluster.running().entrySet().containsAll(replicas.entrySet()));
+          () -> load.placeable().isEmpty() && !load.hasRunningJobs() && cluster.running().entrySet().containsAll(replicas.entrySet()));
     } catch (Checks.Failure late) {
-      throw new Checks.Failure(late.getMessage() + "; pending: " + load.pending());
+      throw new Checks.Failure(late.getMessage() + "; pending: " + load.pending() + ", of which these fit: " + load.placeable());
     }
   }
 
-  private static void expectRest(BerthProcess scheduler) throws IOException, InterruptedException {
+  private static void expectRest(BerthProcess scheduler, Load load) throws IOException, InterruptedException {
     String waiting = scheduler.get("/waiting");
-    Checks.expect(waiting.startsWith("200") && !waiting.contains("\"requests\"") && waiting.split("\"stage\"", -1).length == 2, waiting);
+    Checks.expect(waiting.startsWith("200") && !waiting.contains("\"requests\""), waiting);
+    Checks.expectEquals(load.pending().size(), waiting.split("\"stage\"", -1).length - 1, "waiting pods");
+    Checks.expectEquals(List.of(), load.placeable(), "pending pods that fit");
     Checks.expectEquals(0.0, scheduler.metric("scheduler_cache_size{type=\"assumed_pods\"}"), "assumed pods");
     Checks.expect(scheduler.get("/readyz").startsWith("200"), "it is not ready");
   }

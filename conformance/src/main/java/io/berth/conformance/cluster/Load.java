@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * Periodic changes to a {@link SharedCluster}, and an audit of its nodes, devices and limit. The audit reads consistent lists, which no
@@ -23,6 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Load implements AutoCloseable {
   /** The pool whose pods are resized. A resize may ask for more than its node has, so the audit leaves it out. */
   static final String RESIZED = "grow";
+
+  private static final List<String> NODES = List.of("cpu-1", "cpu-2", "gpu-1", "gpu-2");
 
   private final World world;
   private final SharedCluster cluster;
@@ -45,7 +48,7 @@ final class Load implements AutoCloseable {
   Load(ControlledCluster stage) throws InterruptedException {
     world = stage.world();
     cluster = stage.cluster();
-    for (String node : List.of("cpu-1", "cpu-2", "gpu-1", "gpu-2")) {
+    for (String node : NODES) {
       cluster.node(node, node.startsWith("cpu") ? 8 : 0);
     }
     repeat(auditor, Duration.ofSeconds(2), this::audit);
@@ -105,6 +108,37 @@ final class Load implements AutoCloseable {
     return pods.stream().filter(pod -> pod.getSpec().getNodeName() == null).map(pod -> pod.getMetadata().getName()).toList();
   }
 
+  /** Returns the pods that had no node at the last audit, although a node of their pool and their queue had room. */
+  List<String> placeable() {
+    List<Pod> all = pods;
+    List<Pod> placed = all.stream().filter(Load::isPlaced).toList();
+    return all.stream()
+        .filter(pod -> pod.getSpec().getNodeName() == null && NODES.stream().anyMatch(node -> fits(pod, node, placed)))
+        .map(pod -> pod.getMetadata().getName()).toList();
+  }
+
+  private boolean fits(Pod pod, String node, List<Pod> placed) {
+    List<Pod> onNode = Stream.concat(Stream.of(pod), placed.stream().filter(other -> node.equals(other.getSpec().getNodeName()))).toList();
+    return node.startsWith(pod.getSpec().getNodeSelector().getOrDefault("pool", ""))
+        && onNode.stream().mapToDouble(SharedCluster::cpuOf).sum() <= cluster.allocatable(node)
+        && onNode.stream().mapToInt(Load::gpusOf).sum() <= 2
+        && cpuUnderLimit(pod) + placed.stream().mapToDouble(Load::cpuUnderLimit).sum() <= SharedCluster.LIMIT;
+  }
+
+  /** The templates are named {@code gpu-COUNT}. */
+  private static int gpusOf(Pod pod) {
+    return pod.getSpec().getResourceClaims().stream()
+        .mapToInt(claim -> Integer.parseInt(claim.getResourceClaimTemplateName().substring("gpu-".length()))).sum();
+  }
+
+  private static double cpuUnderLimit(Pod pod) {
+    return "a".equals(pod.getMetadata().getLabels().get("kai.scheduler/queue")) ? SharedCluster.cpuOf(pod) : 0;
+  }
+
+  boolean hasRunningJobs() {
+    return pods.stream().anyMatch(pod -> isPlaced(pod) && SharedCluster.workloadOf(pod).startsWith("job"));
+  }
+
   int bound() {
     return boundUids.size();
   }
@@ -123,7 +157,7 @@ final class Load implements AutoCloseable {
         victimUids.add(pod.getMetadata().getUid());
       }
       byNode.merge(pod.getSpec().getNodeName(), SharedCluster.cpuOf(pod), Double::sum);
-      ofQueue += "a".equals(pod.getMetadata().getLabels().get("kai.scheduler/queue")) ? SharedCluster.cpuOf(pod) : 0;
+      ofQueue += cpuUnderLimit(pod);
     }
     byNode.forEach((node, cpu) ->
         expect(node.startsWith(RESIZED) || cpu <= cluster.allocatable(node), node + " has pods of " + cpu + " CPUs"));
