@@ -75,6 +75,7 @@ public final class WhatIf {
    *
    * @hidden not API
    */
+  @SuppressWarnings("InvalidBlockTag") // Javadoc does allow @hidden on a method
   public static WhatIf forCommand(Setup setup) {
     return new WhatIf(setup.copy());
   }

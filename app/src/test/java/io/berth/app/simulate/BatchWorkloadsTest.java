@@ -103,7 +103,8 @@ class BatchWorkloadsTest {
         Arguments.of(object("jobset.x-k8s.io/v1alpha2", "JobSet", jobs.replace("Ready", "Complete")), "1 pods, 1 CPU"),
         Arguments.of(trainJob(TRAINER), "3 pods, 6 CPU"),
         Arguments.of(trainJob("suspend: false") + runtime("numNodes: 4, torch: {}", node), "4 pods, 4 CPU"),
-        Arguments.of(trainJob(TRAINER.replace("limits", "requests")) + runtime("mpi: {runLauncherAsNode: true}", launcher), "3 pods, 6 CPU"),
+        Arguments.of(trainJob(TRAINER.replace("limits", "requests")) + runtime("mpi: {runLauncherAsNode: true}", launcher),
+            "3 pods, 6 CPU"),
         Arguments.of(trainJob("trainer: {numNodes: 3}") + runtime("mpi: {}", launcher), "4 pods, 4 CPU"),
         Arguments.of(leaderWorkerSet("replicas: 2, leaderWorkerTemplate: {size: 3, leaderTemplate: CPU1, workerTemplate: CPU2}"),
             "6 pods, 10 CPU"),
@@ -170,7 +171,8 @@ class BatchWorkloadsTest {
   @Test
   void objectsOfTwoKindsMayShareTheirName() {
     assertThat(used(simulate(object("kubeflow.org/v1", "PyTorchJob", "pytorchReplicaSpecs: {Worker: {template: CPU1}}")
-        + object("kubeflow.org/v2beta1", "MPIJob", "mpiReplicaSpecs: {Worker: {replicas: 2, template: CPU2}}")))).isEqualTo("3 pods, 5 CPU");
+        + object("kubeflow.org/v2beta1", "MPIJob", "mpiReplicaSpecs: {Worker: {replicas: 2, template: CPU2}}"))))
+        .isEqualTo("3 pods, 5 CPU");
   }
 
   @ParameterizedTest
@@ -193,7 +195,8 @@ class BatchWorkloadsTest {
     String service = object("ray.io/v1", "RayService", "rayClusterConfig: {" + RAY + "}");
     String owner = "ownerReferences: [{apiVersion: ray.io/v1, kind: RayService, name: x, uid: x, controller: true}]";
     String dump = live(service).replace("}\n---", ", status: {activeServiceStatus: {rayClusterName: x-abcde}}}\n---")
-        + object("ray.io/v1", "RayCluster", RAY.replace("replicas: 2", "replicas: 3")).replace("{name: x}", "{name: x-abcde, uid: ray, " + owner + "}")
+        + object("ray.io/v1", "RayCluster", RAY.replace("replicas: 2", "replicas: 3"))
+            .replace("{name: x}", "{name: x-abcde, uid: ray, " + owner + "}")
         + rayPods("x-abcde");
 
     assertThat(used(simulate(dump))).isEqualTo("4 pods, 7 CPU");
@@ -220,7 +223,8 @@ class BatchWorkloadsTest {
     String set = leaderWorkerSet("replicas: 2, leaderWorkerTemplate: {size: 2, workerTemplate: CPU1}");
     StringBuilder dump = new StringBuilder(live(set));
     for (String name : List.of("x-0", "x-1", "x-0-1", "x-1-1")) {
-      String labels = "leaderworkerset.sigs.k8s.io/name: x, leaderworkerset.sigs.k8s.io/worker-index: '" + (name.length() > 3 ? 1 : 0) + "'";
+      String labels = "leaderworkerset.sigs.k8s.io/name: x, leaderworkerset.sigs.k8s.io/worker-index: '"
+          + (name.length() > 3 ? 1 : 0) + "'";
       String owner = name.substring(0, name.length() - 2);
       dump.append(pod(name, 1, labels, "apiVersion: apps/v1, kind: StatefulSet, name: " + owner + ", uid: set-" + owner));
     }
@@ -256,7 +260,8 @@ class BatchWorkloadsTest {
   @Test
   void thePodsOfADeploymentWithTheSameLabelsAreNotAdopted() {
     String rollout = object("argoproj.io/v1alpha1", "Rollout", "selector: {matchLabels: {app: web}}, template: CPU2");
-    String dump = WhatIf.workload("ReplicaSet", "web", "") + pod("a", 1, "app: web", "apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: w");
+    String dump = WhatIf.workload("ReplicaSet", "web", "")
+        + pod("a", 1, "app: web", "apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: w");
 
     assertThat(used(apply(dump, rollout))).isEqualTo("2 pods, 3 CPU");
   }

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a {@code WhatIf}, including those that only Berth's commands make. A {@code WhatIf} keeps a copy and never changes it. */
+/** The settings of a {@code WhatIf}, including those that only Berth's commands make. It keeps a copy and never changes that. */
 public final class Setup implements Cloneable {
   public @Nullable LiveCluster cluster;
   public List<Input> input = List.of();

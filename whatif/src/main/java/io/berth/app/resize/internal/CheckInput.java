@@ -96,7 +96,8 @@ public final class CheckInput {
     List<Pod> found = all(Pod.class).filter(pod -> ("/" + ResizeRequest.key(pod)).endsWith("/" + name)).toList();
     if (found.isEmpty()) {
       String elsewhere = Namesakes.remark(all(Pod.class), name.substring(name.indexOf('/') + 1));
-      throw new IllegalArgumentException("there is no pod " + name + " in the input" + elsewhere + "; add it as kubectl get pod -o yaml prints it");
+      throw new IllegalArgumentException(
+          "there is no pod " + name + " in the input" + elsewhere + "; add it as kubectl get pod -o yaml prints it");
     }
     if (found.size() > 1) {
       throw new IllegalArgumentException(name + " can mean " + found.stream().map(ResizeRequest::key).toList() + "; add the namespace");

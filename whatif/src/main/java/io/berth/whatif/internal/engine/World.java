@@ -228,10 +228,7 @@ public final class World implements AutoCloseable {
     return assembly.cluster();
   }
 
-  /**
-   * From the start on claims are made, given back and deleted, and devices are ready a second after they were allocated; to be called before
-   * the start.
-   */
+  /** Starts the controllers of claims and devices. Call it before the start. */
   public void runDevices() {
     controllers.runDevices();
   }

@@ -109,7 +109,8 @@ public final class InputReader {
   }
 
   private static void readInto(
-      Inventory inventory, List<Source> sources, String namespace, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
+      Inventory inventory, List<Source> sources, String namespace, Collection<ResourceKind<?>> kinds, Progress progress,
+      Problems problems) {
     new ManifestReader(inventory, problems, (source, bytes, objects) -> progress.show(() -> text(source, bytes, objects)), kinds)
         .read(sources, namespace);
     progress.clear();
