@@ -201,7 +201,7 @@ final class QuantityParser {
 
   private BigInteger decimalNanos(BigInteger mantissa) {
     int scale = fractionDigits - exponent;
-    if (digits.length() - scale > MAX_DIGITS) {
+    if (new BigDecimal(mantissa).precision() - scale > MAX_DIGITS) {
       return BigInteger.TEN.pow(MAX_DIGITS).multiply(NANOS);
     }
     if (scale - digits.length() > NANO_SCALE) {
