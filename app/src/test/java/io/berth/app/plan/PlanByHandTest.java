@@ -28,12 +28,14 @@ class PlanByHandTest {
   private static String run(int status, String... args) {
     var text = new StringWriter();
     var out = new PrintWriter(text);
-    assertThat(Berth.command().execute(out, status == 0 ? new PrintWriter(new StringWriter()) : out, args)).as("%s", text).isEqualTo(status);
+    PrintWriter err = status == 0 ? new PrintWriter(new StringWriter()) : out;
+    assertThat(Berth.command().execute(out, err, args)).as("%s", text).isEqualTo(status);
     return text.toString();
   }
 
   private static JsonNode planOf(String file, String... options) {
-    return JsonMapper.shared().readTree(run(0, Stream.concat(Stream.of("plan", file, "-o", "json"), Stream.of(options)).toArray(String[]::new)));
+    String[] args = Stream.concat(Stream.of("plan", file, "-o", "json"), Stream.of(options)).toArray(String[]::new);
+    return JsonMapper.shared().readTree(run(0, args));
   }
 
   private String file() throws IOException {
@@ -45,7 +47,8 @@ class PlanByHandTest {
   }
 
   private void node(String name, int cpu, String labels) {
-    yaml.append("---\n{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {kubernetes.io/hostname: %1$s, %s}},".formatted(name, labels))
+    yaml.append("---\n")
+        .append("{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {kubernetes.io/hostname: %1$s, %s}},".formatted(name, labels))
         .append(" status: {allocatable: {cpu: ").append(cpu).append(", pods: 99}}}\n");
   }
 
@@ -173,7 +176,8 @@ class PlanByHandTest {
 
   @Test
   void theScriptEvictsThroughTheApiAndWaitsForEachReplacement() {
-    assertThat(run(0, "plan", CASES + "plan-undone.yaml", "--fewest-nodes", "-o", "kubectl")).startsWith("#!/usr/bin/env bash\n").endsWith("""
+    String script = run(0, "plan", CASES + "plan-undone.yaml", "--fewest-nodes", "-o", "kubectl");
+    assertThat(script).startsWith("#!/usr/bin/env bash\n").endsWith("""
         kubectl cordon 'n1'
         kubectl create --raw '/api/v1/namespaces/default/pods/tool-1/eviction' -f - <<< \
         '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"tool-1"}}'

@@ -87,8 +87,9 @@ public final class OpenbPlans {
         milliGpus.size(), snapshot.pending().size(), Goal.FEWEST_NODES.emptied(snapshot, Plan.EMPTY).size(), slices.size(), bound());
     for (int maxMoves : new int[] {50, 200, Integer.MAX_VALUE}) {
       Problem problem = Problem.of(snapshot).withGoal(Goal.FEWEST_NODES).withMaxMoves(maxMoves);
+      LocalSearch search = new LocalSearch().thorough();
       Planner.Result result =
-          bench.call(() -> new Planner(bench.handle(), bench.reader(), new LocalSearch()).plan(problem)).toCompletableFuture().join();
+          bench.call(() -> new Planner(bench.handle(), bench.reader(), search).plan(problem)).toCompletableFuture().join();
       System.out.printf("  max moves %-4s %d nodes freed, %d moves, %d placements, %d solver runs %s%n",
           maxMoves == Integer.MAX_VALUE ? "any" : maxMoves, Goal.FEWEST_NODES.emptied(snapshot, result.plan()).size(),
           result.plan().moves().size(), result.plan().placements().size(), result.solverRuns(), result.reason());

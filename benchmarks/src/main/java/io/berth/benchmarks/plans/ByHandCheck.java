@@ -79,15 +79,21 @@ public final class ByHandCheck {
     Matcher verdict = VERDICT.matcher(commands);
     verdicts.merge(goal + ": " + (verdict.find() ? verdict.group(1) : "no plan"), 1, Integer::sum);
     if (commands.contains("# By hand: comes true")) {
-      List<String> faults = new ArrayList<>();
-      for (Map.Entry<String, String> scheduler : SCHEDULERS.entrySet()) {
-        String config = CONFIGURATION + scheduler.getValue();
-        String report = BerthCommand.run(List.of("simulate", manifests, "--config", config, "--script", script(commands), "-o", "json"));
-        faults(cluster, commands, JsonMapper.shared().readTree(report)).forEach(fault -> faults.add(scheduler.getKey() + ": " + fault));
-      }
+      List<String> faults = simulate(cluster, manifests, commands);
       faults.forEach(fault -> out.println("seed " + seed + ", " + fault));
       failed += faults.isEmpty() ? 0 : 1;
     }
+  }
+
+  /** Returns the promises of the commands that are not kept under one of the schedulers. */
+  static List<String> simulate(Cluster cluster, String manifests, String commands) throws IOException {
+    List<String> faults = new ArrayList<>();
+    for (Map.Entry<String, String> scheduler : SCHEDULERS.entrySet()) {
+      String config = CONFIGURATION + scheduler.getValue();
+      String report = BerthCommand.run(List.of("simulate", manifests, "--config", config, "--script", script(commands), "-o", "json"));
+      faults(cluster, commands, JsonMapper.shared().readTree(report)).forEach(fault -> faults.add(scheduler.getKey() + ": " + fault));
+    }
+    return faults;
   }
 
   private static String constraints(String workload, boolean priorities, Random random) {

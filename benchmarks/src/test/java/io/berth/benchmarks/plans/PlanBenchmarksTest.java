@@ -38,6 +38,21 @@ class PlanBenchmarksTest {
   }
 
   @Test
+  void commandsThatLackAStepFailTheCheck() throws IOException {
+    var node = new Cluster.Node(4000, 1024, 0, 0);
+    var small = workload(1000, List.of(new Cluster.Pod(0, List.of()), new Cluster.Pod(1, List.of())));
+    for (boolean frees : List.of(true, false)) {
+      List<Cluster.Workload> workloads = frees ? List.of(small) : List.of(small, workload(4000, List.of(Cluster.Pod.PENDING)));
+      var cluster = new Cluster("two nodes", frees, false, List.of(node, node), workloads);
+      String manifests = Manifests.of(cluster);
+      String commands = BerthCommand.run(List.of("plan", manifests, "--fewest-nodes=" + frees, "-o", "kubectl"));
+      assertThat(ByHandCheck.simulate(cluster, manifests, commands)).isEmpty();
+      String broken = commands.replaceAll(frees ? "(?m)^kubectl cordon.*" : "(?m)^kubectl uncordon.*", "");
+      assertThat(ByHandCheck.simulate(cluster, manifests, broken)).anyMatch(fault -> fault.matches(".*(is not empty|0 pods of w1 run)"));
+    }
+  }
+
+  @Test
   void aSchedulersConfigurationCanNameCpSat() throws IOException {
     String config = """
         apiVersion: kubescheduler.config.k8s.io/v1

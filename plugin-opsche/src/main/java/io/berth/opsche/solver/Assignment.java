@@ -66,13 +66,9 @@ final class Assignment {
     }
   }
 
-  /** Makes a {@link MoveSequence} a condition of validity. Call it before the first change. */
-  void requireSequence() {
-    sequence = new MoveSequence(model, work, free);
-  }
-
-  void allowSwaps() {
-    sequence = null;
+  /** Sets whether a {@link MoveSequence} is a condition of validity. */
+  void requireSequence(boolean required) {
+    sequence = required ? new MoveSequence(model, work) : null;
   }
 
   int position(int pod) {

@@ -151,7 +151,7 @@ final class EjectionSearch {
     int seen = 0;
     for (; seen < open.length && count < NODES_COMPARED; seen++) {
       int node = open[seen];
-      if (state.hasRoom(pod, node) && model.shape(pod).allowedNodes.get(node) && state.rulesAdmit(pod, node)) {
+      if (state.hasRoom(pod, node) && nodes.isOpen(node) && model.shape(pod).allowedNodes.get(node) && state.rulesAdmit(pod, node)) {
         slack[count] = model.size(state.free(node));
         fitting[count++] = node;
       }
@@ -182,7 +182,7 @@ final class EjectionSearch {
     for (int i = 0; i < open.length && (compared < NODES_COMPARED || best == null); i++) {
       int node = open[(offset + i) % open.length];
       work.spend(1);
-      if (model.couldHost(node, pod)) {
+      if (nodes.isOpen(node) && model.couldHost(node, pod)) {
         compared++;
         double noise = 1 + NOISE * failures[pod] * random.nextDouble();
         Victims victims = victims(pod, node, least / noise);

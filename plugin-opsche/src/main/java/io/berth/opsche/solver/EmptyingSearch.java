@@ -64,22 +64,19 @@ final class EmptyingSearch {
 
   /** With {@code inSequence}, pods swap full nodes only if no node can be emptied otherwise. */
   Plan run(boolean inSequence) {
-    if (inSequence) {
-      state.requireSequence();
-    }
     placePending(); // whatever the budget: a node must not count as removable because time ran out for a pod that needs it
     Outcome start = outcome();
     best = start;
-    searchFrom(start);
+    searchFrom(start, inSequence);
     if (inSequence && Outcome.BY_GAIN.compare(best, start) == 0) {
-      state.allowSwaps();
-      searchFrom(start);
+      searchFrom(start, false);
     }
     return state.toPlan();
   }
 
-  private void searchFrom(Outcome start) {
+  private void searchFrom(Outcome start, boolean inSequence) {
     rounds = new Rounds(model, work, effort);
+    state.requireSequence(false); // the greedy passes displace no pod
     for (double[] weights : FIRST_ORDERS) {
       restore(start);
       candidates.forEach(node -> nodes.setClosed(node, false));
@@ -87,6 +84,7 @@ final class EmptyingSearch {
       keepIfBest(outcome());
     }
     restore(best);
+    state.requireSequence(inSequence);
     Outcome current = best;
     while (!isPerfect() && rounds.next(state.mark() + candidates.size())) {
       if (rounds.isFirst()) {
@@ -194,17 +192,14 @@ final class EmptyingSearch {
     List<Integer> pods = Arrays.stream(state.movableOn(node)).boxed().toList();
     pods.forEach(pod -> state.set(pod, Assignment.IN_TRANSIT));
     nodes.setClosed(node, true);
-    nodes.refresh();
     boolean emptied = ejections.settle(pods, pod -> true, pod -> false, iterations) && state.isValidSince(mark);
     if (!emptied) {
       state.undoTo(mark);
     }
     if (!emptied || isUsedByPendingPods(node)) {
       nodes.setClosed(node, false);
-      nodes.refresh();
-    } else if (!pods.isEmpty()) {
-      nodes.refresh();
     }
+    nodes.refresh();
     return emptied;
   }
 

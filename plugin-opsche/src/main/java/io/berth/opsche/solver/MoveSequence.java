@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The test whether moves can be made one after the other, each into room that is free by then. Two pods that swap full nodes cannot, so
@@ -19,10 +20,11 @@ final class MoveSequence {
   private final int[] leaving;
   private final BitSet waiting = new BitSet();
 
-  MoveSequence(Model model, WorkBudget work, long[][] freeAtStart) {
+  MoveSequence(Model model, WorkBudget work) {
     this.model = model;
     this.work = work;
-    this.freeAtStart = Arrays.stream(freeAtStart).map(long[]::clone).toArray(long[][]::new);
+    var start = new Assignment(model, work);
+    freeAtStart = IntStream.range(0, model.nodes.size()).mapToObj(start::free).toArray(long[][]::new);
     free = Arrays.stream(freeAtStart).map(long[]::clone).toArray(long[][]::new);
     leaving = new int[free.length];
   }

@@ -50,9 +50,7 @@ final class PendingSearch {
 
   Plan run() {
     work.withhold(thorough ? work.total() / 6 * 5 : 0);
-    if (thorough) {
-      state.requireSequence();
-    }
+    state.requireSequence(thorough);
     tryOrders();
     return repack();
   }
@@ -80,7 +78,7 @@ final class PendingSearch {
         Plan inSequence = best;
         long[] gains = state.gains(0);
         work.withhold(0);
-        state.allowSwaps();
+        state.requireSequence(false);
         makeRoom();
         best = Arrays.compare(state.gains(0), gains) > 0 ? best : inSequence;
       }

@@ -56,7 +56,10 @@ final class FreeChoice {
     }
     Map<ResourceName, double[]> largest = new HashMap<>();
     var nodes = trial.snapshot();
-    return steps.stream().map(Step::pod).allMatch(pod -> hosts(trial, pod, open).stream()
+    Set<List<Object>> seen = new HashSet<>();
+    Stream<SnapshotPod> unlike = steps.stream().map(Step::pod).filter(pod -> needsMoreThanRoom(pod)
+        || seen.add(List.of(pod.info().namespace(), pod.replacement().labels(), pod.replacement().pod().getSpec())));
+    return unlike.allMatch(pod -> hosts(trial, pod, open).stream()
         .mapToLong(node -> exclusive.contains(pod) || needsMoreThanRoom(pod)
             ? 1
             : arrivalsToFill(Objects.requireNonNull(nodes.node(node)), pod, arrivals, largest))

@@ -30,8 +30,8 @@ public final class PlanPage {
 
   private PlanPage(PlanReport report) {
     this.report = report;
-    steps = report.plan().steps().stream().collect(Collectors.toMap(step -> step.pod().uid(), step -> step));
-    arrivals = report.plan().arrivals().stream().collect(Collectors.groupingBy(Step::to));
+    steps = report.played().steps().stream().collect(Collectors.toMap(step -> step.pod().uid(), step -> step));
+    arrivals = report.played().arrivals().stream().collect(Collectors.groupingBy(Step::to));
     emptied = Set.copyOf(report.emptied());
     report.snapshot().pods().forEach(pod -> resources.addAll(pod.info().resources().incoming().names()));
   }
@@ -46,7 +46,7 @@ public final class PlanPage {
     element("h1", report.headline());
     report.notes().forEach(note -> element("p", note));
     report.tables().forEach(this::table);
-    Set<String> touched = report.plan().nodes();
+    Set<String> touched = report.played().nodes();
     Predicate<SnapshotNode> affected = node -> touched.contains(node.name()) || emptied.contains(node);
     List<SnapshotNode> others = report.snapshot().nodes().stream().filter(affected.negate()).toList();
     nodes("Nodes in the plan", report.snapshot().nodes().stream().filter(affected).toList());

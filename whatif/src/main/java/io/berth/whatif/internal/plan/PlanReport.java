@@ -83,6 +83,16 @@ public record PlanReport(
     return result.plan();
   }
 
+  /** Returns the plan with the {@link #nodes} that its pods get. */
+  Plan played() {
+    return Plan.of(plan().steps().stream().map(this::played).toList());
+  }
+
+  private Step played(Step planned) {
+    String node = nodes.getOrDefault(planned.pod(), planned.from());
+    return node.equals(planned.from()) ? planned : new Step(planned.pod(), node);
+  }
+
   List<Action> actions() {
     Stream<Action> evictions = plan().victims().stream().map(step -> new Action(true, step));
     return Stream.concat(evictions, plan().arrivals().stream().map(step -> new Action(false, step))).toList();
@@ -221,8 +231,7 @@ public record PlanReport(
       return Stream.of(List.of(verb, count(step.pods().size(), "pod"), step.nodes().get(0), "the replacements"));
     }
     return step.pods().stream().map(planned -> {
-      String node = nodes.getOrDefault(planned.pod(), "");
-      var action = new Action(step.action() == ManualStep.Action.EVICT, node.isEmpty() ? planned : new Step(planned.pod(), node));
+      var action = new Action(step.action() == ManualStep.Action.EVICT, played(planned));
       if (!action.evicts() && planned.isEviction()) {
         return List.of(verb, planned.pod().toString(), planned.from(), "until it is gone");
       }

@@ -18,11 +18,13 @@ import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.ByHand.Verdict;
 import io.berth.whatif.result.ManualStep;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,32 +81,37 @@ final class Rehearsal {
           step.nodes().forEach(node -> simulation.controlPlane().nodes().cordon(node, step.action() == ManualStep.Action.CORDON));
       case WAIT -> simulation.settle();
       case EVICT -> {
-        return step.pods().stream().flatMap(victim -> evict(victim.pod()).stream()).findFirst();
+        return evict(step.pods());
       }
     }
     simulation.controlPlane().runDue();
     return step.action() == ManualStep.Action.WAIT ? unmetWait(step.pods()) : Optional.empty();
   }
 
-  private Optional<String> evict(SnapshotPod victim) {
-    Pod pod = cluster.get(ResourceKind.PODS, victim.info().namespace(), victim.info().name());
-    if (pod == null) {
-      return Optional.of("pod " + victim + " is deleted before its step");
+  private Optional<String> evict(List<Step> victims) {
+    Map<SnapshotPod, CompletableFuture<EvictionOutcome>> answers = new LinkedHashMap<>();
+    for (Step victim : victims) {
+      Pod pod = cluster.get(ResourceKind.PODS, victim.pod().info().namespace(), victim.pod().info().name());
+      if (pod == null) {
+        return Optional.of("pod " + victim.pod() + " is deleted before its step");
+      }
+      answers.put(victim.pod(), cluster.evict(ObjectRef.of(ResourceKind.PODS, pod), null).toCompletableFuture());
     }
-    CompletableFuture<EvictionOutcome> answer = cluster.evict(ObjectRef.of(ResourceKind.PODS, pod), null).toCompletableFuture();
     simulation.controlPlane().runDue();
-    boolean evicted = answer.getNow(null) instanceof EvictionOutcome.Evicted;
-    return evicted ? Optional.empty() : Optional.of("the eviction of pod " + victim + " is refused");
+    return answers.entrySet().stream()
+        .filter(answer -> !(answer.getValue().getNow(null) instanceof EvictionOutcome.Evicted))
+        .map(answer -> "the eviction of pod " + answer.getKey() + " is refused")
+        .findFirst();
   }
 
   private Optional<String> unmetWait(List<Step> steps) {
     awaited.addAll(steps);
-    return missingPod(awaited, steps.stream().map(Step::pod));
+    return missingPod(awaited, steps.stream().map(Step::pod).toList());
   }
 
   /** Returns the first way in which the cluster is worse off than the plan promises. */
   private Optional<String> shortfall() {
-    return missingPod(plan.steps(), Stream.concat(plan.steps().stream().map(Step::pod), preempted().stream()))
+    return missingPod(plan.steps(), Stream.concat(plan.steps().stream().map(Step::pod), preempted().stream()).toList())
         .or(() -> activePods()
             .filter(pod -> emptied.contains(PodStates.node(pod)) && !NodeTemplate.isNodeAgent(pod))
             .map(pod -> "pod " + Workloads.key(pod) + " ends on node " + PodStates.node(pod))
@@ -112,18 +119,20 @@ final class Rehearsal {
   }
 
   /** Names the first of the pods whose owner has fewer pods with a node than it should have after these steps. */
-  private Optional<String> missingPod(List<Step> done, Stream<SnapshotPod> pods) {
+  private Optional<String> missingPod(List<Step> done, List<SnapshotPod> pods) {
     Map<String, Integer> lacking = new HashMap<>(running);
-    done.forEach(step -> lacking.merge(owner(step.pod()), step.isMove() ? 0 : step.isPlacement() ? 1 : -1, Integer::sum));
+    done.stream().filter(step -> !step.isMove())
+        .forEach(step -> lacking.merge(owner(step.pod()), step.isPlacement() ? 1 : -1, Integer::sum));
     Set<String> waiting = new HashSet<>();
-    activePods().forEach(pod -> {
+    Set<String> names = pods.stream().map(pod -> ownerName(pod.info().pod())).collect(Collectors.toSet());
+    cluster.list(ResourceKind.PODS).stream().filter(pod -> names.contains(ownerName(pod)) && PodStates.isActive(pod)).forEach(pod -> {
       if (PodStates.isBound(pod)) {
         lacking.merge(owner(pod), -1, Integer::sum);
       } else {
         waiting.add(owner(pod));
       }
     });
-    return pods
+    return pods.stream()
         .filter(pod -> lacking.getOrDefault(owner(pod), 0) > 0 && (waiting.contains(owner(pod)) || !isScaledDown(pod)))
         .map(pod -> !waiting.contains(owner(pod)) ? "no controller replaces pod " + pod
             : (pod.isPending() ? "pod " : "the replacement of pod ") + pod + " stays pending")
@@ -173,6 +182,16 @@ final class Rehearsal {
 
   private Stream<Pod> activePods() {
     return cluster.list(ResourceKind.PODS).stream().filter(PodStates::isActive);
+  }
+
+  /** Returns a part of the {@link #owner} that is cheap enough to read for all pods after each step. */
+  private static String ownerName(Pod pod) {
+    for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
+      if (Boolean.TRUE.equals(owner.getController())) {
+        return owner.getName();
+      }
+    }
+    return pod.getMetadata().getName();
   }
 
   private static String owner(SnapshotPod pod) {

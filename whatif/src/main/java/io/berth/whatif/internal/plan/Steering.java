@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +62,9 @@ final class Steering {
 
   /** Returns the steps for a valid plan. Runs trials, so it is called on the scheduler's thread. */
   static Procedure of(Planning planning, PlanSnapshot snapshot, Plan plan, Set<String> emptied, Set<String> avoided) {
+    if (plan.isEmpty() && emptied.isEmpty()) {
+      return new Procedure(List.of(), "");
+    }
     var choice = new FreeChoice(snapshot);
     Procedure free = planning.trial(trial -> new Steering(trial, snapshot, choice, plan, emptied).run(avoided, false));
     if (free.doubt().isEmpty() || plan.victims().isEmpty()) {
@@ -95,13 +100,15 @@ final class Steering {
     if (anyNode && choice.isHarmless(trial, placements, List.of(), schedulable)) {
       early.addAll(placements);
     } else {
+      Map<SnapshotPod, List<Step>> byPod = placements.stream().collect(Collectors.groupingBy(Step::pod));
       for (SnapshotPod pod : waiting) {
-        List<String> hosts = FreeChoice.hosts(trial, pod, schedulable);
-        List<Step> own = select(step -> step.pod().equals(pod));
+        List<Step> own = byPod.getOrDefault(pod, List.of());
+        Set<String> planned = own.stream().map(Step::to).collect(Collectors.toSet());
+        List<String> hosts = FreeChoice.hosts(trial, pod, doubt.isEmpty() ? schedulable : planned);
         if (!hosts.isEmpty()) {
           early.addAll(own);
         }
-        if (!hosts.isEmpty() && !hosts.equals(own.stream().map(Step::to).toList())) {
+        if (!planned.containsAll(hosts)) {
           doubt("pod " + pod + " fits already, and the scheduler may give it another node than the plan does");
         }
       }
@@ -125,7 +132,7 @@ final class Steering {
           .ifPresent(node -> trial.place(move.pod().replacement(), node));
     }
     select(Step::isEviction).forEach(step -> waiting.add(step.pod()));
-    left.removeAll(victims);
+    left.removeIf(step -> !step.isPlacement());
     if (!victims.isEmpty()) {
       waves.add(new Wave(Set.of(), victims, false));
     }
@@ -135,11 +142,11 @@ final class Steering {
   private void moveInWaves() {
     while (left.stream().anyMatch(step -> !step.isPlacement())) {
       List<Step> moves = select(Step::isMove);
-      Set<String> sources = new TreeSet<>(left.stream().map(Step::from).toList());
-      Set<String> awaited = new TreeSet<>(select(Step::isPlacement).stream().map(Step::to).toList());
-      List<String> finished = moves.stream().map(Step::to).distinct().filter(node -> !sources.contains(node)).toList();
+      Set<String> sources = left.stream().map(Step::from).collect(Collectors.toSet());
+      Set<String> awaited = select(Step::isPlacement).stream().map(Step::to).collect(Collectors.toSet());
+      Stream<String> finished = moves.stream().map(Step::to).filter(node -> !sources.contains(node)).distinct();
       boolean progress = moves.stream().filter(move -> awaited.contains(move.to())).anyMatch(move -> tryWave(List.of(move), true))
-          || finished.stream().anyMatch(node -> tryWave(select(step -> step.to().equals(node)), true))
+          || finished.anyMatch(node -> tryWave(select(step -> step.to().equals(node)), true))
           || moves.stream().anyMatch(move -> tryWave(List.of(move), true))
           || evictForGood()
           || moves.stream().anyMatch(move -> tryWave(List.of(move), false));
@@ -164,8 +171,8 @@ final class Steering {
     }
     List<Step> moves = pods.stream().filter(Step::isMove).toList();
     moves.forEach(move -> trial.remove(move.pod().info()));
-    List<String> alternatives =
-        moves.stream().flatMap(move -> FreeChoice.hosts(trial, move.pod(), without(schedulable, cordoned)).stream()).toList();
+    Set<String> open = without(schedulable, cordoned);
+    List<String> alternatives = moves.stream().flatMap(move -> FreeChoice.hosts(trial, move.pod(), open).stream()).toList();
     if (!place(pods)) {
       moves.forEach(move -> trial.place(move.pod().info(), move.from()));
       return false;
