@@ -102,4 +102,13 @@ class OpscheTest {
     assertThatThrownBy(() -> OpscheArgs.read(args))
         .hasMessageContainingAll("[scheduling-failure, periodic, stable-queue]", "planTimeout", "\"soon\"", "\"standalone\"", "hlod");
   }
+
+  @Test
+  void theSolverIsOneOfTheKnownAndSystemPodsCannotBeMadeMovable() {
+    assertThat(OpscheArgs.read(Map.of("solver", "thorough")).toBuilder().build().solver()).isEqualTo("thorough");
+    assertThatThrownBy(() -> OpscheArgs.read(Map.of("solver", "magic", "movable", List.of("system"))))
+        .hasMessageContainingAll("use one of [local, thorough, cpsat]", "unsupported value \"system\"");
+    assertThatThrownBy(() -> OpscheArgs.read(Map.of("solver", "cpsat", "solverCommand", List.of("mine"))))
+        .hasMessageContaining("cannot be combined with solverCommand");
+  }
 }
