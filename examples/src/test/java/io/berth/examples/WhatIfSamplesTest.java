@@ -24,8 +24,9 @@ class WhatIfSamplesTest {
   @Test
   void aScenarioGoesOnWhereASimulationEnds() {
     Scenario.fromManifests(Path.of("manifests/two-zones"))
-        .when("a node is tainted", stage -> stage.changeNode("east-1", node ->
-            node.editOrNewSpec().addNewTaint().withKey("repair").withEffect("NoExecute").endTaint().endSpec()))
+        .when("a node is tainted",
+            stage -> stage.changeNode("east-1",
+                node -> node.editOrNewSpec().addNewTaint().withKey("repair").withEffect("NoExecute").endTaint().endSpec()))
         .after(Duration.ofMinutes(2))
         .then(stage -> assertThat(stage.podsOf("deployment/shop/web"))
             .hasSize(6)

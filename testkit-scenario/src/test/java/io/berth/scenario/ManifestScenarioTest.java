@@ -91,8 +91,8 @@ class ManifestScenarioTest {
   @Test
   void controllersReplacePodsForTheNextScheduler() throws IOException {
     Scenario.fromManifests(file(NODE + WEB))
-        .when("a pod is deleted while no scheduler runs", stage ->
-            stage.crashScheduler().cluster().delete(stage.cluster().list(ResourceKind.PODS).get(0)))
+        .when("a pod is deleted while no scheduler runs",
+            stage -> stage.crashScheduler().cluster().delete(stage.cluster().list(ResourceKind.PODS).get(0)))
         .after(Duration.ofMinutes(1))
         .then(stage -> assertThat(stage.podsOf("web")).extracting(pod -> pod.first().node()).containsExactlyInAnyOrder("n1", ""))
         .when("a scheduler starts", Stage::startScheduler)

@@ -170,8 +170,9 @@ public final class QueuesCommand implements Callable<Integer> {
         : Workloads.isWorkload(object) ? Workloads.template(object) : null;
     String scheduler = pod == null || pod.getSpec() == null ? "none" : Objects.requireNonNullElse(pod.getSpec().getSchedulerName(), "");
     return pod != null && (scheduler.isEmpty() || scheduler.equals(Profile.DEFAULT_SCHEDULER_NAME))
-        && Stream.of(object.getMetadata(), pod.getMetadata()).filter(Objects::nonNull).anyMatch(meta ->
-            meta.getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL) || meta.getAnnotations().containsKey(KaiPodGroup.ANNOTATION));
+        && Stream.of(object.getMetadata(), pod.getMetadata()).filter(Objects::nonNull)
+            .anyMatch(meta -> meta.getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL)
+                || meta.getAnnotations().containsKey(KaiPodGroup.ANNOTATION));
   }
 
   private @Nullable Report simulate(SimulationInput input, World world, Problems problems) {

@@ -87,9 +87,8 @@ public final class SimulationOptions {
       paramLabel = "MODE",
       defaultValue = "decide",
       converter = WordReaders.OfReplay.class,
-      description =
-          "decide: pods go where this scheduler puts them; follow: the cluster stays as it was, and each decision is judged by itself "
-              + "(default: decide).")
+      description = "decide: pods go where this scheduler puts them; follow: the cluster stays as it was, and each decision is judged by itself "
+          + "(default: decide).")
   RecordingPlayer.Mode replayMode = RecordingPlayer.Mode.DECIDE;
 
   @Option(

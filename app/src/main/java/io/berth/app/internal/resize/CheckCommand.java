@@ -45,7 +45,8 @@ import picocli.CommandLine.Parameters;
     name = "check",
     header = "Shows the queue tree, and whether the webhook would allow a resize. Needs no cluster.",
     description = {"", "Reads queues, PodGroups, pods with their owners, priority classes and, if given, nodes, LimitRanges, "
-        + "ResourceQuotas and KAI's object kai-config.", ""},
+        + "ResourceQuotas and KAI's object kai-config.",
+      ""},
     footer = {
       "",
       "Examples:",

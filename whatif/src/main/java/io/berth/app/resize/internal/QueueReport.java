@@ -171,8 +171,8 @@ public final class QueueReport {
   private String fault(QueueInfo queue, QueueResource resource) {
     Predicate<Breach> here = breach -> breach.resource() == resource && breach.queue().name().equals(queue.name());
     return Stream.concat(
-            Breach.existing(queue, tree.usage(queue.name())).stream().filter(here).map(breach -> "over " + breach.bound()),
-            refusals.stream().filter(here).map(breach -> breach.bound() + " refuses the resize"))
+        Breach.existing(queue, tree.usage(queue.name())).stream().filter(here).map(breach -> "over " + breach.bound()),
+        refusals.stream().filter(here).map(breach -> breach.bound() + " refuses the resize"))
         .collect(Collectors.joining(", "));
   }
 

@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 
 /** Joins tenant queues, fair share and resizes to a simulation. */
 record SimulatedTenants(ResizeSimulation resizes, List<Profile> profiles, Supplier<List<ResourceKind<?>>> watched)
-    implements SimulationFeature {
+    implements
+      SimulationFeature {
   @Override
   public Profile adapt(Profile profile) {
     return resizes.shares().watched(profile);

@@ -129,8 +129,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
 
   private CompletionStage<Optional<Found>> search(Probe probe, Problems problems) {
     PlanSnapshot snapshot = probe.reader().take(latestStart(probe.handle()));
-    goal.nodes().stream().filter(name -> snapshot.node(name) == null).forEach(name ->
-        problems.error(ofFile("--empty " + name, "the input has no node of this name", "use the names that kubectl get nodes prints")));
+    goal.nodes().stream().filter(name -> snapshot.node(name) == null).forEach(name -> problems
+        .error(ofFile("--empty " + name, "the input has no node of this name", "use the names that kubectl get nodes prints")));
     Goal valued = savings == null
         ? goal
         : goal.withSavings(savings.of(snapshot, snapshot.nodes().stream().filter(goal::wantsEmpty).toList(), problems));

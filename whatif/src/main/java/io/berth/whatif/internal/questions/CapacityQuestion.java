@@ -1,6 +1,5 @@
 package io.berth.whatif.internal.questions;
 
-
 /**
  * A question that is answered by changing a settled simulation and letting its controllers and its scheduler react.
  *

@@ -133,7 +133,9 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
   }
 
   private record Result(List<String> order, Map<String, List<String>> blocked, List<PodChange> changes, Rendering rendering)
-      implements DrainResult, Rendering.Rendered {
+      implements
+        DrainResult,
+        Rendering.Rendered {
     @Override
     public String toString() {
       return rendering.toString();

@@ -203,7 +203,9 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
   }
 
   private record Result(String workload, int replicas, Map<String, Integer> replicasByNode, String limit, Rendering rendering)
-      implements Headroom, Rendering.Rendered {
+      implements
+        Headroom,
+        Rendering.Rendered {
     @Override
     public String toString() {
       return rendering.toString();

@@ -97,7 +97,9 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
   }
 
   private record Result(int nodes, int placed, List<PendingPod> pending, Map<String, String> incomplete, Rendering rendering)
-      implements NodesNeeded, Rendering.Rendered {
+      implements
+        NodesNeeded,
+        Rendering.Rendered {
     @Override
     public String toString() {
       return rendering.toString();

@@ -16,7 +16,8 @@ import java.util.Map;
  */
 public record Explained(
     Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job, List<String> volumes)
-    implements PodExplanation {
+    implements
+      PodExplanation {
 
   List<String> causesOn(Explanation.NodeExplanation node) {
     return causes.getOrDefault(node.nodeName(), List.of());
