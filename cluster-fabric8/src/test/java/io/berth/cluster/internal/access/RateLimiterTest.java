@@ -30,6 +30,14 @@ final class RateLimiterTest {
   }
 
   @Test
+  void reviewsShareABucketThatDelaysNeitherBindingsNorEvents() {
+    assertThat(waits("/apis/authentication.k8s.io/v1/tokenreviews", 3)).containsExactly(0L, 0L, 250L);
+    assertThat(waits("/apis/authorization.k8s.io/v1/subjectaccessreviews", 2)).containsExactly(500L, -1L);
+    assertThat(waits("/api/v1/namespaces/a/pods/b/binding", 2)).containsOnly(0L);
+    assertThat(waits("/apis/events.k8s.io/v1/namespaces/a/events", 2)).containsOnly(0L);
+  }
+
+  @Test
   void eventsWatchesAndProbesDoNotDelayBindings() {
     assertThat(waits("/apis/events.k8s.io/v1/namespaces/a/events", 3)).containsExactly(0L, 0L, 250L);
     assertThat(waits("/api/v1/pods?resourceVersion=1&watch=true", 9)).containsOnly(0L);
