@@ -20,7 +20,11 @@
     - {apiGroups: [kai.scheduler], resources: [configs, topologies], verbs: [list, watch]}
     - {apiGroups: [scheduling.volcano.sh, scheduling.x-k8s.io], resources: [podgroups], verbs: [list, watch]}
     # The custom workloads that a simulation expands.
-    - {apiGroups: [ray.io], resources: [rayclusters], verbs: [list, watch]}
+    - {apiGroups: [ray.io], resources: [rayclusters, rayjobs, rayservices], verbs: [list, watch]}
+    - {apiGroups: [kubeflow.org], resources: [pytorchjobs, mpijobs], verbs: [list, watch]}
+    - {apiGroups: [trainer.kubeflow.org], resources: [trainjobs, trainingruntimes, clustertrainingruntimes], verbs: [list, watch]}
+    - {apiGroups: [jobset.x-k8s.io], resources: [jobsets], verbs: [list, watch]}
+    - {apiGroups: [leaderworkerset.x-k8s.io], resources: [leaderworkersets], verbs: [list, watch]}
     - {apiGroups: [batch.volcano.sh], resources: [jobs], verbs: [list, watch]}
     - {apiGroups: [sparkoperator.k8s.io], resources: [sparkapplications], verbs: [list, watch]}
     - {apiGroups: [argoproj.io], resources: [rollouts], verbs: [list, watch]}

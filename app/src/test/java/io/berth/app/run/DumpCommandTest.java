@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.BerthCommand;
 import io.berth.app.Console;
+import io.berth.app.manifest.Problems;
+import io.berth.whatif.internal.rules.WorkloadRules;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +17,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +87,28 @@ final class DumpCommandTest {
 
     assertThat(berth(0, "dump", kubeconfig)).contains("kind: Rollout");
     assertThat(err.toString()).isEmpty();
+  }
+
+  @Test
+  void theChartsRoleMayListEveryBundledWorkload() throws IOException {
+    String roles = Files.readString(Path.of("../charts/berth/files/roles.yaml"));
+    String rules = roles.substring(roles.indexOf("  rules:", roles.indexOf("- name: dump")), roles.indexOf("- name: tenant"));
+    ClusterRole role = new KubernetesSerialization().unmarshal(rules, ClusterRole.class);
+
+    assertThat(WorkloadRules.read(List.of(), new Problems()).kindsAnd(List.of())).isNotEmpty().allSatisfy(kind ->
+        assertThat(role.getRules()).as("a rule for %s", kind).anyMatch(rule ->
+            rule.getApiGroups().contains(kind.group()) && rule.getResources().contains(kind.plural()) && rule.getVerbs().contains("list")));
+  }
+
+  @Test
+  void forbiddenCustomKindIsNamedIfItsGroupOwnsObjects() {
+    server.refuse("/apis/(ray.io|kubeflow.org)/.*", 403);
+    server.serve("/api/v1/pods", object("""
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p", "namespace": "a", "uid": "p",
+           "ownerReferences": [{"apiVersion": "kubeflow.org/v1", "kind": "PyTorchJob", "name": "train", "uid": "t"}]}}"""));
+
+    assertThat(berth(0, "dump", kubeconfig)).contains("kind: Pod");
+    assertThat(err.toString()).contains("warning: ", "pytorchjobs", "is forbidden", "that kind is left out").doesNotContain("ray.io");
   }
 
   @Test

@@ -41,6 +41,7 @@ public final class ClusterDump {
   private final String server;
   private final KubernetesSerialization json;
   private final Map<String, byte[]> objects = new LinkedHashMap<>();
+  private final Set<String> ownerGroups = new TreeSet<>();
   private final Set<String> errors = new TreeSet<>();
   private final Set<String> forbidden = new TreeSet<>();
 
@@ -91,6 +92,7 @@ public final class ClusterDump {
     } finally {
       listings.forEach(KindListing::close);
     }
+    listings.forEach(listing -> ownerGroups.addAll(listing.ownerGroups()));
     for (KindListing listing : listings) {
       objects.putAll(listing.objects());
       listing.await().ifPresent(failure -> failed(failure, problems));
@@ -104,7 +106,9 @@ public final class ClusterDump {
 
   private void failed(WatchFailure failure, Problems problems) {
     if (customWorkloads.contains(failure.kind())) { // their pods are listed anyway
-      if (!failure.isKindUnavailable()) { // a server also forbids the kinds that it lacks
+      // A server also forbids the API groups that it lacks, so a refusal counts only where an owner shows that the group is in use.
+      boolean denied = failure.reason() == WatchFailure.Reason.FORBIDDEN && ownerGroups.contains(failure.kind().group());
+      if (denied || !failure.isKindUnavailable()) {
         problems.warning(failure.message(), Problem.ofFile(server, failure.message(), "that kind is left out; its pods are not"));
       }
     } else if (!failure.isKindUnavailable() || (failure.kind().group().isEmpty() && REQUIRED.contains(failure.kind().kind()))) {

@@ -10,9 +10,11 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -27,6 +29,7 @@ final class KindListing implements EventSink<GenericKubernetesResource>, AutoClo
   private static final Executor AFTER_PATIENCE = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
 
   private final Map<String, byte[]> objects = new TreeMap<>();
+  private final Set<String> ownerGroups = new HashSet<>();
   private final CompletableFuture<Optional<WatchFailure>> listed = new CompletableFuture<>();
   private final AtomicLong received = new AtomicLong();
   private final ResourceKind<?> kind;
@@ -69,9 +72,15 @@ final class KindListing implements EventSink<GenericKubernetesResource>, AutoClo
     return await().isEmpty() ? objects : Map.of();
   }
 
+  /** Returns the API groups of the objects' owners. */
+  Set<String> ownerGroups() {
+    return ownerGroups;
+  }
+
   @Override
   public void added(GenericKubernetesResource object) {
     received.incrementAndGet();
+    object.getMetadata().getOwnerReferences().forEach(owner -> ownerGroups.add(String.valueOf(owner.getApiVersion()).split("/", 2)[0]));
     objects.put(key(object), (byte[]) object.getAdditionalProperties().get(JSON));
   }
 
