@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Clock;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -178,8 +179,9 @@ public final class Fabric8Cluster implements ClusterSession {
   }
 
   @Override
-  public Watch watchUnfinishedPods(EventSink<Pod> sink) {
-    return open(new Selection<>(ResourceKind.PODS.all(), "status.phase!=Succeeded,status.phase!=Failed"), new SharedPodParts(), sink);
+  public Watch watchPodsExcept(List<String> phases, EventSink<Pod> sink) {
+    String fields = String.join(",", phases.stream().map(phase -> "status.phase!=" + phase).toList());
+    return open(new Selection<>(ResourceKind.PODS.all(), fields), new SharedPodParts(), sink);
   }
 
   private <T extends HasMetadata> Watch open(Selection<T> selection, UnaryOperator<T> transform, EventSink<T> sink) {

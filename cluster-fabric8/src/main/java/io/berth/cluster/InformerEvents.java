@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -52,7 +53,7 @@ public final class InformerEvents implements ClusterEvents {
   }
 
   @Override
-  public Watch watchUnfinishedPods(EventSink<Pod> sink) {
-    return informers.containsKey(ResourceKind.PODS) ? watch(ResourceKind.PODS, sink) : others.watchUnfinishedPods(sink);
+  public Watch watchPodsExcept(List<String> phases, EventSink<Pod> sink) {
+    return informers.containsKey(ResourceKind.PODS) ? watch(ResourceKind.PODS, sink) : others.watchPodsExcept(phases, sink);
   }
 }

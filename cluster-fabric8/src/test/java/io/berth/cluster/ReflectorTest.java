@@ -311,7 +311,7 @@ final class ReflectorTest {
     server.serve(PODS, "7", version(5, "a").edit().editMetadata().addNewManagedField().withManager("kubelet").endManagedField()
         .endMetadata().build());
 
-    try (var watch = cluster.openSession().watchUnfinishedPods(sink)) {
+    try (var watch = cluster.openSession().watchPodsExcept(List.of("Succeeded", "Failed"), sink)) {
       String selector = "fieldSelector=status.phase%21%3DSucceeded%2Cstatus.phase%21%3DFailed";
       assertThat(server.nextRequest().getPath()).contains(selector);
       assertThat(server.nextWatch().path()).contains(selector);
@@ -351,7 +351,7 @@ final class ReflectorTest {
     Pod[] pods = {pod("a").req("cpu", "1").obj(), pod("b").req("cpu", "1").obj(), pod("c").req("cpu", "1000m").obj()};
     server.serve(PODS, "7", pods);
 
-    try (var watch = cluster.watchUnfinishedPods(sink)) {
+    try (var watch = cluster.watchPodsExcept(List.of("Failed"), sink)) {
       sink.next(4);
       List<Pod> seen = sink.objects();
       List<ResourceRequirements> resources = seen.stream().map(pod -> pod.getSpec().getContainers().get(0).getResources()).toList();

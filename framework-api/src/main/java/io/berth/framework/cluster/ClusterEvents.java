@@ -2,6 +2,7 @@ package io.berth.framework.cluster;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
 
 /** The reading side of a cluster. Thread-safe. */
 public interface ClusterEvents {
@@ -16,11 +17,10 @@ public interface ClusterEvents {
   }
 
   /**
-   * Watches the pods for a sink that ignores those in the phases {@code Succeeded} and {@code Failed}. A real cluster leaves such pods out,
-   * and reports a pod that finishes as deleted. The sink must not modify the pods, which may share
-   * parts. The default watches all pods.
+   * Watches the pods for a sink that ignores those in some phases, such as {@code Failed}. A real cluster leaves such pods out, and reports
+   * a pod that enters such a phase as deleted. The sink must not modify the pods, which may share parts. The default watches all pods.
    */
-  default Watch watchUnfinishedPods(EventSink<Pod> sink) {
+  default Watch watchPodsExcept(List<String> phases, EventSink<Pod> sink) {
     return watch(ResourceKind.PODS.all(), sink);
   }
 

@@ -3,6 +3,7 @@ package io.berth.framework.cluster;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,8 +67,8 @@ final class ForwardingSession implements ClusterSession {
   }
 
   @Override
-  public Watch watchUnfinishedPods(EventSink<Pod> sink) {
-    return cluster.watchUnfinishedPods(sink);
+  public Watch watchPodsExcept(List<String> phases, EventSink<Pod> sink) {
+    return cluster.watchPodsExcept(phases, sink);
   }
 
   @Override

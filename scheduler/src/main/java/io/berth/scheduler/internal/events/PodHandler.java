@@ -4,6 +4,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,11 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
     this.resizes = resizes;
     this.store = stores.find(ResourceKind.PODS);
     this.meter = meter;
+  }
+
+  /** Returns the phases whose pods need not be watched. Listers never hold finished pods; pod groups count those that have succeeded. */
+  List<String> ignoredPhases() {
+    return pods.reportsSucceeded() ? List.of("Failed") : List.of("Succeeded", "Failed");
   }
 
   @Override

@@ -18,6 +18,7 @@ public final class PodStore {
   private Consumer<PodInfo> changed = pod -> {};
   private Consumer<PodInfo> changedLast = pod -> {};
   private BiConsumer<String, @Nullable PodInfo> ended = (key, pod) -> {};
+  private boolean reportsSucceeded;
 
   /** Sets the callback that runs after a pod is added, replaced or removed. */
   public void onChange(Consumer<PodInfo> callback) {
@@ -29,9 +30,17 @@ public final class PodStore {
     changedLast = callback;
   }
 
-  /** Sets the callback for a pod that has ended, by its key. It is called with {@code null} when any pod is deleted. */
+  /**
+   * Sets the callback for a pod that has ended, by its key. It is called with {@code null} when any pod is deleted. Set before the start,
+   * it makes the scheduler watch succeeded pods. A pod that fails may be reported as deleted.
+   */
   public void onEnded(BiConsumer<String, @Nullable PodInfo> callback) {
     ended = callback;
+    reportsSucceeded = true;
+  }
+
+  boolean reportsSucceeded() {
+    return reportsSucceeded;
   }
 
   void ended(String key, @Nullable PodInfo pod) {

@@ -81,7 +81,7 @@ public final class Watches {
       }
     }
     open(ResourceKind.NODES.all(), nodes);
-    open(ResourceKind.PODS.all(), pods, cluster::watchUnfinishedPods);
+    open(ResourceKind.PODS.all(), pods, sink -> cluster.watchPodsExcept(pods.ignoredPhases(), sink));
     opened = true;
     update();
   }
