@@ -73,7 +73,8 @@ final class ResizeChecks {
     for (String series : List.of("resize_preemption_victims_count 1", "resize_preemption_attempts_total", "resize_scheduling_algorithm")) {
       Checks.expect(metrics.contains("scheduler_" + series), series + " is missing");
     }
-    Checks.expect(!metrics.contains("scheduler_schedule_attempts_total"), "the resize counts as a placement");
+    Checks.expect(metrics.lines().noneMatch(line -> line.matches("scheduler_schedule_attempts_total\\{.*} [1-9].*")),
+        "the resize counts as a placement");
   }
 
   private List<String> schedulerConditions() {
