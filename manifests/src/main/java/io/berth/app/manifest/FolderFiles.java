@@ -1,11 +1,13 @@
 package io.berth.app.manifest;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
 
 /**
  * Chooses the files of a folder or an archive to read, and warns about the others that may hold objects. Paths are relative to the folder,
@@ -15,16 +17,18 @@ final class FolderFiles {
   /** The number of bytes by which a file with another name is judged. */
   static final int HEAD = 4096;
 
+  private static final int MAX_NAME = 400;
   private static final Pattern MANIFEST = Pattern.compile("\\.(ya?ml|json)(\\.gz)?$");
   private static final Pattern HIDDEN = Pattern.compile("(^|/)\\.(?!\\.?/)");
 
-  /** Git's files, the copies behind a mounted ConfigMap, macOS's attributes, prose, programs and logs. */
+  /** Git's files, the copies behind a mounted ConfigMap, macOS's attributes, prose, programs and the logs of a dump. */
   private static final Pattern UNRELATED = Pattern.compile(
-      "(^|/)(\\.git/|\\.\\.[^/]|\\._)|\\.(md|rst|adoc|html|go|java|py|sh|jar|docx|xlsx|pptx|log|log\\.gz)$|(^|/)logs\\.txt$");
+      "(^|/)(\\.git/|\\.\\.[^/]|\\._)|\\.(md|rst|adoc|html|go|java|py|sh|jar|docx|xlsx|pptx)$|(^|/)logs\\.txt$");
 
   private static final Pattern OBJECT = Pattern.compile("(^|[-{,] ?|  )\"?(apiVersion|rawObjects|metadata)\"? ?:", Pattern.MULTILINE);
 
   private final List<String> passedOver = new ArrayList<>();
+  private long unnamed;
 
   static boolean isManifest(String path) {
     return !isHidden(path) && MANIFEST.matcher(path.toLowerCase(Locale.ROOT)).find();
@@ -45,18 +49,33 @@ final class FolderFiles {
   }
 
   static boolean mayHoldObjects(byte[] head) {
-    return Packing.of(head) != Packing.NONE || showsObjects(head);
+    byte[] content = Packing.of(head) == Packing.GZIP ? gunzip(head) : head;
+    return Packing.of(content) != Packing.NONE || showsObjects(content);
+  }
+
+  /** Returns the first bytes of the content, or the argument if it is damaged or too short to show them. */
+  private static byte[] gunzip(byte[] head) {
+    try (var in = new GZIPInputStream(new ByteArrayInputStream(head))) {
+      return in.readNBytes(HEAD);
+    } catch (IOException e) {
+      return head;
+    }
   }
 
   void passOver(String name) {
-    passedOver.add(name);
+    if (passedOver.size() == Problems.CAP) {
+      unnamed++;
+    } else {
+      int length = name.length();
+      passedOver.add(length <= MAX_NAME ? name : name.substring(0, MAX_NAME / 2) + "..." + name.substring(length - MAX_NAME / 2));
+    }
   }
 
   /** Names the files that were passed over in one warning. */
   void report(String advice, Problems problems) {
     if (!passedOver.isEmpty()) {
-      String names = passedOver.stream().limit(Problems.CAP).collect(Collectors.joining(", "));
-      String more = passedOver.size() > Problems.CAP ? " and " + (passedOver.size() - Problems.CAP) + " more" : "";
+      String names = String.join(", ", passedOver);
+      String more = unnamed > 0 ? " and " + unnamed + " more" : "";
       problems.warning(names, new Problem(null, "", "", "left out, but may hold objects: " + names + more, advice));
     }
   }

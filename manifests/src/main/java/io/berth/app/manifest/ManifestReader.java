@@ -95,8 +95,8 @@ public final class ManifestReader {
   private void unreadable(Source source, IOException cause) {
     documents.forget();
     String reason = cause instanceof EOFException ? "it is cut off" : IoReason.of(cause);
-    problems.error(cause instanceof Unpacker.TooLargeException
-        ? Problem.ofFile(source.name(), reason, "if that is intended, unpack it and name the result")
+    problems.error(cause instanceof Unpacker.RefusedException refused
+        ? Problem.ofFile(source.name(), reason, refused.advice)
         : Problem.ofFile(source.name(), "cannot be read (" + reason + ")", "check the file"));
   }
 

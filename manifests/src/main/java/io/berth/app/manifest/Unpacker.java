@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
@@ -19,6 +20,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
+import org.apache.commons.compress.archivers.zip.ZipMethod;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,11 @@ final class Unpacker {
   /** Dumps of very similar pods shrink to about a hundredth; gzip can reach a thousandth. */
   static final int MAX_RATIO = 300;
 
+  /** The library holds a stored zip entry in memory, about three times, if its size stands behind its data. */
+  static final int MAX_BUFFERED_BYTES = 32 << 20;
+
+  private static final String UNPACK_FIRST = "unpack it first; Berth reads gzip, tar and zip";
+  private static final String UNPACK_IF_INTENDED = "if that is intended, unpack it and name the result";
   private static final long MAX_BYTES = 8L << 30;
   private static final int MAX_LAYERS = 4;
   private static final int MAX_HEADER_BYTES = 1 << 20;
@@ -83,7 +90,7 @@ final class Unpacker {
       case TAR, ZIP -> new Archive(file, in, layer + 1).read(packing);
       case BZIP2, XZ, ZSTD, SEVEN_ZIP -> {
         String format = packing == Packing.SEVEN_ZIP ? "7z" : packing.name().toLowerCase(Locale.ROOT);
-        problems.error(Problem.ofFile(file.name(), "is compressed with " + format, "unpack it first; Berth reads gzip, tar and zip"));
+        problems.error(Problem.ofFile(file.name(), "is compressed with " + format, UNPACK_FIRST));
       }
     }
   }
@@ -113,8 +120,7 @@ final class Unpacker {
     }
 
     void read(Packing packing) throws IOException {
-      try (ArchiveInputStream<?> archive =
-          packing == Packing.TAR ? new TarArchiveInputStream(packed, "UTF-8") : new ZipArchiveInputStream(packed, "UTF-8", true, true)) {
+      try (ArchiveInputStream<?> archive = packing == Packing.TAR ? new TarArchiveInputStream(packed, "UTF-8") : new Zip(packed)) {
         ArchiveEntry entry = next(archive);
         while (entry != null) {
           var checksum = new CRC32();
@@ -133,10 +139,28 @@ final class Unpacker {
 
     /** The library holds a whole header in memory. */
     private @Nullable ArchiveEntry next(ArchiveInputStream<?> archive) throws IOException {
-      packed.allowance = MAX_HEADER_BYTES;
+      packed.allow(MAX_HEADER_BYTES,
+          () -> new IOException("the header of a file in it is longer than " + (MAX_HEADER_BYTES >> 20) + " MiB"));
       ArchiveEntry entry = archive.getNextEntry();
       packed.allowance = Long.MAX_VALUE;
+      if (entry instanceof ZipArchiveEntry zipped) {
+        check(zipped, archive);
+      }
       return entry;
+    }
+
+    private void check(ZipArchiveEntry entry, ArchiveInputStream<?> archive) throws RefusedException {
+      ZipMethod method = ZipMethod.getMethodByCode(entry.getMethod());
+      if (method == ZipMethod.ZSTD || method == ZipMethod.ZSTD_DEPRECATED || method == ZipMethod.XZ) {
+        throw new RefusedException("has a file that is compressed with " + (method == ZipMethod.XZ ? "xz" : "zstd"), UNPACK_FIRST);
+      }
+      if (!archive.canReadEntryData(entry)) {
+        throw new RefusedException("has a file that is encrypted, or compressed in an unusual way", UNPACK_FIRST);
+      }
+      if (method == ZipMethod.STORED && entry.getGeneralPurposeBit().usesDataDescriptor()) {
+        packed.allow(MAX_BUFFERED_BYTES, () -> new RefusedException(
+            "has an uncompressed file of more than " + (MAX_BUFFERED_BYTES >> 20) + " MiB whose size follows its data", UNPACK_FIRST));
+      }
     }
 
     private void read(ArchiveEntry entry, BufferedInputStream content) throws IOException {
@@ -174,15 +198,33 @@ final class Unpacker {
     }
   }
 
+  private static final class Zip extends ZipArchiveInputStream {
+    Zip(InputStream in) {
+      super(in, "UTF-8", true, true);
+    }
+
+    /** The library would load a decoder that Berth lacks as soon as it reads the header. The entry is refused before its data. */
+    @Override
+    protected InputStream createZstdInputStream(InputStream in) {
+      return in;
+    }
+  }
+
   /** Counts the bytes of a layer, or of none if the layer is negative, and enforces the limits. Closing it closes nothing. */
   private final class Meter extends InputStream {
     private final InputStream in;
     private final int layer;
     private long allowance = Long.MAX_VALUE;
+    private Supplier<IOException> refusal = IOException::new;
 
     Meter(InputStream in, int layer) {
       this.in = in;
       this.layer = layer;
+    }
+
+    void allow(long bytes, Supplier<IOException> refusalOfMore) {
+      allowance = bytes;
+      refusal = refusalOfMore;
     }
 
     @Override
@@ -205,14 +247,15 @@ final class Unpacker {
     private void count(int bytes) throws IOException {
       allowance -= bytes;
       if (allowance < 0) {
-        throw new IOException("the header of a file in it is longer than " + (MAX_HEADER_BYTES >> 20) + " MiB");
+        throw refusal.get();
       }
       if (layer >= 0) {
         bytesByLayer[layer] += bytes;
         progress.accept(bytesByLayer[0]);
       }
       if (layer > 0 && bytesByLayer[layer] > Math.min(MAX_BYTES, Math.max(FREE_BYTES, MAX_RATIO * bytesByLayer[0]))) {
-        throw new TooLargeException();
+        throw new RefusedException("unpacks to more than " + (MAX_BYTES >> 30) + " GiB, or to more than " + (FREE_BYTES >> 20)
+            + " MiB and " + MAX_RATIO + " times its size", UNPACK_IF_INTENDED);
       }
     }
 
@@ -223,11 +266,13 @@ final class Unpacker {
     }
   }
 
-  /** The refusal of a source that unpacks to too much. */
-  static final class TooLargeException extends IOException {
-    TooLargeException() {
-      super("unpacks to more than " + (MAX_BYTES >> 30) + " GiB, or to more than " + (FREE_BYTES >> 20) + " MiB and " + MAX_RATIO
-          + " times its size");
+  /** The refusal of a source that may well be intact. */
+  static final class RefusedException extends IOException {
+    final String advice;
+
+    RefusedException(String reason, String advice) {
+      super(reason);
+      this.advice = advice;
     }
   }
 }

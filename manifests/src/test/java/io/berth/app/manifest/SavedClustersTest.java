@@ -11,12 +11,15 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -26,6 +29,7 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters open in the forms in which kubectl and other tools save them. */
@@ -222,6 +226,62 @@ class SavedClustersTest {
     header.setSize(2 << 20);
     header.writeEntryHeader(longName);
     assertThat(Reading.of("a", longName).errors()).singleElement().asString().contains("longer than 1 MiB");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"93, compressed with zstd", "20, compressed with zstd", "95, compressed with xz", "14, compressed in an unusual way"})
+  void otherCompressionsInAZipAreNamed(int method, String reason) {
+    assertThat(Reading.of("a.zip", rawZip(method, false, bytes(NODES))).errors()).singleElement().asString()
+        .startsWith("a.zip: has a file that is").contains(reason + "; unpack it first");
+  }
+
+  @Test
+  void aStoredEntryThatTheLibraryHoldsInMemoryIsLimited() {
+    assertCluster(Reading.of("a.zip", rawZip(ZipEntry.STORED, true, bytes(NODES + PODS))));
+    assertThat(Reading.of("a.zip", rawZip(ZipEntry.STORED, true, new byte[Unpacker.MAX_BUFFERED_BYTES + 4096])).errors())
+        .singleElement().asString().contains("more than 32 MiB whose size follows its data; unpack it first");
+  }
+
+  @Test
+  void manyLongNamesThatArePassedOverAreShortenedAndCounted() {
+    var others = new FolderFiles();
+    var reading = new Reading(new ArrayList<>(), new Problems());
+    for (int i = 0; i < Problems.CAP + 7; i++) {
+      others.passOver("a.zip/" + "n".repeat(60_000) + i + ".bak");
+    }
+    others.report("name them", reading.problems());
+
+    assertThat(reading.warnings()).singleElement().asString().hasSizeLessThan(500 * Problems.CAP)
+        .contains("a.zip/nnn", "n...n", "n0.bak, ").endsWith(" and 7 more; name them");
+  }
+
+  @Test
+  void filesNamedAsLogsAreJudgedByTheirContent() throws IOException {
+    Object[] files = {"a.json", NODES, "app.log", "started", "app.log.gz", gzip("started\n".repeat(9999)), "cluster.log", PODS + LOGS,
+        "cluster.log.gz", gzip(PODS + LOGS), "logs.txt", LOGS};
+    for (int i = 0; i < files.length; i += 2) {
+      Files.write(folder.resolve((String) files[i]), bytes(files[i + 1]));
+    }
+
+    for (Reading reading : List.of(read(folder), Reading.of(folder.toString(), tar(files)))) {
+      assertThat(reading.warnings()).singleElement().asString()
+          .startsWith("left out, but may hold objects: */cluster.log, */cluster.log.gz;".replace("*", folder.toString()));
+    }
+  }
+
+  /** Writes one entry, whose data is not compressed whatever its method, and the end of an empty directory. */
+  private static byte[] rawZip(int method, boolean descriptor, byte[] data) {
+    var checksum = new CRC32();
+    checksum.update(data);
+    byte[] sizes = ByteBuffer.allocate(12).order(ByteOrder.LITTLE_ENDIAN)
+        .putInt((int) checksum.getValue()).putInt(data.length).putInt(data.length).array();
+    ByteBuffer zip = ByteBuffer.allocate(data.length + 200).order(ByteOrder.LITTLE_ENDIAN);
+    zip.put(bytes("PK\3\4")).putShort((short) 20).putShort((short) (descriptor ? 8 : 0)).putShort((short) method).putInt(0);
+    zip.put(descriptor ? new byte[12] : sizes).putInt("a.json".length()).put(bytes("a.json")).put(data);
+    if (descriptor) {
+      zip.put(bytes("PK\7\10")).put(sizes);
+    }
+    return zip.put(bytes("PK\1\2")).put(new byte[42]).put(bytes("PK\5\6")).array();
   }
 
   private static void assertCluster(Reading reading) {
