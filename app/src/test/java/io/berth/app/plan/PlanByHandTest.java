@@ -150,13 +150,13 @@ class PlanByHandTest {
         .contains("default/rival fits already");
   }
 
-  @Test
-  void aRolloutThatThePlanSetsGoingIsNoFailure() throws IOException {
-    nodes(4, 4);
+  /** Adds a Deployment whose old pod runs on n1, and whose new pod needs 4 CPUs. */
+  private void rollout(String newSpec) {
     yaml.append("""
         ---
         {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 1, selector: {matchLabels: {app: web}},
-          template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 4}}}]}}}}
+          template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 4}}}],
+            %s}}}}
         ---
         {apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: web-old, uid: old, labels: {app: web},
           ownerReferences: [{apiVersion: apps/v1, kind: Deployment, name: web, controller: true}]},
@@ -167,7 +167,21 @@ class PlanByHandTest {
         {apiVersion: v1, kind: Pod, metadata: {name: web-old-1, labels: {app: web, pod-template-hash: old},
           ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web-old, uid: old, controller: true}]},
           spec: {nodeName: n1, containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}
-        """);
+        """.formatted(newSpec));
+  }
+
+  @Test
+  void aRolloutThatTakesAwayAnAwaitedReplicaMakesThePlanUncertain() throws IOException {
+    nodes(4, 1);
+    rollout("tolerations: [{operator: Exists}]");
+    assertThat(verdict(plan())).startsWith("uncertain a rollout scales down the ReplicaSet of default/web-old-1");
+    assertThat(run(0, "plan", file(), "-o", "kubectl")).contains("\n# await scheduled 'default' 'ReplicaSet/web-old' 1\n");
+  }
+
+  @Test
+  void aRolloutThatThePlanSetsGoingIsNoFailure() throws IOException {
+    nodes(4, 4);
+    rollout("");
     pod("db", 2, "n2", "", "nodeSelector: {kubernetes.io/hostname: n2}");
     JsonNode plan = plan();
     assertThat(verdict(plan)).isEqualTo("comes-true");

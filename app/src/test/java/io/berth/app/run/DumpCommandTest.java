@@ -7,6 +7,7 @@ import io.berth.app.BerthCommand;
 import io.berth.app.Console;
 import io.berth.app.manifest.Problems;
 import io.berth.whatif.internal.rules.WorkloadRules;
+import io.fabric8.kubernetes.api.model.Config;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
@@ -67,6 +68,16 @@ final class DumpCommandTest {
     berth(0, "dump", kubeconfig, "--out", file);
 
     assertThat(berth(0, command, kubeconfig)).contains(answer).isEqualTo(berth(0, command, file));
+  }
+
+  @Test
+  void scriptAddressesTheClusterThatWasPlannedFor() throws IOException {
+    Path file = Files.move(folder.resolve("kubeconfig"), folder.resolve("it's $HOME"));
+    String context = new KubernetesSerialization().unmarshal(Files.readString(file), Config.class).getCurrentContext();
+
+    assertThat(berth(0, "plan", "--kubeconfig=" + Path.of("").toAbsolutePath().relativize(file), "-o", "kubectl"))
+        .contains("\nkubectl() { command kubectl '--kubeconfig=" + Path.of("").toAbsolutePath())
+        .contains("/it'\\''s $HOME' '--context=" + context + "' \"$@\"; }\n");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.berth.app.internal.dump;
 
+import io.berth.cluster.internal.access.Connector;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +22,15 @@ public final class ClusterOption {
   /** Returns the kubeconfig, or {@code null} if only files are read. */
   public @Nullable Path kubeconfig() {
     return kubeconfig;
+  }
+
+  /** Returns the options that lead kubectl to this cluster from any folder, also after a switch of contexts; none without a kubeconfig. */
+  public List<String> kubectlOptions() {
+    if (kubeconfig == null) {
+      return List.of();
+    }
+    Stream<String> context = Connector.currentContext(kubeconfig).map(name -> "--context=" + name).stream();
+    return Stream.concat(Stream.of("--kubeconfig=" + kubeconfig.toAbsolutePath()), context).toList();
   }
 
   /** Returns the kubeconfig's name, if there is one, followed by the names of the files. */

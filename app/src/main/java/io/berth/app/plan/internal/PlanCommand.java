@@ -105,11 +105,12 @@ public final class PlanCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "Missing required parameter: 'FILE|DIR|-'");
     }
     var problems = new Problems();
+    boolean script = format == Format.KUBECTL;
+    List<String> target = script ? cluster.kubectlOptions() : List.of(); // before the search, during which the context may be switched
     PlanAnswer answer = plan(problems);
     Optional<String> failure = Optional.ofNullable(answer).flatMap(PlanAnswer::failure);
     if (answer != null && failure.isEmpty()) {
-      boolean script = format == Format.KUBECTL;
-      Output.of(script ? "table" : format.name()).print(script ? answer::toKubectl : answer::toString, answer::toMap, console);
+      Output.of(script ? "table" : format.name()).print(script ? () -> answer.toKubectl(target) : answer::toString, answer::toMap, console);
       writePage(answer.report(), problems);
     }
     int status = Output.printProblems(problems, console);

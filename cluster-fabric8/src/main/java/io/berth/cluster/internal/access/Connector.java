@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.vertx.core.net.ProxyOptions;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,15 @@ public final class Connector {
     this.serviceAccount = serviceAccount;
     this.clock = clock;
     this.timeout = timeout;
+  }
+
+  /** Returns the name of the file's current context; empty for a pipe, which can be read only once, and for an unusable file. */
+  public static Optional<String> currentContext(Path kubeconfig) {
+    try {
+      return Optional.ofNullable(Files.isRegularFile(kubeconfig) ? Documents.readKubeconfig(kubeconfig).getCurrentContext() : null);
+    } catch (AccessException reportedByConnect) {
+      return Optional.empty();
+    }
   }
 
   /**

@@ -49,7 +49,8 @@ final class KubectlScript {
 
   private KubectlScript() {}
 
-  static String of(PlanReport report) {
+  /** Every call of kubectl gets the options, which choose the cluster. */
+  static String of(PlanReport report, List<String> options) {
     var script = new KubectlScript();
     report.snapshot().pods().stream()
         .filter(pod -> !pod.info().terminating() && pod.info().pod().getSpec().getNodeName() != null && !pod.isPending())
@@ -61,7 +62,13 @@ final class KubectlScript {
     report.costs().forEach(cost -> comment("Cost: " + cost.subject() + " " + cost.description(), text));
     if (!script.commands.isEmpty()) {
       boolean certain = report.byHand().verdict() == ByHand.Verdict.COMES_TRUE;
-      text.append(PRELUDE).append('\n');
+      text.append(PRELUDE);
+      if (!options.isEmpty()) {
+        String words = options.stream().map(KubectlScript::quoted).collect(Collectors.joining(" "));
+        text.append("# Every command goes to the cluster that the plan was made for.\n");
+        text.append("kubectl() { command kubectl ").append(Printable.line(words)).append(" \"$@\"; }\n");
+      }
+      text.append('\n');
       if (!certain) {
         text.append("echo 'This plan may not come true by hand, so its commands are comments.' >&2\nexit 1\n");
       }

@@ -30,7 +30,12 @@ public record PlanAnswer(PlanReport report, Rendering rendering) implements Plan
 
   @Override
   public String toKubectl() {
-    return KubectlScript.of(report);
+    return toKubectl(List.of());
+  }
+
+  /** Returns the script, in which every call of kubectl has these options. */
+  public String toKubectl(List<String> options) {
+    return KubectlScript.of(report, options);
   }
 
   @Override

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,6 +52,8 @@ final class Rehearsal {
   /** The number of pods with a node that each {@link #owner} has in the snapshot. */
   private final Map<String, Integer> running = new HashMap<>();
   private final List<Step> awaited = new ArrayList<>();
+  /** The reason why a wait of the script may never end; empty if there is none. */
+  private String endlessWait = "";
 
   /** Takes a simulation of the plan's input, in which the scheduler has done what it can without a step. */
   Rehearsal(Simulation simulation, PlanSnapshot snapshot, Plan plan, Set<String> emptied) {
@@ -71,7 +74,7 @@ final class Rehearsal {
     }
     Optional<String> failure = procedure.steps().stream().flatMap(step -> take(step).stream()).findFirst();
     simulation.settle();
-    return outcome(failure.or(this::shortfall), procedure.doubt(), procedure.steps());
+    return outcome(failure.or(this::shortfall), endlessWait.isEmpty() ? procedure.doubt() : endlessWait, procedure.steps());
   }
 
   /** Returns the reason if the step cannot be taken. */
@@ -106,12 +109,19 @@ final class Rehearsal {
 
   private Optional<String> unmetWait(List<Step> steps) {
     awaited.addAll(steps);
-    return missingPod(awaited, steps.stream().map(Step::pod).toList());
+    List<SnapshotPod> pods = steps.stream().map(Step::pod).toList();
+    List<SnapshotPod> scaledDown = pods.stream().filter(this::isScaledDown).toList();
+    if (endlessWait.isEmpty() && !scaledDown.isEmpty() && missingPod(awaited, scaledDown, pod -> false).isPresent()) {
+      endlessWait = "a rollout scales down the ReplicaSet of " + TableReport.names(scaledDown.stream().map(SnapshotPod::toString).toList())
+          + ", so the wait for its replicas may never end";
+    }
+    return missingPod(awaited, pods, this::isScaledDown);
   }
 
   /** Returns the first way in which the cluster is worse off than the plan promises. */
   private Optional<String> shortfall() {
-    return missingPod(plan.steps(), Stream.concat(plan.steps().stream().map(Step::pod), preempted().stream()).toList())
+    List<SnapshotPod> pods = Stream.concat(plan.steps().stream().map(Step::pod), preempted().stream()).toList();
+    return missingPod(plan.steps(), pods, this::isScaledDown)
         .or(() -> activePods()
             .filter(pod -> emptied.contains(PodStates.node(pod)) && !NodeTemplate.isNodeAgent(pod))
             .map(pod -> "pod " + Workloads.key(pod) + " ends on node " + PodStates.node(pod))
@@ -119,7 +129,7 @@ final class Rehearsal {
   }
 
   /** Names the first of the pods whose owner has fewer pods with a node than it should have after these steps. */
-  private Optional<String> missingPod(List<Step> done, List<SnapshotPod> pods) {
+  private Optional<String> missingPod(List<Step> done, List<SnapshotPod> pods, Predicate<SnapshotPod> needsNoReplacement) {
     Map<String, Integer> lacking = new HashMap<>(running);
     done.stream().filter(step -> !step.isMove())
         .forEach(step -> lacking.merge(owner(step.pod()), step.isPlacement() ? 1 : -1, Integer::sum));
@@ -133,7 +143,7 @@ final class Rehearsal {
       }
     });
     return pods.stream()
-        .filter(pod -> lacking.getOrDefault(owner(pod), 0) > 0 && (waiting.contains(owner(pod)) || !isScaledDown(pod)))
+        .filter(pod -> lacking.getOrDefault(owner(pod), 0) > 0 && (waiting.contains(owner(pod)) || !needsNoReplacement.test(pod)))
         .map(pod -> !waiting.contains(owner(pod)) ? "no controller replaces pod " + pod
             : (pod.isPending() ? "pod " : "the replacement of pod ") + pod + " stays pending")
         .findFirst();
