@@ -81,7 +81,7 @@ final class ReviewJson {
   }
 
   @JsonIncludeProperties({"schedulerName", "nodeName", "priorityClassName", "priority", "containers", "initContainers", "resources",
-      "overhead"})
+    "overhead"})
   interface SpecFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setOverhead(Map<String, Quantity> amounts);

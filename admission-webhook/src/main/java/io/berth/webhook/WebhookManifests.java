@@ -159,7 +159,7 @@ public final class WebhookManifests {
     String label = json(requireNonNullElse(policyLabel, JobRules.DEFAULT_QUEUE_LABEL));
     List<Object> everywhereElse = List.of(namespaceName("NotIn", List.of("kube-system")));
     return fill("queue-policy.yaml",
-            Map.of("queueLabel", label, "schedulers", json(scope.schedulerNames()), "namespaceMatch", namespaceMatch()))
+        Map.of("queueLabel", label, "schedulers", json(scope.schedulerNames()), "namespaceMatch", namespaceMatch()))
         + (namespacesByQueue.isEmpty() ? "" : fill("queue-namespaces.yaml",
             Map.of("queueLabel", label, "allowed", json(namespacesByQueue), "namespaceMatch", everywhereElse)));
   }

@@ -105,7 +105,7 @@ final class ResizeReviewHandlerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{\"allocatedResources\": %s}", "{\"resources\": {\"requests\": %s}}",
-      "{\"containerStatuses\": [{\"allocatedResources\": %s}]}", "{\"initContainerStatuses\": [{\"resources\": {\"requests\": %s}}]}"})
+    "{\"containerStatuses\": [{\"allocatedResources\": %s}]}", "{\"initContainerStatuses\": [{\"resources\": {\"requests\": %s}}]}"})
   void checksTheAmountsInThePodsStatus(String status) {
     String withStatus = "\"status\": " + status.formatted("{\"memory\": \"1e999999999\"}") + ", \"spec\"";
 

@@ -35,10 +35,9 @@ final class TypedArgs {
               .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
               .withCoercionConfig(
                   LogicalType.Textual,
-                  text ->
-                      text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
-                          .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
-                          .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+                  text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                      .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                      .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
               .addModule(new SimpleModule().addDeserializer(Duration.class, new DurationReader())));
 
   private TypedArgs() {}

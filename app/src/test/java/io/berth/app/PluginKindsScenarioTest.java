@@ -73,7 +73,9 @@ final class PluginKindsScenarioTest {
 
   /** Rejects all pods while an object of its scope matches. */
   record Gate<T extends HasMetadata>(String name, ResourceKind<T> kind, Lister<T> objects, Predicate<T> closes)
-      implements FilterPlugin, EnqueueExtensions {
+      implements
+        FilterPlugin,
+        EnqueueExtensions {
     @Override
     public List<ClusterEventWithHint<?>> eventsToRegister() {
       return List.of(kind.on(ActionType.UPDATE, ActionType.DELETE));

@@ -62,9 +62,9 @@ final class TypedArgsTest {
   @Test
   void reportsAllProblemsWithTheirPaths() {
     assertThat(
-            problems(
-                "{'kind': 'Other', 'url': 'a b', 'timeout': 5, 'mode': 'fast', 'dry': 'true', "
-                    + "'pools': [3, {'size': 1.5, 'memory': '2 GB'}, {'sise': 1}, {'size': 99999999999, 'memory': {}}]}"))
+        problems(
+            "{'kind': 'Other', 'url': 'a b', 'timeout': 5, 'mode': 'fast', 'dry': 'true', "
+                + "'pools': [3, {'size': 1.5, 'memory': '2 GB'}, {'sise': 1}, {'size': 99999999999, 'memory': {}}]}"))
         .containsExactlyInAnyOrder(
             "kind: \"Other\" should be \"MyArgs\" or absent",
             "url: \"a b\" should be a valid URI",

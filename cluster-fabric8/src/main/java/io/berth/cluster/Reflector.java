@@ -231,7 +231,8 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
     switch (event.path("type").asString("")) {
       case "ADDED", "MODIFIED" -> known.put(object);
       case "DELETED" -> known.remove(object);
-      case "BOOKMARK" -> {}
+      case "BOOKMARK" -> {
+      }
       default -> {
         version = null;
         failed(object.path("code").asInt(500), object.path("message").asString("unknown type of event"), 0);

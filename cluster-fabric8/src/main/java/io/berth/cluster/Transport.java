@@ -160,12 +160,12 @@ final class Transport {
         };
     CompletionStage<HttpResponse<AsyncBody>> head = attempt(() -> http.consumeBytes(request, chunks));
     head.thenCompose(
-            response -> {
-              onFailure(end, failure -> response.body().cancel());
-              onHead.accept(response.code());
-              response.body().consume();
-              return response.body().done().thenApply(nothing -> end.complete(response));
-            })
+        response -> {
+          onFailure(end, failure -> response.body().cancel());
+          onHead.accept(response.code());
+          response.body().consume();
+          return response.body().done().thenApply(nothing -> end.complete(response));
+        })
         .exceptionally(end::completeExceptionally);
   }
 

@@ -167,7 +167,8 @@ final class WriteBackTest {
     byte[] binary = envelope(field(1, METADATA, NEWER), spec(parameters), NEWER);
     server.answer(
         "GET " + CLAIM,
-        request -> PlayedApiServer.response(200, "").setBody(request.getHeader("Accept").contains("protobuf") ? binary : text.getBytes(UTF_8)));
+        request -> PlayedApiServer.response(200, "")
+            .setBody(request.getHeader("Accept").contains("protobuf") ? binary : text.getBytes(UTF_8)));
     server.answerOnce("PUT " + CLAIM, 200, text);
     server.answerOnce("PUT " + CLAIM + "/status", 200, text);
     return json.unmarshal(text, ResourceClaim.class);

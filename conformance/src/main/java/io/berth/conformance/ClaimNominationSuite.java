@@ -78,8 +78,8 @@ final class ClaimNominationSuite implements Suite {
       // The two schedulers skip different hopeless nodes, so they word a failed preemption differently.
       // Where it counts counters twice, upstream also lists the terminating victims of other preemptors.
       String vague = "(preemption: 0/\\d+ nodes" + (counters ? "|, preempting " : "") + ").*";
-      step.path("messages").forEachEntry((pod, text) ->
-          decisions.withObjectProperty("messages").put(pod, text.asString().replaceFirst(vague, "$1")));
+      step.path("messages")
+          .forEachEntry((pod, text) -> decisions.withObjectProperty("messages").put(pod, text.asString().replaceFirst(vague, "$1")));
     }
     return KubeObjects.object().set("step " + index, decisions);
   }

@@ -51,14 +51,13 @@ final class DeferredResizeScenarioTest {
   }
 
   private static Consumer<Stage> resize(String name, String cpu) {
-    return stage -> stage.changePod(name, pod ->
-        pod.editSpec().editFirstContainer().editResources().addToRequests("cpu", new Quantity(cpu))
-            .endResources().endContainer().endSpec());
+    return stage -> stage.changePod(name, pod -> pod.editSpec().editFirstContainer().editResources().addToRequests("cpu", new Quantity(cpu))
+        .endResources().endContainer().endSpec());
   }
 
   private static Consumer<Stage> disablePreemption(String... owners) {
-    return stage -> stage.changeNode("n", node ->
-        node.editSpec().withNewPodPreemptionPolicy().withDisableResizePreemption(owners).endPodPreemptionPolicy().endSpec());
+    return stage -> stage.changeNode("n",
+        node -> node.editSpec().withNewPodPreemptionPolicy().withDisableResizePreemption(owners).endPodPreemptionPolicy().endSpec());
   }
 
   private static Consumer<Stage> hasCpu(String pod, String cpu) {
@@ -99,8 +98,8 @@ final class DeferredResizeScenarioTest {
   void aRestartedSchedulerWaitsForTheVictimInsteadOfEvictingAnother() {
     nodeWith("8", running("db", 100, "4"), running("batch", 0, "2"), running("web", 10, "2"))
         .when("db grows", resize("db", "6")).after(Duration.ofSeconds(5))
-        .when("db changes, so that its next event starts a new series", stage ->
-            stage.changePod("db", pod -> pod.editMetadata().addToLabels("a", "b").endMetadata()))
+        .when("db changes, so that its next event starts a new series",
+            stage -> stage.changePod("db", pod -> pod.editMetadata().addToLabels("a", "b").endMetadata()))
         .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler()).after(A_WHILE)
         .then(failedWith(NO_CPU + "not eligible due to a terminating pod on the assigned node."))
         .then(evicted("batch")).then(hasCpu("db", "6"))

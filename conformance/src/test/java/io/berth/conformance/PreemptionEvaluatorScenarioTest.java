@@ -30,8 +30,9 @@ import org.junit.jupiter.api.Test;
 class PreemptionEvaluatorScenarioTest {
   private record TakeBack(PreemptionEvaluator evaluator) implements PostFilterPlugin, PreEnqueuePlugin, EnqueueExtensions {
     TakeBack(Handle handle) {
-      this(PreemptionEvaluator.builder(handle, "TakeBack").possibleVictims((preemptor, node) ->
-          borrows(preemptor) ? List.of() : node.pods().stream().filter(TakeBack::borrows).toList()).build());
+      this(PreemptionEvaluator.builder(handle, "TakeBack")
+          .possibleVictims((preemptor, node) -> borrows(preemptor) ? List.of() : node.pods().stream().filter(TakeBack::borrows).toList())
+          .build());
     }
 
     static boolean borrows(PodInfo pod) {

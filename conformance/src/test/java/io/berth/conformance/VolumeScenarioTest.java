@@ -97,8 +97,9 @@ class VolumeScenarioTest {
   }
 
   private static Pod pod(String name, String... claims) {
-    List<Volume> volumes = Stream.of(claims).map(claim -> new VolumeBuilder().withName(claim).withNewPersistentVolumeClaim(claim, null).build())
-        .toList();
+    List<Volume> volumes =
+        Stream.of(claims).map(claim -> new VolumeBuilder().withName(claim).withNewPersistentVolumeClaim(claim, null).build())
+            .toList();
     return new PodBuilder().withNewMetadata().withNamespace("default").withName(name).endMetadata().withNewSpec().withVolumes(volumes)
         .withTerminationGracePeriodSeconds(0L).addNewContainer().withName("c").withImage("i").endContainer().endSpec().build();
   }
@@ -286,7 +287,7 @@ class VolumeScenarioTest {
   @Test
   void disablingTheGuardDisablesTheVolumePlugins() {
     Stream.of(DefaultProfile.builder("s").disable("UnsupportedVolumes").build(),
-            DefaultProfile.profile().toBuilder().disableAt(ExtensionPoint.PRE_FILTER, "UnsupportedVolumes").build(), DefaultPlugins.profile())
+        DefaultProfile.profile().toBuilder().disableAt(ExtensionPoint.PRE_FILTER, "UnsupportedVolumes").build(), DefaultPlugins.profile())
         .forEach(profile -> assertThat(profile.plugins()).extracting(Profile.EnabledPlugin::name)
             .doesNotContainAnyElementsOf(VolumePlugins.names()));
   }

@@ -208,8 +208,8 @@ final class GangPreemption {
       Map<String, List<PodInfo>> membersOn = placed.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
       Map<String, List<PodInfo>> goneFrom = gone.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
       Set<PodInfo> needed = new HashSet<>();
-      pods.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList())).forEach((node, here) ->
-          needed.addAll(spare(here, goneFrom.getOrDefault(node, List.of()), membersOn.getOrDefault(node, List.of()))));
+      pods.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList())).forEach(
+          (node, here) -> needed.addAll(spare(here, goneFrom.getOrDefault(node, List.of()), membersOn.getOrDefault(node, List.of()))));
       List<PodInfo> byNode = pods.stream().filter(needed::contains).toList();
       boolean local = placed.stream().allMatch(pod -> pod.requiredAffinityTerms().isEmpty() && pod.topologySpreadConstraints().isEmpty());
       return local && fitsWithout(concat(byNode, gone), placed) ? byNode : spare(pods, gone, placed);

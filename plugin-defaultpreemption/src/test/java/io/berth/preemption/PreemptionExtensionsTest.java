@@ -25,8 +25,8 @@ class PreemptionExtensionsTest {
 
     @Override
     public VictimEligibility victimsOf(PodInfo preemptor) {
-      return (pod, victim, node) ->
-          pod.labels().equals(victim.labels()) ? PreemptionEligibility.ELIGIBLE : PreemptionEligibility.notEligible("another team");
+      return (pod, victim, node) -> pod.labels().equals(victim.labels()) ? PreemptionEligibility.ELIGIBLE
+          : PreemptionEligibility.notEligible("another team");
     }
   }
 

@@ -48,7 +48,14 @@ import java.util.concurrent.CompletionStage;
  * translates the state of the {@link Enforcer} to extension points. Its methods are for the scheduler's thread.
  */
 public final class Opsche
-    implements PreEnqueuePlugin, EnqueueExtensions, PreFilterPlugin, FilterPlugin, PostFilterPlugin, ReservePlugin, PreemptionExtensions {
+    implements
+      PreEnqueuePlugin,
+      EnqueueExtensions,
+      PreFilterPlugin,
+      FilterPlugin,
+      PostFilterPlugin,
+      ReservePlugin,
+      PreemptionExtensions {
   /** The name under which the plugin is configured. */
   public static final String NAME = SnapshotReader.PLUGIN;
 

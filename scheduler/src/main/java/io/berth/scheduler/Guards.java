@@ -33,10 +33,9 @@ final class Guards {
   HandleGuard of(String caller) {
     return byCaller.computeIfAbsent(
         caller,
-        name ->
-            strict
-                ? HandleGuard.failing(name, thread, failure -> failures.add(failure.getMessage()))
-                : HandleGuard.warning(name, thread, LOG::warn));
+        name -> strict
+            ? HandleGuard.failing(name, thread, failure -> failures.add(failure.getMessage()))
+            : HandleGuard.warning(name, thread, LOG::warn));
   }
 
   Executor workExecutor(Executor executor) {

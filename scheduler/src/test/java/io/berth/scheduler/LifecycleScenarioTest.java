@@ -60,7 +60,8 @@ final class LifecycleScenarioTest {
   }
 
   private Profile pollers() {
-    return profile("default-scheduler").enable("A", handle -> new Poller("A", handle)).enable("B", handle -> new Poller("B", handle)).build();
+    return profile("default-scheduler").enable("A", handle -> new Poller("A", handle)).enable("B", handle -> new Poller("B", handle))
+        .build();
   }
 
   @Test

@@ -67,7 +67,8 @@ final class UnavailableKindsScenarioTest {
   void preEnqueueHoldsAPodThatWasListedBeforeTheObjectThatHoldsIt() {
     start(optional().enable("Gate", handle -> new ClosedByAService("Gate", handle.informer(SERVICES))));
 
-    harness.cluster.sink(SERVICES).added(new ServiceBuilder().withNewMetadata().withNamespace("default").withName("s").endMetadata().build());
+    harness.cluster.sink(SERVICES)
+        .added(new ServiceBuilder().withNewMetadata().withNamespace("default").withName("s").endMetadata().build());
     servicesAppear();
 
     assertThat(harness.nodeOf("p")).isEmpty();

@@ -75,12 +75,12 @@ final class LimitRangeAdmission {
   private static Stream<String> violations(LimitRangeItem item, PodAmounts amounts) {
     Stream.Builder<String> found = Stream.builder();
     String per = " per " + item.getType() + " is ";
-    PodAmounts.exact(item.getMin()).forEach((name, min) ->
-        belowMin(amounts, name, min).ifPresent(why -> found.add("minimum " + name + " usage" + per + min + why)));
-    PodAmounts.exact(item.getMax()).forEach((name, max) ->
-        aboveMax(amounts, name, max).ifPresent(why -> found.add("maximum " + name + " usage" + per + max + why)));
-    PodAmounts.exact(item.getMaxLimitRequestRatio()).forEach((name, ratio) ->
-        aboveRatio(amounts, name, ratio).ifPresent(why -> found.add(name + " max limit to request ratio" + per + ratio + why)));
+    PodAmounts.exact(item.getMin())
+        .forEach((name, min) -> belowMin(amounts, name, min).ifPresent(why -> found.add("minimum " + name + " usage" + per + min + why)));
+    PodAmounts.exact(item.getMax())
+        .forEach((name, max) -> aboveMax(amounts, name, max).ifPresent(why -> found.add("maximum " + name + " usage" + per + max + why)));
+    PodAmounts.exact(item.getMaxLimitRequestRatio()).forEach((name, ratio) -> aboveRatio(amounts, name, ratio)
+        .ifPresent(why -> found.add(name + " max limit to request ratio" + per + ratio + why)));
     return found.build();
   }
 

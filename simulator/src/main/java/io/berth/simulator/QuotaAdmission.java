@@ -65,7 +65,7 @@ final class QuotaAdmission {
     List<Ledger> ledgers = all.stream().filter(ledger -> QuotaScopes.match(ledger.spec, object)).toList();
     ledgers.forEach(ledger -> ledger.releaseStuckPods(core.timers().now()));
     return Stream.concat(
-            ledgers.stream().map(ledger -> ledger.unstated(object)), ledgers.stream().map(ledger -> ledger.exceeded(object, charged)))
+        ledgers.stream().map(ledger -> ledger.unstated(object)), ledgers.stream().map(ledger -> ledger.exceeded(object, charged)))
         .flatMap(Optional::stream)
         .findFirst();
   }

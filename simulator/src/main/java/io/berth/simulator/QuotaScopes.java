@@ -25,8 +25,8 @@ final class QuotaScopes {
 
   static boolean match(ResourceQuotaSpec quota, HasMetadata object) {
     return Stream.concat(
-            quota.getScopes().stream().map(name -> new ScopedResourceSelectorRequirement("Exists", name, List.of())),
-            Stream.ofNullable(quota.getScopeSelector()).flatMap(selector -> selector.getMatchExpressions().stream()))
+        quota.getScopes().stream().map(name -> new ScopedResourceSelectorRequirement("Exists", name, List.of())),
+        Stream.ofNullable(quota.getScopeSelector()).flatMap(selector -> selector.getMatchExpressions().stream()))
         .allMatch(scope -> object instanceof Pod pod && matches(scope, pod.getSpec()));
   }
 

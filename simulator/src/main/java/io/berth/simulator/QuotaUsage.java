@@ -47,8 +47,8 @@ final class QuotaUsage {
       usage.put(kind.plural(), ONE);
     } else if (object instanceof ResourceClaim claim && claim.getSpec() != null && claim.getSpec().getDevices() != null) {
       for (DeviceRequest request : claim.getSpec().getDevices().getRequests()) {
-        devicesByClass(request).forEach((name, count) ->
-            usage.merge(name + ".deviceclass.resource.k8s.io/devices", ExactQuantity.ofValue(count), ExactQuantity::plus));
+        devicesByClass(request).forEach(
+            (name, count) -> usage.merge(name + ".deviceclass.resource.k8s.io/devices", ExactQuantity.ofValue(count), ExactQuantity::plus));
       }
     }
     return usage;

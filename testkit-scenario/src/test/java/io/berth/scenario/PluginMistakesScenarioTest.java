@@ -206,7 +206,8 @@ class PluginMistakesScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, false, true, 0, filter", "true, true, false, 0, filter", "false, true, false, 0, filter", "true, false, false, 7, score"})
+  @CsvSource({"true, false, true, 0, filter", "true, true, false, 0, filter", "false, true, false, 0, filter",
+    "true, false, false, 7, score"})
   void aWrongSignatureFailsUnlessTheChangeIsAnnounced(boolean pure, boolean before, boolean after, long score, String method) {
     assertThatThrownBy(() -> scheduleAfterSwitching(pure, before, after, score, false))
         .isInstanceOf(InvariantViolation.class)

@@ -33,17 +33,17 @@ final class FakeChecks {
   /** The interfaces whose methods a scheduler calls only after its start. */
   private static final List<Class<?>> CALLBACKS =
       Stream.<Class<?>>concat(
-              Stream.of(ExtensionPoint.values()).map(ExtensionPoint::type),
-              Stream.of(
-                  PreFilterExtensions.class,
-                  ScoreExtensions.class,
-                  NominationExtensions.class,
-                  VictimExtensions.class,
-                  PreemptionExtensions.class,
-                  QueueingHintFn.class,
-                  PreQueueingHintFn.class,
-                  SnapshotListener.class,
-                  ResourceEventHandler.class))
+          Stream.of(ExtensionPoint.values()).map(ExtensionPoint::type),
+          Stream.of(
+              PreFilterExtensions.class,
+              ScoreExtensions.class,
+              NominationExtensions.class,
+              VictimExtensions.class,
+              PreemptionExtensions.class,
+              QueueingHintFn.class,
+              PreQueueingHintFn.class,
+              SnapshotListener.class,
+              ResourceEventHandler.class))
           .toList();
 
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();

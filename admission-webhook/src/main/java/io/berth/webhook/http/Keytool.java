@@ -41,10 +41,10 @@ final class Keytool {
   private static void generate(List<String> hosts, String[] keyOptions, Path file) throws IOException {
     String names = hosts.stream().map(host -> (host.matches("[0-9.]+|.*:.*") ? "ip:" : "dns:") + host).collect(joining(","));
     List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-J-XX:TieredStopAtLevel=1",
-            "-genkeypair", "-alias", ALIAS, "-dname", "CN=berth-webhook",
-            "-startdate", "-1H", "-validity", "365", "-ext", "san=" + names, "-ext", "eku=serverAuth",
-            "-storetype", "PKCS12", "-keystore", file.toString(), "-storepass", PASSWORD));
+        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-J-XX:TieredStopAtLevel=1",
+        "-genkeypair", "-alias", ALIAS, "-dname", "CN=berth-webhook",
+        "-startdate", "-1H", "-validity", "365", "-ext", "san=" + names, "-ext", "eku=serverAuth",
+        "-storetype", "PKCS12", "-keystore", file.toString(), "-storepass", PASSWORD));
     command.addAll(List.of(keyOptions));
     Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
     keytool.getOutputStream().close();

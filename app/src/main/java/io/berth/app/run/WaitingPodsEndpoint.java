@@ -35,7 +35,8 @@ final class WaitingPodsEndpoint {
     String filter = path.substring(PATH.length()).replaceAll("^/|/$", "");
     try {
       Copy copy =
-          CompletableFuture.supplyAsync(() -> new Copy(select(filter), room.select(filter, this::isWaiting)), scheduler.schedulingExecutor())
+          CompletableFuture
+              .supplyAsync(() -> new Copy(select(filter), room.select(filter, this::isWaiting)), scheduler.schedulingExecutor())
               .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .join();
       Map<String, Object> tree = new LinkedHashMap<>();

@@ -136,16 +136,16 @@ class PlanCommandTest {
         ---
         {apiVersion: v1, kind: Node, metadata: {name: control, labels: {node-role.kubernetes.io/control-plane: ""}}}
         """);
-    Stream.of("a", "b", "c").forEach(name ->
-        yaml.append("---\n{apiVersion: v1, kind: Node, metadata: {name: " + name + "}, status: {allocatable: {cpu: 4, pods: 9}}}\n"));
+    Stream.of("a", "b", "c").forEach(name -> yaml
+        .append("---\n{apiVersion: v1, kind: Node, metadata: {name: " + name + "}, status: {allocatable: {cpu: 4, pods: 9}}}\n"));
     assertThat(plan(file(yaml.toString()), "--fewest-nodes").out()).startsWith("1 of 4 nodes can be removed with 0 moves");
   }
 
   @Test
   void pendingDaemonSetPodsKeepTheirRoom() throws IOException {
     var yaml = new StringBuilder(workload("DaemonSet", "agent", "", 1, "") + workload("Deployment", "web", "replicas: 2", 2, ""));
-    Stream.of("a", "b", "c").forEach(name ->
-        yaml.append("---\n{apiVersion: v1, kind: Node, metadata: {name: " + name + "}, status: {allocatable: {cpu: 4, pods: 9}}}\n"));
+    Stream.of("a", "b", "c").forEach(name -> yaml
+        .append("---\n{apiVersion: v1, kind: Node, metadata: {name: " + name + "}, status: {allocatable: {cpu: 4, pods: 9}}}\n"));
     assertThat(plan(file(yaml.toString()), "--fewest-nodes").out()).startsWith("1 of 3 nodes can be removed").doesNotContain("PENDING");
   }
 

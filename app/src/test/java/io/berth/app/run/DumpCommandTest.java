@@ -106,9 +106,9 @@ final class DumpCommandTest {
     String rules = roles.substring(roles.indexOf("  rules:", roles.indexOf("- name: dump")), roles.indexOf("- name: tenant"));
     ClusterRole role = new KubernetesSerialization().unmarshal(rules, ClusterRole.class);
 
-    assertThat(WorkloadRules.read(List.of(), new Problems()).kindsAnd(List.of())).isNotEmpty().allSatisfy(kind ->
-        assertThat(role.getRules()).as("a rule for %s", kind).anyMatch(rule ->
-            rule.getApiGroups().contains(kind.group()) && rule.getResources().contains(kind.plural()) && rule.getVerbs().contains("list")));
+    assertThat(WorkloadRules.read(List.of(), new Problems()).kindsAnd(List.of())).isNotEmpty().allSatisfy(
+        kind -> assertThat(role.getRules()).as("a rule for %s", kind).anyMatch(rule -> rule.getApiGroups().contains(kind.group())
+            && rule.getResources().contains(kind.plural()) && rule.getVerbs().contains("list")));
   }
 
   @Test

@@ -45,8 +45,8 @@ class ApplyScenarioTest {
             Cases.simulate("apply-over-dump", "cluster.yaml", "--apply", "web.yaml"),
             Cases.simulate("changed-manifest-beside-dump", "cluster.yaml", "web.yaml"));
 
-    assertThat(ways).allSatisfy(ran ->
-        assertThat(ran.out()).contains("web-5d8c7-", "3 (38%)").endsWith("beside 1 running: 2 placed, 0 pending\n"));
+    assertThat(ways)
+        .allSatisfy(ran -> assertThat(ran.out()).contains("web-5d8c7-", "3 (38%)").endsWith("beside 1 running: 2 placed, 0 pending\n"));
     assertThat(ways.get(1).out()).startsWith("Changes\nconfigured: Deployment default/web\n").contains("Pods: 2 added\n");
   }
 

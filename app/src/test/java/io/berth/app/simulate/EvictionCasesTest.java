@@ -156,7 +156,8 @@ class EvictionCasesTest {
         + "    pluginConfig: [{name: FairShare, args: {reportOnly: true}}]\n").toString();
 
     assertThat(run("reclaim-anti-affinity", "--config", config, "--timeline").out())
-        .containsSubsequence("FairShare only reports a reclaim for default/solo on g1", "Only reported\n", "reclaim for default/solo on g1");
+        .containsSubsequence("FairShare only reports a reclaim for default/solo on g1", "Only reported\n",
+            "reclaim for default/solo on g1");
     Result result = simulate("reclaim-anti-affinity", "--config", config);
     assertThat(result.victims()).isEmpty();
     assertThat(result.tree.path("reportedOnly").valueStream().map(each -> each.at("/winners/0/pod").asString())).contains("default/solo");

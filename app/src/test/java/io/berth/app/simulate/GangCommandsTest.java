@@ -117,10 +117,12 @@ final class GangCommandsTest {
         """;
     String config = config("default-scheduler", "VolcanoPodGroups", "SchedulerPluginsPodGroups");
     Map.of("scheduling.volcano.sh/v1beta1", "{annotations: {scheduling.k8s.io/group-name: g}}",
-        "scheduling.x-k8s.io/v1alpha1", "{labels: {scheduling.x-k8s.io/pod-group: g}}").forEach((api, link) ->
-        assertThat(simulate(node("n1", "a", 1) + pods.replace("API", api).replace("LINK", link), "--config", config).get("pending")
-            .toString())
-            .contains("gang default/g needs 2 pods, but only 1 fits"));
+        "scheduling.x-k8s.io/v1alpha1", "{labels: {scheduling.x-k8s.io/pod-group: g}}")
+        .forEach((api,
+            link) -> assertThat(
+                simulate(node("n1", "a", 1) + pods.replace("API", api).replace("LINK", link), "--config", config).get("pending")
+                    .toString())
+                .contains("gang default/g needs 2 pods, but only 1 fits"));
   }
 
   @Test

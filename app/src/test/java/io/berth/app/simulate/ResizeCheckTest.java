@@ -36,8 +36,7 @@ class ResizeCheckTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      textBlock =
-          """
+      textBlock = """
           -o yaml                                       | 0 | parent: company
           --pod ml/train --requests cpu=4               | 0 | resize allowed for pod ml/train: it grows by CPU 1
           --pod train --requests cpu=4001m -o json      | 4 | "reason": "OverLimit"

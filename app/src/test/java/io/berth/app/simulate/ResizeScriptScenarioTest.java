@@ -124,8 +124,7 @@ class ResizeScriptScenarioTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      textBlock =
-          """
+      textBlock = """
           pod/ml/api                                   | requests: is missing
           pod/ml/api, requests: 2                      | names no resources
           pod/ml/api, requests: {cpu: lots}            | lots

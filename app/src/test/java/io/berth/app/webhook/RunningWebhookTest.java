@@ -40,7 +40,7 @@ final class RunningWebhookTest {
     var certificate = ServingCertificate.selfSigned(List.of("127.0.0.1"));
     HttpClient http = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
     try (WebServer scheduler = WebServer.on(InetAddress.getLoopbackAddress(), 0)
-            .get("/metrics", request -> Reply.metrics("berth_effective_requests_rule{rule=\"upstream\"} 1.0\n")).start();
+        .get("/metrics", request -> Reply.metrics("berth_effective_requests_rule{rule=\"upstream\"} 1.0\n")).start();
         var webhook = new RunningWebhook(settings(scheduler), null, log::add)) {
       webhook.start(cluster, CommandLine.populateCommand(new ServerOptions(), "--port=0", "--probe-port=-1"), certificate);
       URI metrics = URI.create(log.remove().replaceFirst(".*; ", ""));

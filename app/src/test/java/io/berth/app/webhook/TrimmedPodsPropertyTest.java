@@ -65,8 +65,8 @@ final class TrimmedPodsPropertyTest {
     String withLists = Pattern.compile("RESOURCES").matcher(POD)
         .replaceAll(match -> random.nextBoolean() ? "null" : "{\"requests\": LIST, \"limits\": LIST}");
     return Pattern.compile("LIST").matcher(withLists)
-        .replaceAll(match ->
-            random.nextInt(4) == 0 ? "{}" : "{\"cpu\": \"%dm\", \"memory\": \"%dMi\"}".formatted(random.nextInt(999), random.nextInt(999)))
+        .replaceAll(match -> random.nextInt(4) == 0 ? "{}"
+            : "{\"cpu\": \"%dm\", \"memory\": \"%dMi\"}".formatted(random.nextInt(999), random.nextInt(999)))
         .replace("PHASE", random.nextInt(10) == 0 ? "Failed" : "Running")
         .replace("REASON", random.nextBoolean() ? "Infeasible" : "Deferred");
   }

@@ -150,8 +150,8 @@ final class WebhookCommandTest {
   void theCommandLinesOfTheGuideAreValid() throws IOException {
     String guide = Files.readString(Path.of("../docs/features/resize.md"));
 
-    assertThat(Pattern.compile("`\\./berth webhook ([^`]+)`").matcher(guide).results()).isNotEmpty().allMatch(line ->
-        WebhookCommand.create(console(), PluginRegistry.builtIn()).parseArgs(line.group(1).split(" ")).unmatched().isEmpty());
+    assertThat(Pattern.compile("`\\./berth webhook ([^`]+)`").matcher(guide).results()).isNotEmpty().allMatch(
+        line -> WebhookCommand.create(console(), PluginRegistry.builtIn()).parseArgs(line.group(1).split(" ")).unmatched().isEmpty());
   }
 
   private WebhookSettings settings(String... args) {

@@ -35,7 +35,8 @@ public final class EvaluationCommand implements Callable<Integer> {
   private final PrintStream err;
   private final Function<Experiment, Outcome> runner;
 
-  @Option(names = "--headline", description = "The main comparison. Ends with 'N passed, M failed' and known misses; exits 1 if M is not 0.")
+  @Option(names = "--headline",
+      description = "The main comparison. Ends with 'N passed, M failed' and known misses; exits 1 if M is not 0.")
   private boolean headline;
 
   @Option(names = "--table", paramLabel = "N", split = ",", description = "Tables of the paper, 1 to 24.")

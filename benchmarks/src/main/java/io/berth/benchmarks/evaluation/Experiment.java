@@ -121,7 +121,8 @@ public final class Experiment {
         }
         case DISCARDED -> discarded++;
         case FAILED, TIMED_OUT -> failed++;
-        default -> {}
+        default -> {
+        }
       }
     }
   }

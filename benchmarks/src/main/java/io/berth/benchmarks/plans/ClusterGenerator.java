@@ -82,7 +82,7 @@ final class ClusterGenerator {
     }
     double capacity = freeCpu();
     double idle = fewestNodes ? 0.3 + 0.3 * random.nextDouble() : 0.15 + 0.25 * random.nextDouble();
-    for (int failures = 0; freeCpu() > idle * capacity && failures < MAX_FAILURES; ) {
+    for (int failures = 0; freeCpu() > idle * capacity && failures < MAX_FAILURES;) {
       boolean bare = random.nextInt(25) == 0;
       int replicas = bare ? 1 : 1 + random.nextInt(Math.min(count, 12));
       int zone = random.nextInt(10) == 0 ? random.nextInt(ZONES) : NONE;
@@ -140,8 +140,8 @@ final class ClusterGenerator {
 
   /** Returns the numbers that follow the name in each row, in random order. */
   private List<int[]> rows(Path file) throws IOException {
-    return shuffled(Files.readAllLines(file).stream().skip(1).map(line ->
-        Arrays.stream(line.split(",", -1)).skip(1).takeWhile(cell -> cell.matches("\\d+")).mapToInt(Integer::parseInt).toArray()));
+    return shuffled(Files.readAllLines(file).stream().skip(1).map(
+        line -> Arrays.stream(line.split(",", -1)).skip(1).takeWhile(cell -> cell.matches("\\d+")).mapToInt(Integer::parseInt).toArray()));
   }
 
   private <T> List<T> shuffled(Stream<T> items) {

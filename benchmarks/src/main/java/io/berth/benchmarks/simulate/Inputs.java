@@ -232,7 +232,7 @@ record Inputs(Path folder) {
   private String write(String name, Stream<String> parts) throws IOException {
     Path file = folder.resolve(name);
     try (var out = Files.newBufferedWriter(file)) {
-      for (Iterator<String> part = parts.iterator(); part.hasNext(); ) {
+      for (Iterator<String> part = parts.iterator(); part.hasNext();) {
         out.write(part.next());
       }
     }

@@ -21,12 +21,12 @@ final class WebhookProcess implements AutoCloseable {
 
   WebhookProcess(String kubeconfig, ServingCertificate certificate) throws IOException {
     process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
         "-Xms512m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", "-XX:FreqInlineSize=100",
-            "-cp", System.getProperty("java.class.path"), "io.berth.app.Main", "webhook", "--port=0", "--probe-port=-1",
-            "--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), kubeconfig),
-            "--tls-cert-file=" + Files.writeString(folder.resolve("tls.crt"), certificate.certificatePem()),
-            "--tls-key-file=" + Files.writeString(folder.resolve("tls.key"), certificate.keyPem()))
+        "-cp", System.getProperty("java.class.path"), "io.berth.app.Main", "webhook", "--port=0", "--probe-port=-1",
+        "--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), kubeconfig),
+        "--tls-cert-file=" + Files.writeString(folder.resolve("tls.crt"), certificate.certificatePem()),
+        "--tls-key-file=" + Files.writeString(folder.resolve("tls.key"), certificate.keyPem()))
         .redirectErrorStream(true)
         .redirectOutput(log.toFile())
         .start();

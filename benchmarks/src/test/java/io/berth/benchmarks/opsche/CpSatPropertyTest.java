@@ -65,8 +65,8 @@ class CpSatPropertyTest {
           .filter(node -> !node.equals(pod.node()) && (!pod.isPending() || problem.goal().nodes().isEmpty()))
           .map(node -> new Step(pod, node))
           .toList();
-      plans = plans.flatMap(steps ->
-          Stream.concat(Stream.of(steps), options.stream().map(step -> Stream.concat(steps.stream(), Stream.of(step)).toList())));
+      plans = plans.flatMap(
+          steps -> Stream.concat(Stream.of(steps), options.stream().map(step -> Stream.concat(steps.stream(), Stream.of(step)).toList())));
     }
     return plans.map(Plan::of);
   }

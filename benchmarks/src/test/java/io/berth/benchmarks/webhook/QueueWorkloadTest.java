@@ -26,8 +26,8 @@ final class QueueWorkloadTest {
   void reviewsHaveEightKilobytesAndTheExpectedAnswersAndFourOfFiveHaveAQueueOfDepthThree() throws IOException {
     var workload = new QueueWorkload(20, 100);
     var admission = LiveResizeAdmission.bestEffort(EffectiveRequests.perContainer());
-    Map.of("queues", KaiQueue.class, "podgroups", KaiPodGroup.class, "pods", Pod.class).forEach((kind, type) ->
-        IntStream.range(0, workload.count(kind))
+    Map.of("queues", KaiQueue.class, "podgroups", KaiPodGroup.class, "pods", Pod.class)
+        .forEach((kind, type) -> IntStream.range(0, workload.count(kind))
             .forEach(i -> admission.put(JsonMapper.shared().readValue(workload.object(kind, i), type))));
     admission.podsSynced();
     List<Integer> depths = new ArrayList<>();

@@ -39,7 +39,7 @@ final class FaultProxy implements AutoCloseable {
 
   /** One request in 200 is left unanswered, since each costs the scheduler its whole time limit. */
   private static final List<Fault> FAULTS_OF_200 = Map.of(Fault.FAILED, 4, Fault.FAILED_AFTER_EFFECT, 2, Fault.THROTTLED, 5, Fault.LATE, 4,
-          Fault.CLOSED_AFTER_EFFECT, 2, Fault.CLOSED, 2, Fault.UNANSWERED, 1).entrySet().stream()
+      Fault.CLOSED_AFTER_EFFECT, 2, Fault.CLOSED, 2, Fault.UNANSWERED, 1).entrySet().stream()
       .flatMap(share -> Collections.nCopies(share.getValue(), share.getKey()).stream()).sorted().toList();
 
   private final Config target;

@@ -159,8 +159,8 @@ final class Load implements AutoCloseable {
       byNode.merge(pod.getSpec().getNodeName(), SharedCluster.cpuOf(pod), Double::sum);
       ofQueue += cpuUnderLimit(pod);
     }
-    byNode.forEach((node, cpu) ->
-        expect(node.startsWith(RESIZED) || cpu <= cluster.allocatable(node), node + " has pods of " + cpu + " CPUs"));
+    byNode.forEach(
+        (node, cpu) -> expect(node.startsWith(RESIZED) || cpu <= cluster.allocatable(node), node + " has pods of " + cpu + " CPUs"));
     expect(ofQueue <= SharedCluster.LIMIT, "queue a has pods of " + ofQueue + " CPUs");
     try {
       cluster.expectNoDeviceTwice();

@@ -132,7 +132,7 @@ final class PlayedCluster implements AutoCloseable {
   private void watch(HttpExchange exchange, int from) throws IOException {
     exchange.sendResponseHeaders(200, 0);
     try (exchange) {
-      for (int next = from; ; next++) {
+      for (int next = from;; next++) {
         exchange.getResponseBody().flush();
         exchange.getResponseBody().write(awaitEvent(next).getBytes(UTF_8));
       }

@@ -61,12 +61,12 @@ public final class QueueChecks {
       awaitCondition("b", "SchedulingHeld");
     });
     checks.check("the parent's status and metrics show the usage", () -> {
-      Checks.await(TIMEOUT, "the status of queue top", () ->
-          String.valueOf(client.resources(KaiQueue.class).withName("top").get().getStatus()).contains("requested={cpu=0.8}"));
+      Checks.await(TIMEOUT, "the status of queue top",
+          () -> String.valueOf(client.resources(KaiQueue.class).withName("top").get().getStatus()).contains("requested={cpu=0.8}"));
       Checks.expect(scheduler.get("/metrics").contains("queue_allocated_cpu_cores{queue_name=\"top\"} 0.4"), "the gauge is missing");
     });
-    checks.check("an orphan gets a warning event", () -> Checks.await(TIMEOUT, "the event", () ->
-        client.v1().events().inAnyNamespace().list().getItems().stream().anyMatch(event -> "Orphan".equals(event.getReason()))));
+    checks.check("an orphan gets a warning event", () -> Checks.await(TIMEOUT, "the event",
+        () -> client.v1().events().inAnyNamespace().list().getItems().stream().anyMatch(event -> "Orphan".equals(event.getReason()))));
     checks.check("the held pod is bound when the first is deleted", () -> {
       client.resource(pod("a")).withGracePeriod(0).delete();
       awaitCondition("b", "status=True");

@@ -47,8 +47,8 @@ final class SharedCluster implements AutoCloseable {
   /** Creates the classes, queues and claim templates, and starts the watch. */
   void start() throws InterruptedException {
     Checks.await(TIMEOUT, "the kind Queue", () -> world.client().raw("/apis/" + KaiQueue.KIND.apiVersion() + "/queues") != null);
-    Map.of("low", 10, "medium", 50, "high", 90, "service", 125).forEach((name, value) ->
-        create("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: %s}, value: %d}".formatted(name, value)));
+    Map.of("low", 10, "medium", 50, "high", 90, "service", 125).forEach((name, value) -> create(
+        "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: %s}, value: %d}".formatted(name, value)));
     queue("research", "", 10, -1, 4);
     queue("a", "research", 4, LIMIT, 0);
     queue("b", "research", 6, -1, 4);

@@ -54,8 +54,8 @@ public final class SoakChecks {
     checks.check("soak: the heap after a collection has grown by at most a quarter since minute 5",
         () -> Checks.expect(late.heap <= early.heap * MAX_HEAP_GROWTH, "see the histograms, which --keep leaves"));
     checks.check("soak: there are at most ten more threads", () -> Checks.expect(late.threads <= early.threads + MAX_MORE_THREADS, "more"));
-    checks.check("soak: resizes have preempted", () ->
-        Checks.expect(scheduler.metric("scheduler_resize_preemption_victims_count") > 0, "none did"));
+    checks.check("soak: resizes have preempted",
+        () -> Checks.expect(scheduler.metric("scheduler_resize_preemption_victims_count") > 0, "none did"));
     checks.check("soak: no node, device or limit was given twice", () -> load.expectNothingTwice(300));
   }
 

@@ -20,7 +20,6 @@ public final class TogetherChecks {
 
   private static final Duration SOON = Duration.ofSeconds(90);
 
-
   private final SharedCluster cluster;
   private final BerthProcess.Command berth;
 

@@ -56,12 +56,12 @@ final class WorkloadChecks {
             """.formatted(LABEL, TEMPLATE.formatted("web", "Always"))).create();
         awaitHeld("web", 2, 3, "queue team over its CPU limit");
       });
-      checks.check("its pod's resize past the limit is refused", () -> Checks.await(TIMEOUT, "the refusal", () ->
-          dryResize.apply(bound("web").getMetadata().getName(), 2).matches("(?s)403.*CPU of queue team: Allocated 2000m.*")));
+      checks.check("its pod's resize past the limit is refused", () -> Checks.await(TIMEOUT, "the refusal",
+          () -> dryResize.apply(bound("web").getMetadata().getName(), 2).matches("(?s)403.*CPU of queue team: Allocated 2000m.*")));
       checks.check("a Job with a misspelled queue is held, and runs within the limit once its label is corrected", this::correctedJob);
       checks.check("an owner that may not be read gives one warning, and the pods' own labels count", () -> unreadableOwner(scheduler));
-      checks.check("berth run warns that KAI's scheduler appears to be installed", () ->
-          Checks.expect(scheduler.said().contains("appears to be installed"), scheduler.said()));
+      checks.check("berth run warns that KAI's scheduler appears to be installed",
+          () -> Checks.expect(scheduler.said().contains("appears to be installed"), scheduler.said()));
       webhook.register("--queue-namespaces=team=default,ml");
       checks.check("the policy refuses to remove the label of a bound pod, or to detach it from its owner", this::boundPodKeepsItsQueue);
       checks.check("the policy refuses another queue for a running Deployment or a PodGroup, and lets it scale", this::ownerKeepsItsQueue);

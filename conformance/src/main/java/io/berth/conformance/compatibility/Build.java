@@ -79,7 +79,8 @@ record Build(Path root, List<String> classPath) {
   /** Runs a main class in a new process and returns its standard output. Throws unless it exits with 0. */
   String run(String mainClass, List<String> arguments) throws IOException, InterruptedException {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> command = new ArrayList<>(List.of(java, "--enable-preview", "-XX:TieredStopAtLevel=1", "-cp", joinedClassPath(), mainClass));
+    List<String> command =
+        new ArrayList<>(List.of(java, "--enable-preview", "-XX:TieredStopAtLevel=1", "-cp", joinedClassPath(), mainClass));
     command.addAll(arguments);
     Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -103,7 +103,8 @@ final class Samples {
   /** Returns the type's constants, and the results of its factories and of its constructor without arguments. */
   private List<Sample> readyMade(Class<?> type) {
     Stream<Sample> constants =
-        Arrays.stream(type.getFields()).filter(field -> Modifier.isStatic(field.getModifiers()) && field.getType() == type).map(Samples::read);
+        Arrays.stream(type.getFields()).filter(field -> Modifier.isStatic(field.getModifiers()) && field.getType() == type)
+            .map(Samples::read);
     Stream<Method> factories =
         Arrays.stream(type.getMethods())
             .filter(method -> Modifier.isStatic(method.getModifiers()) && method.getReturnType() == type)

@@ -60,8 +60,8 @@ final class NaiveGpus {
 
   private Stream<String> claimsOf(Pod pod) {
     return Stream.concat(
-            pod.getSpec().getResourceClaims().stream().map(PodResourceClaim::getResourceClaimName),
-            pod.getStatus().getResourceClaimStatuses().stream().map(PodResourceClaimStatus::getResourceClaimName))
+        pod.getSpec().getResourceClaims().stream().map(PodResourceClaim::getResourceClaimName),
+        pod.getStatus().getResourceClaimStatuses().stream().map(PodResourceClaimStatus::getResourceClaimName))
         .map(name -> pod.getMetadata().getNamespace() + "/" + name).filter(claims::containsKey);
   }
 

@@ -73,7 +73,8 @@ final class NaivePlan {
       Node node = known.node(step.to());
       NaivePod pod = NaivePod.of(Workloads.replica(
           step.isPlacement() ? Objects.requireNonNullElse(current(step), step.pod().info().pod())
-              : step.pod().replacement().pod(), "arrival"));
+              : step.pod().replacement().pod(),
+          "arrival"));
       String lack = node == null ? "its node" : after.lacks(pod, NaiveNode.of(node));
       if (lack != null) {
         world.violated("I7", "the accepted step to " + step + " lacks " + lack);

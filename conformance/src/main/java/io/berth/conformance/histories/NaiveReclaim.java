@@ -56,8 +56,8 @@ final class NaiveReclaim {
       }
       if (!makesRoom.test(taken)) {
         candidates.forEach(next -> open.add(Stream.concat(picks.stream(), Stream.of(next)).toList()));
-      } else if (!taken.isEmpty() && shares.isBalanced(asker, taken) && picks.stream().noneMatch(spared ->
-          makesRoom.test(requireNonNullElse(take(picks.stream().filter(pod -> !pod.equals(spared)).toList()), List.of())))) {
+      } else if (!taken.isEmpty() && shares.isBalanced(asker, taken) && picks.stream().noneMatch(
+          spared -> makesRoom.test(requireNonNullElse(take(picks.stream().filter(pod -> !pod.equals(spared)).toList()), List.of())))) {
         return taken;
       }
     }

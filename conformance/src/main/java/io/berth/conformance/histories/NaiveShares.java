@@ -76,7 +76,7 @@ final class NaiveShares {
   private long divideSurplus(List<String> peers, String resource, long surplus) {
     long rest = surplus;
     Map<String, Double> cutOffs = new HashMap<>();
-    for (boolean again = true; again; ) {
+    for (boolean again = true; again;) {
       again = false;
       List<String> hungry = peers.stream().filter(name -> wants(name, resource) > 0 && weight(name, resource) > 0).toList();
       long weights = hungry.stream().mapToLong(name -> weight(name, resource)).sum();

@@ -43,7 +43,7 @@ record OwnerExists(boolean deployment) implements PodTrait {
     for (OwnerReference reference : pod.getMetadata().getOwnerReferences()) {
       ObjectMeta meta = new ObjectMetaBuilder()
           .withNamespace(pod.getMetadata().getNamespace()).withName(reference.getName()).withUid(reference.getUid())
-              .withLabels(labels).build();
+          .withLabels(labels).build();
       if (deployment && reference.getKind().equals("ReplicaSet")) {
         OwnerReference top = reference.edit().withKind("Deployment").withUid("deployment-" + reference.getUid()).build();
         create(history, new DeploymentBuilder().withMetadata(meta.edit().withUid(top.getUid()).build())

@@ -23,7 +23,8 @@ import java.util.Optional;
  * @param events the number of events between the state's start and the mishap
  */
 record ProvokePlan(List<Action> faults, PodSpec pod, int excessMilliCpu, PlanState state, int events, Mishap mishap)
-    implements Action.OfTheme {
+    implements
+      Action.OfTheme {
   private static final Duration PATIENCE = Duration.ofSeconds(6);
 
   /** A disturbance that chance alone would seldom aim at a run. */
@@ -74,7 +75,8 @@ record ProvokePlan(List<Action> faults, PodSpec pod, int excessMilliCpu, PlanSta
     Optional<Node> node = plan.placements().stream().findFirst().map(step -> cluster.node(step.to()));
     String newName = "x" + cluster.resourceVersion();
     switch (mishap) {
-      case NONE -> {}
+      case NONE -> {
+      }
       case CRASH -> {
         world.crashScheduler();
         world.startScheduler();

@@ -120,8 +120,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     boolean alone = evictions.held().stream().allMatch(promise -> promise.room.cause() == EvictionCause.RECLAIM);
     return alone && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty()
         && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
-        ? !Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(30).isAfter(world.time().now())
-        : doubtful.contains(pod.getMetadata().getUid()) || (evictions.wasVictim(pod) && !named.contains(pod.getMetadata().getUid())));
+            ? !Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(30).isAfter(world.time().now())
+            : doubtful.contains(pod.getMetadata().getUid()) || (evictions.wasVictim(pod) && !named.contains(pod.getMetadata().getUid())));
   }
 
   private void checkRules(KnownCluster known, Reclaim reclaim, List<Pod> victims) {
@@ -177,7 +177,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
           && fitsAfterwards(known, reclaim, List.of()) && !fitsAfterwards(known, reclaim, List.of(fit.read(pod.pod())));
       boolean takesQueue = !new NaiveShares(Seen.by(known), reader, staying(known, Set.of(pod.uid()))).isWithinLimits(asker, List.of())
           && new NaiveShares(Seen.by(known), reader, staying(known, Set.of())).isWithinLimits(asker, List.of());
-      require(!takesNode && !takesQueue, "room taken", reclaim + ", but pod " + pod.key() + " takes it " + (takesNode ? "there" : "in a queue"));
+      require(!takesNode && !takesQueue, "room taken",
+          reclaim + ", but pod " + pod.key() + " takes it " + (takesNode ? "there" : "in a queue"));
     }
   }
 
@@ -245,7 +246,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
         }
         return naive.isWithinLimits(pod, taken) && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
             && taken.stream().noneMatch(evictions::isBraked)
-            && themed.objection(new NaiveFit.Asked(world, Seen.in(world), NaiveReclaim.uids(taken), true), without, fit.read(pod), node) == null;
+            && themed.objection(new NaiveFit.Asked(world, Seen.in(world), NaiveReclaim.uids(taken), true), without, fit.read(pod), node)
+                == null;
       });
       if (victims != null) {
         world.violated("reclaim missed", "pod " + pod.getMetadata().getName() + " waits, and could reclaim "

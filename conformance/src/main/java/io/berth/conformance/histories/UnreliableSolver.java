@@ -44,7 +44,9 @@ final class UnreliableSolver implements Solver {
   }
 
   /** A way to answer. A stale answer is the plan for an earlier problem; a wrong one has steps that are left out or made up. */
-  enum Answer { RIGHT, LATE, NEVER, STALE, WRONG, RECKLESS, RANDOM, EMPTY, CRASH, THROW }
+  enum Answer {
+    RIGHT, LATE, NEVER, STALE, WRONG, RECKLESS, RANDOM, EMPTY, CRASH, THROW
+  }
 
   /** Adds an answer to the script. */
   record NextAnswer(Answer answer, int delayMillis) implements Action.OfTheme {

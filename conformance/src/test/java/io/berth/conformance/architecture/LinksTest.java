@@ -42,7 +42,7 @@ final class LinksTest {
     List<String> broken = new ArrayList<>();
     for (Path file : files(ROOT, TEXT_FILE)) {
       String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
-      for (var found = PAGE.matcher(text.contains("docs/") ? text : ""); found.find(); ) {
+      for (var found = PAGE.matcher(text.contains("docs/") ? text : ""); found.find();) {
         if (!resolves(ROOT, found.group())) {
           broken.add(ROOT.relativize(file) + ": " + found.group());
         }

@@ -60,8 +60,8 @@ class GangDevicesScenarioTest {
 
   @Test
   void aGangThatNoLongerFitsGivesUpTheClaimsOfItsFailedBinding() {
-    Scenario scenario = cluster(2).with(group("g", 2)).when("one claim cannot be written", stage ->
-        stage.faults().arm(WriteFault.failing().on(Verb.UPDATE_STATUS).when(request -> request.name().equals("g1"))));
+    Scenario scenario = cluster(2).with(group("g", 2)).when("one claim cannot be written",
+        stage -> stage.faults().arm(WriteFault.failing().on(Verb.UPDATE_STATUS).when(request -> request.name().equals("g1"))));
     arrive(scenario, "g", 2, GangDevicesScenarioTest::member).then(bound("g", 0))
         .when("the other node goes", stage -> stage.removeNode(devices(stage, "g0").equals(List.of("n0/d")) ? "n1" : "n0"))
         .after(SETTLE).then(bound("g", 0)).then(stage -> assertThat(devices(stage, "g0")).isEmpty()).run();

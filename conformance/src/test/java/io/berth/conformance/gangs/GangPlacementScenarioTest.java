@@ -152,8 +152,8 @@ class GangPlacementScenarioTest {
   @Test
   void aMemberFollowsALaterOneToWhichItHasAnAffinity() {
     upstream(nodes(2, 2)).with(group("g", 2)).arrives(
-            pod("g-0").podGroupName("g").cpu("1").podAffinityExists("head", "kubernetes.io/hostname", AffinityKind.REQUIRED),
-            pod("g-1").podGroupName("g").cpu("1").label("head", "yes"))
+        pod("g-0").podGroupName("g").cpu("1").podAffinityExists("head", "kubernetes.io/hostname", AffinityKind.REQUIRED),
+        pod("g-1").podGroupName("g").cpu("1").label("head", "yes"))
         .then(bound("g", 2)).then(stage -> assertThat(domains(stage, "g", "kubernetes.io/hostname")).hasSize(1)).run();
   }
 

@@ -100,7 +100,8 @@ class GangPreemptionScenarioTest {
         .running(running("va0", 1, "a0"), running("va1", 5, "a1"), running("vb0", 2, "b0"), running("vb1", 2, "b1"))
         .arrives(high("g", 2)).after(GONE).then(bound("g", 2))
         .then(stage -> assertThat(stage.world().removed()).isIn(List.of("va0", "va1"), List.of("va1", "va0"), List.of("vb0", "vb1"),
-            List.of("vb1", "vb0"))).run();
+            List.of("vb1", "vb0")))
+        .run();
   }
 
   @Test

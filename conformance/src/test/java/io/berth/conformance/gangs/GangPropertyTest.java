@@ -89,8 +89,8 @@ class GangPropertyTest {
         continue;
       }
       int[] free = capacity.clone();
-      gangs.stream().filter(other -> other.priority >= gang.priority).forEach(other ->
-          other.pods(stage).stream().filter(pod -> nodeOf(pod) >= 0).forEach(pod -> free[nodeOf(pod)] -= other.cpusOf(pod)));
+      gangs.stream().filter(other -> other.priority >= gang.priority).forEach(
+          other -> other.pods(stage).stream().filter(pod -> nodeOf(pod) >= 0).forEach(pod -> free[nodeOf(pod)] -= other.cpusOf(pod)));
       int[] cpus = pods.stream().mapToInt(gang::cpusOf).toArray();
       List<int[]> domains = gang.inOneRack ? List.of(Arrays.copyOfRange(free, 0, 2), Arrays.copyOfRange(free, 2, 4)) : List.of(free);
       assertThat(domains).as("room for the waiting %s without lower priorities", gang.name)

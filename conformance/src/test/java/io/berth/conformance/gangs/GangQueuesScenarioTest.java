@@ -57,8 +57,10 @@ class GangQueuesScenarioTest {
   void aQueueHoldsAGangUntilItsWholeMinimumFitsTheLimit() {
     kai(nodes(8)).with(KaiQueue.of("a", "").withLimit("cpu", 4000), gang("g", "a", 3))
         .running(single("a", "n0"), pod("second").label("kai.scheduler/queue", "a").cpu("1").on("n0")).arrives(kaiMembers("g", 3))
-        .after(SETTLE).then(stage -> List.of("g-0", "g-2").forEach(name ->
-            assertThat(stage.pod(name)).isGatedBy(QueueCapacity.NAME).isHeldBecause("the gang's CPU request of 3000m", "for 3 pods")))
+        .after(SETTLE)
+        .then(stage -> List.of("g-0", "g-2")
+            .forEach(name -> assertThat(stage.pod(name)).isGatedBy(QueueCapacity.NAME).isHeldBecause("the gang's CPU request of 3000m",
+                "for 3 pods")))
         .when("a pod ends", stage -> stage.delete("second")).after(GONE).then(bound("g", 3)).run();
   }
 

@@ -102,7 +102,7 @@ class GangTopologyScenarioTest {
     withTopology(racks(3, 1, 2, 2))
         .with(constrained(1, Map.of("topology", "t", "requiredTopologyLevel", "zone"), List.of(
             Map.of("name", "s0", "minMember", 2, "topologyConstraint", rack),
-                Map.of("name", "s1", "minMember", 2, "topologyConstraint", rack))))
+            Map.of("name", "s1", "minMember", 2, "topologyConstraint", rack))))
         .arrives(kaiMembers("g", 4, (pod, i) -> pod.label("kai.scheduler/subgroup-name", "s" + i / 2))).then(bound("g", 4))
         .then(stage -> assertThat(domains(stage, "g", RACK)).containsExactlyInAnyOrder("c", "d")).run();
   }

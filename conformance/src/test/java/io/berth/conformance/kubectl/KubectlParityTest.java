@@ -25,8 +25,8 @@ class KubectlParityTest {
     List<Sample> run = form.compareTo(Form.LIMIT_DEFAULTS) >= 0 ? samples : samples.subList(0, 2);
     SampleWriter.writeAll(root, run);
 
-    Stream<String> differences = run.stream().flatMap(sample ->
-        recorded.get(sample.name()).differences(Simulated.run(root, sample)).stream().map(line -> sample.name() + ": " + line));
+    Stream<String> differences = run.stream().flatMap(
+        sample -> recorded.get(sample.name()).differences(Simulated.run(root, sample)).stream().map(line -> sample.name() + ": " + line));
 
     assertThat(differences).isEmpty();
     assertThat(samples.stream().map(sample -> recorded.get(sample.name())))

@@ -160,8 +160,8 @@ class PlanVictimRulesTest {
       boolean possible = IntStream.range(0, 4).anyMatch(team -> sizes[team] <= mostOnOneNode[team]);
       assertThat(result.kind()).as("seed %d: %s", seed, result)
           .isIn(Planner.Kind.VALID, possible ? Planner.Kind.VALID : Planner.Kind.NO_PLAN);
-      assertThat(result.plan().victims()).as("seed %d", seed).allMatch(victim ->
-          result.plan().placements().stream().anyMatch(winner -> sameTeam(winner.pod().uid(), victim.pod().uid())));
+      assertThat(result.plan().victims()).as("seed %d", seed)
+          .allMatch(victim -> result.plan().placements().stream().anyMatch(winner -> sameTeam(winner.pod().uid(), victim.pod().uid())));
     }
   }
 }

@@ -59,9 +59,10 @@ final class QueueCapacityScenarioTest {
   }
 
   private static Consumer<Stage> resize(String name, String... cpus) {
-    return stage -> stage.changePod(name, pod -> IntStream.range(0, cpus.length).forEach(i ->
-        pod.editSpec().editContainer(i).editResources().addToRequests("cpu", new Quantity(cpus[i]))
-            .endResources().endContainer().endSpec()));
+    return stage -> stage.changePod(name,
+        pod -> IntStream.range(0, cpus.length)
+            .forEach(i -> pod.editSpec().editContainer(i).editResources().addToRequests("cpu", new Quantity(cpus[i]))
+                .endResources().endContainer().endSpec()));
   }
 
   @Test
@@ -228,8 +229,10 @@ final class QueueCapacityScenarioTest {
     cluster("4", Q)
         .arrives(in("job", "a", "2")).after(A_WHILE)
         .when("the kubelets stop", stage -> stage.world().kubelets().stop())
-        .when("3 CPUs are allocated", stage -> stage.changePod("a", pod ->
-            pod.editStatus().editFirstContainerStatus().addToAllocatedResources("cpu", new Quantity("3")).endContainerStatus().endStatus()))
+        .when("3 CPUs are allocated",
+            stage -> stage.changePod("a",
+                pod -> pod.editStatus().editFirstContainerStatus().addToAllocatedResources("cpu", new Quantity("3")).endContainerStatus()
+                    .endStatus()))
         .when("a shrinks", resize("a", "1"))
         .arrives(in("job", "two", "2"), in("job", "one", "1"))
         .then(stage -> {

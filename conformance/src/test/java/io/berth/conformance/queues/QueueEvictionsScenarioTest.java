@@ -173,9 +173,10 @@ class QueueEvictionsScenarioTest {
 
   @Test
   void aDeferredResizeWithinItsQuotaReclaimsOnItsNode() {
-    growing(true, 6).then(evicted("b1")).then(stage ->
-        assertThat(stage.cluster().pod("db").getStatus().getContainerStatuses().get(0).getAllocatedResources())
-            .containsEntry("cpu", new Quantity("6"))).run();
+    growing(true, 6).then(evicted("b1"))
+        .then(stage -> assertThat(stage.cluster().pod("db").getStatus().getContainerStatuses().get(0).getAllocatedResources())
+            .containsEntry("cpu", new Quantity("6")))
+        .run();
   }
 
   @Test
@@ -186,8 +187,8 @@ class QueueEvictionsScenarioTest {
 
   @Test
   void anEmbeddersRuleBindsReclaimsAndSeesTheCause() {
-    VictimEligibility spareTwo = (preemptor, victim, node) ->
-        victim.name().equals("b1") ? PreemptionEligibility.ELIGIBLE : PreemptionEligibility.notEligible("pods are protected");
+    VictimEligibility spareTwo = (preemptor, victim, node) -> victim.name().equals("b1") ? PreemptionEligibility.ELIGIBLE
+        : PreemptionEligibility.notEligible("pods are protected");
     PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim(
         VictimEligibility.byCause(cause -> cause == EvictionCause.RECLAIM ? spareTwo : VictimEligibility.ALL));
     borrowed(Map.of()).using(DefaultPreemption.NAME, DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT, rules))

@@ -50,8 +50,8 @@ final class ReclaimScenarioTest {
   void aQueueTakesItsShareBackAndNoMore() {
     cluster(4).with(A, B).running(many("b", 4, pod -> pod.on("n0").priority(9))).arrives(many("a", 4)).after(SETTLE)
         .then(evicted("b2", "b3")).then(placed("a", 2))
-        .then(stage -> assertThat(stage.cluster().events()).anySatisfy(event ->
-            assertThat(event.note()).endsWith("of queue a on node n0 because queue b uses 4, over its GPU share of 2")))
+        .then(stage -> assertThat(stage.cluster().events()).anySatisfy(
+            event -> assertThat(event.note()).endsWith("of queue a on node n0 because queue b uses 4, over its GPU share of 2")))
         .then(stage -> assertThat(stage.pod("a3")).isPendingBecause("reclaim: queue a would exceed its fair share of GPU")).run();
   }
 

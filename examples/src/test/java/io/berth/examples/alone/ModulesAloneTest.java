@@ -37,9 +37,8 @@ final class ModulesAloneTest {
 
   @Test
   void aNodeWithOneDeviceServesAClaimForOneButNotForTwo() {
-    assertThat(allocate(1)).isInstanceOfSatisfying(Allocated.class, found ->
-        assertThat(found.results().get(0).getDevices().getResults())
-            .map(DeviceRequestAllocationResult::getDevice).containsExactly("gpu-0"));
+    assertThat(allocate(1)).isInstanceOfSatisfying(Allocated.class, found -> assertThat(found.results().get(0).getDevices().getResults())
+        .map(DeviceRequestAllocationResult::getDevice).containsExactly("gpu-0"));
     assertThat(allocate(2)).isInstanceOf(AllocationOutcome.NotPossible.class);
   }
 

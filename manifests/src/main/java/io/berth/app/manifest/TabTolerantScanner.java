@@ -101,7 +101,8 @@ final class TabTolerantScanner implements Scanner {
     switch (token.getTokenId()) {
       case FlowMappingStart, FlowSequenceStart -> flowDepth++;
       case FlowMappingEnd, FlowSequenceEnd -> flowDepth--;
-      default -> {}
+      default -> {
+      }
     }
     return token;
   }

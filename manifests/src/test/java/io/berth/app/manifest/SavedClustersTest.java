@@ -258,7 +258,7 @@ class SavedClustersTest {
   @Test
   void filesNamedAsLogsAreJudgedByTheirContent() throws IOException {
     Object[] files = {"a.json", NODES, "app.log", "started", "app.log.gz", gzip("started\n".repeat(9999)), "cluster.log", PODS + LOGS,
-        "cluster.log.gz", gzip(PODS + LOGS), "logs.txt", LOGS};
+      "cluster.log.gz", gzip(PODS + LOGS), "logs.txt", LOGS};
     for (int i = 0; i < files.length; i += 2) {
       Files.write(folder.resolve((String) files[i]), bytes(files[i + 1]));
     }

@@ -168,8 +168,8 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
       ClaimAllocation booked = devices.claims().booked(claim.uid());
       for (ResourceClaimConsumerReference consumer : claim.reservedFor()) {
         if (booked != null && ClaimInfo.isPod(consumer) && devices.release().known(claim, consumer) == null) {
-          nodeNames.stream().filter(node -> booked.isLocal(node, devices.pools())).findFirst().ifPresent(node ->
-              byUid.computeIfAbsent(consumer.getUid(), uid -> standIn(claim, consumer, node)).editSpec()
+          nodeNames.stream().filter(node -> booked.isLocal(node, devices.pools())).findFirst()
+              .ifPresent(node -> byUid.computeIfAbsent(consumer.getUid(), uid -> standIn(claim, consumer, node)).editSpec()
                   .addNewResourceClaim().withName(claim.uid()).withResourceClaimName(claim.name()).endResourceClaim().endSpec());
         }
       }

@@ -43,8 +43,8 @@ final class ArrivalOrder {
         addLine(steps);
       }
     });
-    subjects.forEach((selector, steps) ->
-        addLine(arrivals.stream().filter(step -> steps.contains(step) || selector.matches(step.pod().info().labels())).toList()));
+    subjects.forEach((selector,
+        steps) -> addLine(arrivals.stream().filter(step -> steps.contains(step) || selector.matches(step.pod().info().labels())).toList()));
   }
 
   /** Returns the selectors of the pods whose number decides where this pod fits. Ignoring namespaces only makes a line longer. */

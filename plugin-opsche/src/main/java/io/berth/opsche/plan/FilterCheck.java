@@ -63,8 +63,8 @@ final class FilterCheck {
     Map<String, List<String>> staying = new LinkedHashMap<>();
     snapshot.nodes().forEach(node -> staying.put(node.name(), List.copyOf(movable(node).map(SnapshotPod::uid).toList())));
     List<Cut> cuts = new ArrayList<>();
-    rejected.forEach((step, status) ->
-        cutsOnAllNodes(step.pod(), status, staying).filter(cut -> !cut.node().equals(step.to())).forEach(cuts::add));
+    rejected.forEach(
+        (step, status) -> cutsOnAllNodes(step.pod(), status, staying).filter(cut -> !cut.node().equals(step.to())).forEach(cuts::add));
     for (SnapshotPod pod : snapshot.pending()) {
       if (!removed.contains(pod)) {
         sameRejection(pod, rejected).ifPresent(status -> cutsOnAllNodes(pod, status, staying).forEach(cuts::add));

@@ -53,8 +53,8 @@ public final class Obstacles {
     return afterPlan(trial -> {
       Map<String, String> reasons = new LinkedHashMap<>();
       List<String> nodes = destinations("");
-      snapshot.pending().stream().filter(pod -> !planned.contains(pod.uid())).forEach(pod ->
-          reasons.put(pod.info().key(), rejections(trial, pod, nodes).orElse("it fits, but this plan does not place it")));
+      snapshot.pending().stream().filter(pod -> !planned.contains(pod.uid()))
+          .forEach(pod -> reasons.put(pod.info().key(), rejections(trial, pod, nodes).orElse("it fits, but this plan does not place it")));
       return reasons;
     });
   }
@@ -65,8 +65,8 @@ public final class Obstacles {
       Map<String, List<String>> reasons = new LinkedHashMap<>();
       snapshot.nodes().stream()
           .filter(node -> (goal.choosesNodes() || goal.wantsEmpty(node)) && !emptied.contains(node))
-          .forEach(node ->
-              reasons.put(node.name(), goal.wantsEmpty(node) ? ofNode(trial, node, maxMoves) : List.of("it " + node.keptBy())));
+          .forEach(
+              node -> reasons.put(node.name(), goal.wantsEmpty(node) ? ofNode(trial, node, maxMoves) : List.of("it " + node.keptBy())));
       return reasons;
     });
   }

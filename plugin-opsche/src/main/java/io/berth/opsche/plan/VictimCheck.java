@@ -139,7 +139,7 @@ final class VictimCheck {
     private Set<Step> follow(String start) {
       Set<Step> found = new LinkedHashSet<>();
       Set<String> seen = new HashSet<>(Set.of(start));
-      for (Deque<String> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
+      for (Deque<String> open = new ArrayDeque<>(seen); !open.isEmpty();) {
         for (Step step : arrivalsOn(open.remove())) {
           if (step.isPlacement()) {
             found.add(step);

@@ -70,8 +70,8 @@ public final class Constraints {
         rules.add(new TopologyRule(Kind.APART, domains(term.topologyKey()), matching, owners, 0, 0));
       }
     });
-    group(pod -> List.of(pod.requiredAffinityTerms())).forEach((terms, owners) ->
-        terms.forEach(term -> rules.add(new TopologyRule(Kind.TOGETHER, domains(term.topologyKey()), owners, matching(terms), 0, 0))));
+    group(pod -> List.of(pod.requiredAffinityTerms())).forEach((terms, owners) -> terms
+        .forEach(term -> rules.add(new TopologyRule(Kind.TOGETHER, domains(term.topologyKey()), owners, matching(terms), 0, 0))));
     group(Constraints::spread).forEach((spread, owners) -> spread.constraints().forEach(c -> rules.add(spreadRule(spread, c, owners))));
     addPortRules(rules);
     return rules;

@@ -148,8 +148,8 @@ final class Owners {
     }
     String action = Stream.ofNullable(job.getSpec().getPodFailurePolicy())
         .flatMap(policy -> policy.getRules().stream())
-        .filter(rule -> rule.getOnPodConditions().stream().anyMatch(condition ->
-            "DisruptionTarget".equals(condition.getType()) && agree(condition.getStatus(), "True")))
+        .filter(rule -> rule.getOnPodConditions().stream()
+            .anyMatch(condition -> "DisruptionTarget".equals(condition.getType()) && agree(condition.getStatus(), "True")))
         .map(PodFailurePolicyRule::getAction)
         .findFirst()
         .orElse("Count");

@@ -140,8 +140,8 @@ final class Template {
     boolean mayShrink = resized && !Pods.isSizedByAutoscaler(pod);
     Map<String, Quantity> before = own == null ? Map.of() : own.getRequests();
     Map<String, Quantity> after = new LinkedHashMap<>(before);
-    requests(given).forEach((name, amount) ->
-        after.merge(name, amount, (old, fresh) -> mayShrink || exceeds(name, fresh, old) ? fresh : old));
+    requests(given)
+        .forEach((name, amount) -> after.merge(name, amount, (old, fresh) -> mayShrink || exceeds(name, fresh, old) ? fresh : old));
     if (given == null || after.equals(before)) {
       return own;
     }
@@ -204,8 +204,8 @@ final class Template {
 
   /** Returns whether each of the pod's terms is a term of the template with further requirements, as a webhook would write it. */
   private static boolean narrows(List<NodeSelectorTerm> own, List<NodeSelectorTerm> given) {
-    return own.stream().allMatch(term -> given.stream().anyMatch(base ->
-        term.getMatchExpressions().containsAll(base.getMatchExpressions()) && term.getMatchFields().containsAll(base.getMatchFields())));
+    return own.stream().allMatch(term -> given.stream().anyMatch(base -> term.getMatchExpressions().containsAll(base.getMatchExpressions())
+        && term.getMatchFields().containsAll(base.getMatchFields())));
   }
 
   /** The API server merges label keys into a term's selector, so such a term is recognised by its keys. */

@@ -30,8 +30,8 @@ final class VolumeReader {
     this.storageByProfile = storageByProfile;
     this.nodes = nodes;
     if (storageByProfile.values().stream().anyMatch(storage -> !storage.isEmpty())) {
-      nodes.forEach(node -> node.pods().forEach(pod ->
-          PodVolumes.persistentClaimNames(pod.pod()).forEach(claim -> users.merge(pod.namespace() + "/" + claim, 1, Integer::sum))));
+      nodes.forEach(node -> node.pods().forEach(
+          pod -> PodVolumes.persistentClaimNames(pod.pod()).forEach(claim -> users.merge(pod.namespace() + "/" + claim, 1, Integer::sum))));
     }
   }
 

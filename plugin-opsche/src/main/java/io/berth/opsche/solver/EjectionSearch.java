@@ -95,7 +95,7 @@ final class EjectionSearch {
   void saveMoves(IntPredicate movable) {
     IntPredicate arrived = pod -> state.position(pod) != model.home[pod] && movable.test(pod);
     nodes.refresh();
-    for (long before = Long.MAX_VALUE; state.cost() < before; ) {
+    for (long before = Long.MAX_VALUE; state.cost() < before;) {
       before = state.cost();
       state.dropNeedlessMoves(nodes::isOpen);
       for (Assignment.Change change : state.outcome()) {

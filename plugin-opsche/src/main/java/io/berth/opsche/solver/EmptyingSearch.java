@@ -219,7 +219,7 @@ final class EmptyingSearch {
   /** Repeats while it succeeds, since an arrival can satisfy the affinity or spread of a pod that was tried before it. */
   private void placePending() {
     var chains = new ChainSearch(model, state, work, nodes);
-    for (int before = -1; state.mark() > before; ) {
+    for (int before = -1; state.mark() > before;) {
       before = state.mark();
       pending.stream().filter(pod -> state.position(pod) < 0).forEach(pod -> chains.place(pod, ChainSearch.Reach.DIRECT, 0));
     }

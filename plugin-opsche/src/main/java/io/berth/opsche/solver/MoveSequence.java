@@ -36,7 +36,7 @@ final class MoveSequence {
     victims.forEach(victim -> waiting.set(victim.pod()));
     victims.stream().filter(victim -> victim.to() < 0).forEach(this::make);
     List<Assignment.Change> moves = new ArrayList<>(victims.stream().filter(victim -> victim.to() >= 0).toList());
-    for (int before = -1; !moves.isEmpty() && moves.size() != before; ) {
+    for (int before = -1; !moves.isEmpty() && moves.size() != before;) {
       before = moves.size();
       work.spend(before);
       if (!moves.removeIf(move -> leaving[move.to()] == 0 && make(move))) {

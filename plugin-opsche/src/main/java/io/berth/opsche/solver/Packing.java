@@ -113,8 +113,9 @@ final class Packing {
   boolean mayHoldOneMore() {
     int[] optional = select(this::isOptional);
     int[] packed = select(item -> isOptional(item) && bin[item] != outside);
-    return packed.length < optional.length && IntStream.range(0, dimensions).allMatch(d ->
-        sizes(optional, d).sorted().limit(packed.length + 1L).sum() <= sizes(packed, d).sum() + Arrays.stream(free[d], 0, outside).sum());
+    return packed.length < optional.length
+        && IntStream.range(0, dimensions).allMatch(d -> sizes(optional, d).sorted().limit(packed.length + 1L).sum()
+            <= sizes(packed, d).sum() + Arrays.stream(free[d], 0, outside).sum());
   }
 
   private LongStream sizes(int[] chosen, int dimension) {

@@ -48,8 +48,8 @@ final class ProblemJson {
     json.array("deviceDemands", json.demands.keySet(), json::demand);
     json.array("rules", json.constraints.rules(), json::rule);
     json.root.putPOJO("budgets", json.snapshot.budgets());
-    json.array("cuts", problem.cuts(), (cut, out) ->
-        out.put("pod", cut.pod()).put("node", cut.node()).putPOJO("unlessGone", cut.unlessGone()));
+    json.array("cuts", problem.cuts(),
+        (cut, out) -> out.put("pod", cut.pod()).put("node", cut.node()).putPOJO("unlessGone", cut.unlessGone()));
     json.array("refusals", problem.refusals(), (refusal, out) -> out.putPOJO("pods", refusal.pods())
         .putPOJO("notMoved", refusal.notMoved()).putPOJO("notEvicted", refusal.notEvicted()).put("everywhere", refusal.everywhere()));
     return JsonMapper.shared().writeValueAsString(json.root) + "\n";

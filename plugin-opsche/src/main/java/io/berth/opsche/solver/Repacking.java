@@ -67,7 +67,7 @@ final class Repacking {
     boolean placed = true;
     while (placed && packing.mayHoldOneMore()) {
       placed = false;
-      for (long end = work.used() + steps / 3; !placed && isBefore(end); ) {
+      for (long end = work.used() + steps / 3; !placed && isBefore(end);) {
         placed = placeOneMore();
       }
     }

@@ -66,7 +66,8 @@ final class Launcher {
         }
         case NO_PLAN, DISCARDED -> remember(fingerprint);
         case FAILED, TIMED_OUT -> resumeAt = timers.nanoTime() + (firstBackoff.toNanos() << Math.min(failures++, MAX_DOUBLINGS));
-        default -> {}
+        default -> {
+        }
       }
       progress.changed(event);
     });

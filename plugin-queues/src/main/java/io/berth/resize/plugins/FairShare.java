@@ -60,8 +60,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Enable it after {@link QueueCapacity} and instead of PrioritySort, with the same arguments in every profile.
  */
-public final class FairShare implements GroupSortPlugin<QueueRank>, PreFilterPlugin, FilterPlugin, PostFilterPlugin, PostBindPlugin,
-    PodGroupPostFilterPlugin, PreemptionExtensions, EnqueueExtensions, RelevancePlugin {
+public final class FairShare
+    implements
+      GroupSortPlugin<QueueRank>,
+      PreFilterPlugin,
+      FilterPlugin,
+      PostFilterPlugin,
+      PostBindPlugin,
+      PodGroupPostFilterPlugin,
+      PreemptionExtensions,
+      EnqueueExtensions,
+      RelevancePlugin {
   /** The plugin's name in a profile. */
   public static final String NAME = "FairShare";
 

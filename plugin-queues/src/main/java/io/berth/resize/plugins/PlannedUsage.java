@@ -37,7 +37,6 @@ final class PlannedUsage {
   private final Map<String, QueuePod> winners = new LinkedHashMap<>();
   private final Set<String> standIns = new HashSet<>();
 
-
   private final Map<String, Correction> byPodKey = new HashMap<>();
   private final Map<String, QueueUsage> corrections = new HashMap<>();
   private final Map<String, QueueUsage> reservations = new HashMap<>();

@@ -33,7 +33,8 @@ final class PodReclaim {
   private static final int COMPARED_NODES = 8;
   private static final int VICTIMS_ON_OTHER_NODES = 256;
   private static final Comparator<Option> CHEAPER = Comparator.comparingLong(Option::lastResorts).thenComparingInt(Option::lastDonor)
-      .thenComparingInt(Option::highestPriority).thenComparingLong(Option::leaders).thenComparing(option -> option.released(QueueResource.GPU))
+      .thenComparingInt(Option::highestPriority).thenComparingLong(Option::leaders)
+      .thenComparing(option -> option.released(QueueResource.GPU))
       .thenComparingInt(option -> option.victims.uids().size()).thenComparing(option -> option.released(QueueResource.CPU));
 
   private final SchedulerQueues queues;

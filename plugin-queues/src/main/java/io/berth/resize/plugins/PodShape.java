@@ -39,8 +39,8 @@ final class PodShape {
     }
     PodSpec copy = spec.edit().build();
     copy.setVolumes(stream(copy.getVolumes()).filter(volume -> !isToken(volume.getName())).toList());
-    Stream.concat(stream(copy.getInitContainers()), stream(copy.getContainers())).forEach(container ->
-        container.setVolumeMounts(stream(container.getVolumeMounts()).filter(mount -> !isToken(mount.getName())).toList()));
+    Stream.concat(stream(copy.getInitContainers()), stream(copy.getContainers())).forEach(
+        container -> container.setVolumeMounts(stream(container.getVolumeMounts()).filter(mount -> !isToken(mount.getName())).toList()));
     return copy;
   }
 

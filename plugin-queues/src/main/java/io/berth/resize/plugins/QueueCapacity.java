@@ -275,8 +275,8 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
       case PREEMPTION, RESIZE -> victimsOf(preemptor);
       case RECLAIM -> (unused, victim, node) -> victim.isSystemCritical() ? CRITICAL : preemptibility(victim);
       case PLAN_MOVE -> VictimEligibility.ALL;
-      case PLAN_EVICTION -> victimsOf(preemptor).and((unused, victim, node) ->
-          queues.counted(victim) == null || queues.priority(victim) < queues.priority(preemptor)
+      case PLAN_EVICTION -> victimsOf(preemptor)
+          .and((unused, victim, node) -> queues.counted(victim) == null || queues.priority(victim) < queues.priority(preemptor)
               ? PreemptionEligibility.ELIGIBLE
               : NOT_LOWER);
     };

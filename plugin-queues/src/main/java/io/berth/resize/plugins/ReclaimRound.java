@@ -332,7 +332,7 @@ final class ReclaimRound {
   /** Returns the other pods for which room is held on the node, and that are not on it yet. */
   Stream<PodInfo> arrivingOn(NodeInfo node, PodInfo asker) {
     return Stream.concat(handle.room().placementsOn(node.name()).stream().map(RoomRequest.Placement::pod),
-            assumed.stream().filter(reclaim -> reclaim.node().equals(node.name())).map(Reclaim::pod))
+        assumed.stream().filter(reclaim -> reclaim.node().equals(node.name())).map(Reclaim::pod))
         .filter(pod -> node.pod(pod.uid()) == null && !pod.uid().equals(asker.uid()));
   }
 

@@ -62,7 +62,8 @@ final class Reclaims {
    */
   Status open(List<Reclaim> reclaims, Set<String> overBudget, Handle handle) {
     RoomRequest.Builder request =
-        RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits()).respectBudgets(shared.args.respectBudgets());
+        RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits())
+            .respectBudgets(shared.args.respectBudgets());
     for (Reclaim reclaim : reclaims) {
       request.place(reclaim.pod(), reclaim.node());
       leavingUnderItsLimit(reclaim).forEach(request::await);

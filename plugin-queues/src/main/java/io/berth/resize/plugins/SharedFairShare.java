@@ -83,8 +83,8 @@ final class SharedFairShare implements QueueListener {
     follow(ResourceKind.RESOURCE_SLICES, total::sliceChanged);
     follow(ResourceKind.RESOURCE_CLAIMS, (before, after) -> !unqueuedClaimants.isEmpty(), (before, after) -> {});
     follow(KaiPodGroup.KIND, this::podGroupChanged);
-    follow(KaiQueue.KIND, (before, after) ->
-        pathsChanged |= before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue()));
+    follow(KaiQueue.KIND, (before, after) -> pathsChanged |=
+        before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue()));
     states = handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod)));
     states.addListener(this::charged);
   }

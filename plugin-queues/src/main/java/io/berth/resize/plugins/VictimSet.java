@@ -49,7 +49,9 @@ record VictimSet(List<Pick> picks, Set<String> uids, ReclaimCheck check) {
   }
 
   List<Reclaim.Victim> explained() {
-    return picks.stream().flatMap(pick -> pick.pods.stream().map(pod ->
-        new Reclaim.Victim(pod.pod(), pod.queue().name(), pick.before.explainTakingFrom(pod.queue()), pick.pods.size() > 1))).toList();
+    return picks.stream()
+        .flatMap(pick -> pick.pods.stream().map(
+            pod -> new Reclaim.Victim(pod.pod(), pod.queue().name(), pick.before.explainTakingFrom(pod.queue()), pick.pods.size() > 1)))
+        .toList();
   }
 }

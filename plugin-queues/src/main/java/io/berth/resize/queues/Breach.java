@@ -23,22 +23,22 @@ public record Breach(QueueInfo queue, QueueResource resource, Bound bound, BigDe
 
   /** Returns the bounds that placing a pod would exceed. Resources that the pod does not request are not compared. */
   public static List<Breach> ofPlacement(QueueInfo queue, QueueUsage usage, QueueAmounts requests, boolean preemptible) {
-    return find(queue, usage, requests, (bound, resource) ->
-        bound.appliesTo(preemptible) && queue.bound(bound, resource) != null && requests.get(resource).signum() > 0
+    return find(queue, usage, requests,
+        (bound, resource) -> bound.appliesTo(preemptible) && queue.bound(bound, resource) != null && requests.get(resource).signum() > 0
             ? queue.bound(bound, resource)
             : null);
   }
 
   /** Returns the bounds that a resize would exceed. Resources that do not grow are not compared. */
   public static List<Breach> ofResize(QueueInfo queue, QueueUsage usage, QueueAmounts delta, boolean preemptible) {
-    return find(queue, usage, delta, (bound, resource) ->
-        bound.appliesTo(preemptible) && delta.get(resource).signum() > 0 ? queue.resizeBound(bound, resource) : null);
+    return find(queue, usage, delta,
+        (bound, resource) -> bound.appliesTo(preemptible) && delta.get(resource).signum() > 0 ? queue.resizeBound(bound, resource) : null);
   }
 
   /** Returns the bounds that are exceeded already. */
   public static List<Breach> existing(QueueInfo queue, QueueUsage usage) {
-    return find(queue, usage, QueueAmounts.ZERO, (bound, resource) ->
-        bound.used(usage).get(resource).signum() > 0 ? queue.bound(bound, resource) : null);
+    return find(queue, usage, QueueAmounts.ZERO,
+        (bound, resource) -> bound.used(usage).get(resource).signum() > 0 ? queue.bound(bound, resource) : null);
   }
 
   private interface ComparedBounds {

@@ -93,8 +93,8 @@ record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String
       return List.of();
     }
     return Stream.concat(
-            Stream.ofNullable(declared).flatMap(List::stream).map(PodResourceClaim::getResourceClaimName),
-            Stream.ofNullable(statuses).flatMap(List::stream).map(PodResourceClaimStatus::getResourceClaimName))
+        Stream.ofNullable(declared).flatMap(List::stream).map(PodResourceClaim::getResourceClaimName),
+        Stream.ofNullable(statuses).flatMap(List::stream).map(PodResourceClaimStatus::getResourceClaimName))
         .filter(Objects::nonNull).distinct().map(name -> namespace + "/" + name).toList();
   }
 }

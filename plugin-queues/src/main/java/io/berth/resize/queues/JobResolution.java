@@ -130,8 +130,8 @@ final class JobResolution {
     }
     Priority fallback = ofGroup.text.isEmpty() && own.priority() == 0 ? ofClass(defaultClass()) : null;
     Priority priority = fallback != null ? fallback : new Priority(own.priority(), groups.defaultPriority(), "spec.priority of the pod");
-    named.stream().filter(name -> decidesPreemptibility && !name.text.isEmpty()).findFirst().ifPresent(missing ->
-        warning = "priority class " + Finding.quote(missing.text) + " does not exist, so the job is treated as "
+    named.stream().filter(name -> decidesPreemptibility && !name.text.isEmpty()).findFirst()
+        .ifPresent(missing -> warning = "priority class " + Finding.quote(missing.text) + " does not exist, so the job is treated as "
             + (priority.level < NON_PREEMPTIBLE_PRIORITY ? "preemptible" : "non-preemptible")
             + "; create the class or set spec.preemptibility of the PodGroup");
     return priority;

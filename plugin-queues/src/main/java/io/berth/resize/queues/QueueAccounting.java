@@ -168,7 +168,8 @@ public final class QueueAccounting {
     String queue = membership(pod).queue();
     return QueueAmounts.ZERO.plusGpus(pod.gpus().claims().stream()
         .filter(claim -> payers.payer(claim, queue) == null)
-        .filter(claim -> others.stream().anyMatch(other -> other.gpus().claims().contains(claim) && membership(other).queue().equals(queue)))
+        .filter(
+            claim -> others.stream().anyMatch(other -> other.gpus().claims().contains(claim) && membership(other).queue().equals(queue)))
         .map(claim -> gpus.claimed(claim, node)).reduce(BigDecimal.ZERO, BigDecimal::add));
   }
 

@@ -60,8 +60,8 @@ final class PodJobTest {
   }
 
   private void classes() {
-    Map.of("train", 50, "urgent", 75, "build", 100, "inference", 125).forEach((name, value) ->
-        put(new PriorityClassBuilder().withNewMetadata().withName(name).endMetadata().withValue(value).build()));
+    Map.of("train", 50, "urgent", 75, "build", 100, "inference", 125)
+        .forEach((name, value) -> put(new PriorityClassBuilder().withNewMetadata().withName(name).endMetadata().withValue(value).build()));
   }
 
   private PodJob job(Pod pod) {
@@ -154,7 +154,7 @@ final class PodJobTest {
 
   @ParameterizedTest
   @CsvSource({"apps/v1, Deployment, 125, false", "serving.knative.dev/v1, Service, 125, false", "kubeflow.org/v1, Notebook, 100, false",
-      "batch/v1, Job, 50, true", "apps/v1, StatefulSet, 50, true"})
+    "batch/v1, Job, 50, true", "apps/v1, StatefulSet, 50, true"})
   void aWorkloadsDefaultClassAppliesWhereItExists(String apiVersion, String kind, int priority, boolean preemptible) {
     HasMetadata workload = owner(apiVersion, kind, null, QUEUE, "a");
     Pod pod = pod("p", workload);
@@ -180,7 +180,7 @@ final class PodJobTest {
 
   @ParameterizedTest
   @CsvSource({"ray.io/node-type, head, LEADER", "ray.io/node-type, worker, WORKER", "training.kubeflow.org/job-role, master, LEADER",
-      "training.kubeflow.org/job-role, launcher, LEADER"})
+    "training.kubeflow.org/job-role, launcher, LEADER"})
   void labelsGiveTheRole(String key, String value, PodJob.Role role) {
     assertThat(job(pod("p", null, key, value)).role()).isEqualTo(role);
   }
@@ -188,7 +188,7 @@ final class PodJobTest {
   @Test
   void aSharedClaimIsChargedOncePerQueueUntilItsLastPodLeaves() {
     List<Pod> pods = Stream.of(pod("p", null, QUEUE, "a"), pod("q", null, QUEUE, "a", "kai.scheduler/preemptibility", "non-preemptible"),
-            pod("r", null, QUEUE, "b"))
+        pod("r", null, QUEUE, "b"))
         .map(pod -> pod.edit().editSpec().addNewResourceClaim().withResourceClaimName("c").endResourceClaim().endSpec().build()).toList();
     pods.forEach(this::put);
     put(new ResourceClaimBuilder().withNewMetadata().withNamespace("ns").withName("c").endMetadata().withNewSpec().withNewDevices()

@@ -116,7 +116,8 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions {
     Status result = demand.problem;
     for (int i = 0; i < demand.drivers.size(); i++) {
       DriverDemand wanted = demand.drivers.get(i);
-      if (!wanted.ifMissing.isSuccess() && !drivers.installed().contains(wanted.driver) && !(wanted.inTree && drivers == NodeDrivers.NONE)) {
+      if (!wanted.ifMissing.isSuccess() && !drivers.installed().contains(wanted.driver)
+          && !(wanted.inTree && drivers == NodeDrivers.NONE)) {
         return wanted.ifMissing;
       }
       Integer limit = drivers.limits().get(wanted.driver);

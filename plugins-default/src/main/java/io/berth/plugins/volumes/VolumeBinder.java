@@ -135,7 +135,8 @@ final class VolumeBinder {
     return CompletableFuture.completedStage(Status.SUCCESS);
   }
 
-  private static CompletionStage<Status> then(CompletionStage<Status> first, Cancellation cancellation, Supplier<CompletionStage<Status>> next) {
+  private static CompletionStage<Status> then(CompletionStage<Status> first, Cancellation cancellation,
+      Supplier<CompletionStage<Status>> next) {
     return first.thenCompose(status -> status.isSuccess() && !cancellation.isCancelled() ? next.get()
         : CompletableFuture.completedStage(status.isSuccess() ? Status.error(String.valueOf(cancellation.reason())) : status));
   }

@@ -64,7 +64,8 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, ScoreP
     this.handle = handle;
     bindTimeout = args.bindTimeout();
     shape = args.scorer(handle.featureGates());
-    failures = handle.metrics().counter("scheduler_volume_scheduling_stage_error_total", "Volume scheduling stage error count", "operation");
+    failures =
+        handle.metrics().counter("scheduler_volume_scheduling_stage_error_total", "Volume scheduling stage error count", "operation");
   }
 
   @Override
@@ -86,7 +87,8 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, ScoreP
   private static @Nullable String problem(PodInfo pod, Volume volume, String name, @Nullable VolumeClaimInfo claim) {
     boolean ephemeral = volume.getPersistentVolumeClaim() == null;
     if (claim == null) {
-      return ephemeral ? "waiting for ephemeral volume controller to create the persistentvolumeclaim \"" + name + "\"" : claimNotFound(name);
+      return ephemeral ? "waiting for ephemeral volume controller to create the persistentvolumeclaim \"" + name + "\""
+          : claimNotFound(name);
     } else if (claim.phase().equals("Lost")) {
       return "persistentvolumeclaim \"" + name + "\" bound to non-existent persistentvolume \"" + claim.volumeName() + "\"";
     } else if (claim.claim().isMarkedForDeletion()) {

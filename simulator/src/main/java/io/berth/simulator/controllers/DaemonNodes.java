@@ -42,7 +42,9 @@ final class DaemonNodes {
   }
 
   /** The properties of a node that the status and the rollout count. */
-  private enum Trait { DESIRED, SCHEDULED, MISSCHEDULED, READY, AVAILABLE, UPDATED, SURGING }
+  private enum Trait {
+    DESIRED, SCHEDULED, MISSCHEDULED, READY, AVAILABLE, UPDATED, SURGING
+  }
 
   private final DaemonSet set;
   private final Revisions revisions;
@@ -99,7 +101,7 @@ final class DaemonNodes {
   Actions plan(Mirror<Node> nodes, Sync sync) {
     var actions = new Actions(new ArrayList<>(), new ArrayList<>());
     dirty.remove(""); // pods without a target node are left alone
-    for (Iterator<String> names = dirty.iterator(); names.hasNext(); ) {
+    for (Iterator<String> names = dirty.iterator(); names.hasNext();) {
       String name = names.next();
       int before = actions.size();
       List<Pod> pods = List.copyOf(podsByNode.getOrDefault(name, Set.of()));

@@ -141,7 +141,8 @@ final class Provisioner {
         .withVolumeAttributesClassName(claim.claim().getSpec().getVolumeAttributesClassName())
         .addToCapacity("storage", new Quantity(claim.request().toString()))
         .withPersistentVolumeReclaimPolicy(Objects.requireNonNullElse(storageClass.getReclaimPolicy(), "Delete"))
-        .withNodeAffinity(place.isEmpty() ? null : new VolumeNodeAffinity(new NodeSelector(List.of(new NodeSelectorTerm(place, List.of())))))
+        .withNodeAffinity(
+            place.isEmpty() ? null : new VolumeNodeAffinity(new NodeSelector(List.of(new NodeSelectorTerm(place, List.of())))))
         .withNewCsi().withDriver(driver).withVolumeHandle(name).endCsi().endSpec().build();
     return new VolumeInfo(volume).boundTo(claim).volume();
   }

@@ -31,7 +31,8 @@ final class VolumeFields {
       "storageClassName", CLASS_NAME, "volumeMode", VOLUME_MODE, "volumeAttributesClassName", name("attributes"));
   private static final Field CLAIM_FIELDS = object(
       "metadata", RecordedFields.metadata("claim", "annotations", object(
-          VolumeClaimInfo.BIND_COMPLETED, oneOf("yes"), VolumeClaimInfo.SELECTED_NODE, name("node"), VolumeClaimInfo.BETA_CLASS, CLASS_NAME)),
+          VolumeClaimInfo.BIND_COMPLETED, oneOf("yes"), VolumeClaimInfo.SELECTED_NODE, name("node"), VolumeClaimInfo.BETA_CLASS,
+          CLASS_NAME)),
       "spec", CLAIM_SPEC, "status", STATUS);
   private static final Field VOLUME_FIELDS = object(
       "metadata", RecordedFields.metadata("pv", "annotations", object(VolumeClaimInfo.BETA_CLASS, CLASS_NAME)),
@@ -56,8 +57,11 @@ final class VolumeFields {
           "volumeBindingMode", oneOf("Immediate", "WaitForFirstConsumer"),
           "allowedTopologies", list(object("matchLabelExpressions", list(keyed(object())))))),
       new RecordedKind<>(VolumeKinds.CSI_NODES, object(
-          "metadata", RecordedFields.metadata("node", "annotations", object(NodeDrivers.MIGRATED_PLUGINS, word((names, plugins) ->
-              Arrays.stream(plugins.split(",", -1)).map(plugin -> driver(names, plugin)).collect(Collectors.joining(","))))),
+          "metadata",
+          RecordedFields.metadata("node", "annotations",
+              object(NodeDrivers.MIGRATED_PLUGINS,
+                  word((names, plugins) -> Arrays.stream(plugins.split(",", -1)).map(plugin -> driver(names, plugin))
+                      .collect(Collectors.joining(","))))),
           "spec", object("drivers", list(object(
               "name", DRIVER_NAME, "topologyKeys", list(word(Names::labelKey)), "allocatable", object("count", amount())))))),
       new RecordedKind<>(VolumeKinds.CAPACITIES, object(

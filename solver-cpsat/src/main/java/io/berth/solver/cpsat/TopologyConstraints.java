@@ -57,8 +57,8 @@ final class TopologyConstraints {
       model.addEquality(staying, 0).onlyEnforceIf(founded[domain]);
       model.addGreaterOrEqual(members[domain], founded[domain]);
     }
-    forEachArrival((self, domain, chosen) ->
-        model.addGreaterOrEqual(LinearExpr.newBuilder().add(anchors[domain]).add(founded[domain]), chosen));
+    forEachArrival(
+        (self, domain, chosen) -> model.addGreaterOrEqual(LinearExpr.newBuilder().add(anchors[domain]).add(founded[domain]), chosen));
   }
 
   /** The last subject to arrive in a domain finds at least the staying members and the other subjects, and the minimum only grows. */

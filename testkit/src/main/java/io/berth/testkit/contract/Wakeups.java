@@ -168,7 +168,7 @@ final class Wakeups implements EventPublisher {
     woken |= handle.activated().stream().skip(activations).anyMatch(activated -> activated.uid().equals(pod.uid()));
     if (!woken && accepts.test(pod)) {
       throw new AssertionError(("%s accepts the pod after the event %s/%s, but does not wake it; add the event to eventsToRegister(), "
-              + "and let its hint return QUEUE%npod: %s with labels %s%nbefore: %s%nafter: %s")
+          + "and let its hint return QUEUE%npod: %s with labels %s%nbefore: %s%nafter: %s")
           .formatted(bench.plugin().name(), resource, action, pod.key(), pod.labels(), show(before), show(after)));
     }
   }

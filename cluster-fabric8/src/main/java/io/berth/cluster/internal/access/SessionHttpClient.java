@@ -76,8 +76,8 @@ final class SessionHttpClient extends StandardHttpClient<SessionHttpClient, Sess
   @Override
   public CompletableFuture<HttpResponse<AsyncBody>> consumeBytesDirect(
       StandardHttpRequest request, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
-    return admit(request).thenCompose(session ->
-        session.transport().consumeBytesDirect(withHeaders(request.newBuilder(), session).build(), consumer).thenApply(response -> {
+    return admit(request).thenCompose(session -> session.transport()
+        .consumeBytesDirect(withHeaders(request.newBuilder(), session).build(), consumer).thenApply(response -> {
           noteStatus(session, response.code());
           return response;
         }));
@@ -86,8 +86,8 @@ final class SessionHttpClient extends StandardHttpClient<SessionHttpClient, Sess
   @Override
   public CompletableFuture<WebSocketResponse> buildWebSocketDirect(StandardWebSocketBuilder socket, WebSocket.Listener listener) {
     StandardHttpRequest request = socket.asHttpRequest();
-    return admit(request).thenCompose(session ->
-        new StandardWebSocketBuilder(session.transport(), withHeaders(request.newBuilder(), session))
+    return admit(request)
+        .thenCompose(session -> new StandardWebSocketBuilder(session.transport(), withHeaders(request.newBuilder(), session))
             .subprotocol(socket.getSubprotocol())
             .buildAsync(listener) // Not buildWebSocketDirect, whose result hides the status.
             .thenApply(opened -> new WebSocketResponse(new WebSocketUpgradeResponse(request), opened))

@@ -113,9 +113,9 @@ final class VolumesRun implements ThemeRun {
     KnownCluster known = requireNonNull(world).known();
     Stream<PodInfo> leaving = question.surely() && known != null ? known.leaving().stream() : Stream.empty();
     return Stream.concat(
-            question.seen().all(ResourceKind.PODS).stream()
-                .filter(pod -> PodStates.hasNode(pod) && nodes.test(pod.getSpec().getNodeName())),
-            Stream.concat(question.seen().chosen().stream(), leaving).filter(pod -> nodes.test(pod.nodeName())).map(PodInfo::pod))
+        question.seen().all(ResourceKind.PODS).stream()
+            .filter(pod -> PodStates.hasNode(pod) && nodes.test(pod.getSpec().getNodeName())),
+        Stream.concat(question.seen().chosen().stream(), leaving).filter(pod -> nodes.test(pod.nodeName())).map(PodInfo::pod))
         .filter(pod -> !pod.getSpec().getVolumes().isEmpty() && !question.gone().contains(pod.getMetadata().getUid())
             && !pod.getMetadata().getUid().equals(question.pod().getMetadata().getUid()))
         .toList();

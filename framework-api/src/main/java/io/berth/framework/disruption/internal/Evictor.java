@@ -78,7 +78,8 @@ final class Evictor {
   CompletionStage<Eviction> delete(PodInfo victim, PodInfo preemptor, String cause, String note) {
     PodInfo latest = handle.pod(victim.key());
     PodInfo known = latest != null && latest.uid().equals(victim.uid()) ? latest : victim;
-    CompletionStage<Eviction> takenBack = latest != null && latest.uid().equals(victim.uid()) && !known.nodeName().isEmpty() ? null : takeBack(victim);
+    CompletionStage<Eviction> takenBack =
+        latest != null && latest.uid().equals(victim.uid()) && !known.nodeName().isEmpty() ? null : takeBack(victim);
     if (takenBack != null) {
       tell(victim, preemptor, note + " (in kube-scheduler memory).");
       return takenBack;
@@ -86,10 +87,9 @@ final class Evictor {
     ObjectRef<Pod> ref = ObjectRef.of(ResourceKind.PODS, victim.pod());
     return mark(ref, known, preemptor.schedulerName() + ": " + cause)
         .thenCompose(
-            marked ->
-                marked instanceof Eviction.Accepted
-                    ? handle.writes().delete(ref).thenApply(Evictor::eviction)
-                    : CompletableFuture.completedStage(marked))
+            marked -> marked instanceof Eviction.Accepted
+                ? handle.writes().delete(ref).thenApply(Evictor::eviction)
+                : CompletableFuture.completedStage(marked))
         .thenApply(
             eviction -> {
               if (eviction instanceof Eviction.Accepted) {

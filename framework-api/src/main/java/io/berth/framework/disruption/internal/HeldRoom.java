@@ -115,7 +115,8 @@ public final class HeldRoom {
     List<OpenReservation.Slot> direct = waiting.stream().filter(slot -> excludes(slot, pod, searching)).toList();
     // An earlier preemptor ignores a later hold. Whoever took its room would thus take the room of that hold.
     return waiting.stream()
-        .filter(slot -> direct.contains(slot) || direct.stream().anyMatch(later -> later.reservation.isExclusive() && cameFirst(slot, later)))
+        .filter(
+            slot -> direct.contains(slot) || direct.stream().anyMatch(later -> later.reservation.isExclusive() && cameFirst(slot, later)))
         .map(Hold::new).toList();
   }
 

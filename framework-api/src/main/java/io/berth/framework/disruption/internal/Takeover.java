@@ -107,7 +107,8 @@ public final class Takeover {
     return nominated.stream().flatMap(pod -> Stream.ofNullable(snapshot.node(pod.nominatedNodeName())).map(node -> new Nominee(pod, node,
         node.pods().stream().filter(other -> Evictor.isEvicted(other) || room.isLeaving(other)).toList(),
         departedByProfile.computeIfAbsent(pod.schedulerName(), profile -> departedPods.apply(profile, nodes)).stream()
-            .filter(other -> other.nodeName().equals(node.name())).toList()))).toList();
+            .filter(other -> other.nodeName().equals(node.name())).toList())))
+        .toList();
   }
 
   /** A pod that a plugin holds before the queue has no cycle that could end its request. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param zones the volume's zone and region labels
  */
 public record VolumeReach(
-    @Nullable NodeSelectorMatcher affinity, @Nullable InTreePlugin plugin, @Nullable NodeSelectorMatcher translated, List<ZoneLabel> zones) {
+    @Nullable NodeSelectorMatcher affinity, @Nullable InTreePlugin plugin, @Nullable NodeSelectorMatcher translated,
+    List<ZoneLabel> zones) {
 
   /** Returns whether the affinity as written matches. Only labels count, never the node's name. */
   public boolean matchesAffinity(Map<String, String> nodeLabels) {

@@ -79,8 +79,8 @@ final class BindBarrier {
   /** Starts the time limit, unless the members have passed at once. */
   void startClock() {
     if (!ended && timer == null) {
-      timer = context.timers().schedule(LIMIT, () -> context.thread().execute(() ->
-          abort(notBound("its members were not ready within " + GoDuration.format(LIMIT)))));
+      timer = context.timers().schedule(LIMIT,
+          () -> context.thread().execute(() -> abort(notBound("its members were not ready within " + GoDuration.format(LIMIT)))));
     }
   }
 

@@ -159,8 +159,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
 
   private void schedule(IndexedGroup group, List<PodInfo> members, Map<String, Attempt> attempts) {
     long start = context.timers().nanoTime();
-    PodGroupSearch.Result result = parts.trials.groupTrial(trial ->
-        new PodGroupSearch(trial, group, members, settings(trial, finder, parts.random, nominations(members), null)).run());
+    PodGroupSearch.Result result = parts.trials.groupTrial(
+        trial -> new PodGroupSearch(trial, group, members, settings(trial, finder, parts.random, nominations(members), null)).run());
     String outcome = "scheduled";
     CycleFailure failure = result.failure();
     if (failure == null) {

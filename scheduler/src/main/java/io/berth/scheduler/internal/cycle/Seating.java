@@ -121,7 +121,7 @@ final class Seating {
     Set<PodGroupInfo> below = node.tree().collect(Collectors.toSet());
     Snapshot snapshot = trial.snapshot();
     return Stream.concat(below.stream().flatMap(leaf -> running.getOrDefault(leaf, List.of()).stream()),
-            seats.stream().filter(seat -> below.contains(seat.leaf)).map(Seat::pod))
+        seats.stream().filter(seat -> below.contains(seat.leaf)).map(Seat::pod))
         .map(PodInfo::nodeName).filter(name -> snapshot.node(name) != null).collect(Collectors.toSet());
   }
 

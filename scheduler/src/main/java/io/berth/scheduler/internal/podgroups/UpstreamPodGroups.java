@@ -176,7 +176,7 @@ public final class UpstreamPodGroups implements PodGroupSource {
   /** Returns the object and its ancestors, up to a root, a missing object, or the end of a circle. */
   private List<Ref> pathUp(Ref ref) {
     List<Ref> path = new ArrayList<>();
-    for (Ref node = ref; node != null && !path.contains(node); ) {
+    for (Ref node = ref; node != null && !path.contains(node);) {
       path.add(node);
       Spec spec = specs.get(node);
       node = spec == null ? null : spec.parent;

@@ -114,7 +114,7 @@ final class GroupedQueue<K> implements ActiveQueue {
     if (pod == null) {
       return null;
     }
-    for (Group level = root; level.pods.isEmpty(); ) {
+    for (Group level = root; level.pods.isEmpty();) {
       Group chosen = level.ranked.element();
       invalidate(chosen);
       chosen.lastTurn = turns++;
@@ -189,7 +189,7 @@ final class GroupedQueue<K> implements ActiveQueue {
       changed.clear();
     }
     for (int level = stale.size() - 1; level >= 0; level--) {
-      for (Deque<Group> groups = stale.get(level); !groups.isEmpty(); ) {
+      for (Deque<Group> groups = stale.get(level); !groups.isEmpty();) {
         rankOrDrop(groups.remove());
       }
     }

@@ -51,9 +51,10 @@ public final class NodeResultCache implements NodeChanges.Listener {
   /** Reports a hit that differs from the plugin's present result. The method is {@code filter} or {@code score}. */
   void reportStale(String plugin, String method, PodInfo pod, NodeInfo node, Object cached, Object fresh) {
     if (staleResults != null) {
-      staleResults.accept(("plugin %s has a wrong %2$sSignature: for pod %3$s on node %4$s the cached result is %5$s, but %2$s returns %6$s. "
-          + "Add what the result depends on to the signature, or call handle.nodeChanges() when it changes")
-          .formatted(plugin, method, pod.key(), node.name(), cached, fresh));
+      staleResults
+          .accept(("plugin %s has a wrong %2$sSignature: for pod %3$s on node %4$s the cached result is %5$s, but %2$s returns %6$s. "
+              + "Add what the result depends on to the signature, or call handle.nodeChanges() when it changes")
+              .formatted(plugin, method, pod.key(), node.name(), cached, fresh));
     }
   }
 
