@@ -23,12 +23,14 @@ import org.slf4j.LoggerFactory;
  *    +------------------------&gt; RELEASED &lt;---- release() ---------+
  * </pre>
  *
- * <p>All times are measured by this process's monotonic clock; the time stamps in the Lease are never compared with a clock. A write is
- * sent only within the renew deadline after the last successful renewal was sent, so a process that was paused starts none when it wakes.
- * A request that has passed this check may still arrive after another process has been elected.
+ * <p>All times are measured by this process's monotonic clock; the time stamps in the Lease are never compared with a clock. Each
+ * successful renewal lets this process write for the length of the renew deadline, counted from when the renewal was sent. That is checked
+ * before every write, so a process that wakes from a longer pause sends none. A write that was sent in time may still reach the API server
+ * after another process has been elected.
  *
- * <p>Needs {@code get}, {@code create} and {@code update} on Leases. An election runs once. Thread-safe; stages complete on the cluster's
- * executor for answers.
+ * <p>Needs {@code get}, {@code create} and {@code update} on Leases. An instance cannot be restarted: to compete again after the Lease
+ * is lost or released, create a new one. Thread-safe. The returned stages complete on the threads on which the {@link Fabric8Cluster}
+ * delivers the API server's responses, so do not block in their callbacks.
  *
  * <p>Source: client-go/tools/leaderelection/leaderelection.go, v0.38.0-rc.0.
  */
@@ -70,7 +72,10 @@ public final class LeaderElection {
     return new LeaderElection(cluster, options, System::nanoTime);
   }
 
-  /** Returns the cluster for the scheduler. It can always be watched, but its writes fail unsent unless this process leads. */
+  /**
+   * Returns the cluster for the scheduler. It can always be watched. While this process is not the leader, each write fails without a
+   * request to the API server.
+   */
   public Cluster cluster() {
     return cluster;
   }

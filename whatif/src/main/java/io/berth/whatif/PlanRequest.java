@@ -56,17 +56,26 @@ public final class PlanRequest {
     return new PlanRequest(goal, solver, timeLimit, moves, alsoMove, savings);
   }
 
-  /** Returns a copy whose plan may also move the pods that stay for these reasons. */
+  /**
+   * Returns a copy whose plan may also move kinds of pods that it leaves alone by default. A {@link Pin} is a reason why a pod must stay on
+   * its node: with {@link Pin#JOB}, for example, the pods of Jobs may move too.
+   *
+   * @param reasons the reasons to disregard, out of {@link Pin#LIFTABLE}; they replace those of an earlier call
+   */
   public PlanRequest alsoMoving(Set<Pin> reasons) {
     return new PlanRequest(goal, solver, timeLimit, maxMoves, Set.copyOf(reasons), savings);
   }
 
-  /** Returns a copy that prefers more freed capacity to more empty nodes. The goal must empty nodes. */
+  /** Returns a copy that empties the nodes with the most capacity in total, instead of the most nodes. The goal must empty nodes. */
   public PlanRequest savingCapacity() {
     return saving(new Savings(null));
   }
 
-  /** Returns a copy that prefers a larger sum of the prices in this node label to more empty nodes. The goal must empty nodes. */
+  /**
+   * Returns a copy that empties the nodes with the highest total price, instead of as many nodes as possible. The goal must empty nodes.
+   *
+   * @param label the node label whose value is the node's price, as a number
+   */
   public PlanRequest savingPrice(String label) {
     return saving(new Savings(label));
   }

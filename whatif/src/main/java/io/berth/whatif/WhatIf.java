@@ -81,19 +81,23 @@ public final class WhatIf {
   }
 
   /**
-   * Returns a copy in which these manifests are applied, as by {@code kubectl apply}, once the cluster has settled. Several calls add up to
-   * one change.
+   * Returns a copy in which these manifests are applied, as by {@code kubectl apply}. That happens after the controllers have created the
+   * cluster's missing pods and the scheduler has tried its pending ones. The manifests of several calls are applied together; no pod is
+   * scheduled in between.
    */
   public WhatIf apply(Path... manifests) {
     return with(copy -> copy.apply = plus(copy.apply, List.of(Input.ofPaths(List.of(manifests)))));
   }
 
-  /** Returns a copy in which these objects are applied, as by {@code kubectl apply}, once the cluster has settled. */
+  /** Returns a copy in which these objects are applied, in the same way as by {@link #apply(Path...)}. */
   public WhatIf apply(List<? extends HasMetadata> objects) {
     return with(copy -> copy.apply = plus(copy.apply, List.of(Input.ofObjects(objects))));
   }
 
-  /** Returns a copy in which applied manifests without a namespace get this one instead of {@code default}. */
+  /**
+   * Returns a copy in which the objects given to {@code apply} get this namespace if they name none. It does not cover the objects given to
+   * {@code of}, which get {@code default}.
+   */
   public WhatIf inNamespace(String namespace) {
     if (namespace.isBlank()) {
       throw new IllegalArgumentException("the namespace is empty");
@@ -161,7 +165,8 @@ public final class WhatIf {
   }
 
   /**
-   * Explains a pod at the end of a {@link #run}. A workload is explained by one pending pod for each reason, or else by its first pod.
+   * Explains a pod at the end of a {@link #run}. For a workload, its pending pods are grouped by the reason why they are pending, and one
+   * pod of each group is explained. If none is pending, its first pod is explained.
    *
    * @param podOrWorkload {@code [KIND/][NAMESPACE/]NAME}, with the kind written as for kubectl
    * @throws InvalidInputException also if there is no pod to explain, such as for a workload without replicas

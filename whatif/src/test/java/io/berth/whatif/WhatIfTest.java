@@ -131,7 +131,7 @@ class WhatIfTest {
     Headroom room = WhatIf.of(List.of(node("n1", 2), node("n2", 3), web(0))).headroom("web");
     assertThat(room.replicas()).isEqualTo(5);
     assertThat(room.replicasByNode()).isEqualTo(Map.of("n1", 2, "n2", 3));
-    assertThat(room.limit()).contains("Insufficient cpu");
+    assertThat(room.limitReason()).contains("Insufficient cpu");
     assertThat(TWO_ZONES.headroom(EXAMPLES.resolve("changes/ten-web.yaml")).replicas()).isEqualTo(10);
 
     WhatIf full = WhatIf.of(List.of(node("n1", 2), web(7)));

@@ -14,5 +14,5 @@ public interface Headroom extends Answer {
   Map<String, Integer> replicasByNode();
 
   /** Returns the reason why the next replica is pending or refused. */
-  String limit();
+  String limitReason();
 }

@@ -10,7 +10,10 @@ public interface NodeUsage {
   /** Returns the resources that the node offers to pods. */
   Resources allocatable();
 
-  /** Returns the sum of the effective requests of its pods, without what claims give them. */
+  /**
+   * Returns the sum of what the node's pods request, counted as the scheduler does: with init containers, sidecars and overhead. Resources
+   * that pods get through a ResourceClaim are not included.
+   */
   Resources requested();
 
   /** Returns the number of its pods. */

@@ -4,7 +4,8 @@ package io.berth.whatif.result;
  * A consequence of a plan beyond its evictions.
  *
  * @param subject a pod as {@code namespace/name}, or a workload as {@code Kind/namespace/name}
- * @param description a phrase that follows the subject
+ * @param description the cost in words, to be printed after the subject,
+ *     as in "has no ready replica meanwhile: its only ready pod is evicted"
  */
 public record PlanCost(Kind kind, String subject, String description) {
   /** The kinds of costs. */

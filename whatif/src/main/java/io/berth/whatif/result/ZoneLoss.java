@@ -11,7 +11,10 @@ public interface ZoneLoss extends Answer {
   /** Returns the number of pods whose replacements run on other nodes. */
   int moved();
 
-  /** Returns the replacements that have no node, including those of pods that were preempted in consequence. */
+  /**
+   * Returns the new pods that find no node. Controllers create them to replace the pods of the failed nodes, and also the pods on other
+   * nodes that are preempted to make room for those replacements.
+   */
   List<PendingPod> pending();
 
   /** Returns {@code namespace/name} of the pods that get no replacement. */

@@ -202,7 +202,7 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
     return new Result(subject, nodes.size(), Collections.unmodifiableMap(perNode), limit, rendering);
   }
 
-  private record Result(String workload, int replicas, Map<String, Integer> replicasByNode, String limit, Rendering rendering)
+  private record Result(String workload, int replicas, Map<String, Integer> replicasByNode, String limitReason, Rendering rendering)
       implements
         Headroom,
         Rendering.Rendered {
