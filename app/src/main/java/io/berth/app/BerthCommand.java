@@ -122,6 +122,9 @@ public final class BerthCommand implements Runnable {
   private static int wrongCommandLine(ParameterException exception, PrintWriter err) {
     CommandLine command = exception.getCommandLine();
     err.println(Printable.lines(told(exception)));
+    if (exception instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
+      unmatched.printSuggestions(err);
+    }
     if (command.getParent() != null) {
       err.println("See " + command.getCommandSpec().qualifiedName() + " --help.");
     } else {

@@ -107,6 +107,12 @@ class UnusualInputScenarioTest {
   }
 
   @Test
+  void aMistypedOptionGetsSuggestions() {
+    assertThat(Ran.berth("simulate", "x.yaml", "--drian", "a1").err()).containsPattern("Possible solutions: .*--drain\\b");
+    assertThat(Ran.berth("simulate", "x.yaml", "--lose-zones", "a").err()).containsPattern("Possible solutions: .*--lose-zone\\b");
+  }
+
+  @Test
   void emptyNamesAreRefused() {
     var file = Ran.berth("simulate", "");
     assertThat(file.status()).isEqualTo(2);
