@@ -72,6 +72,14 @@ class PlanByHandTest {
     pod(name, cpu, node, "", "");
   }
 
+  private void deploymentWithoutPods(String spec) {
+    yaml.append("""
+        ---
+        {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 3, selector: {matchLabels: {app: web}},
+          template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}], %s}}}}
+        """.formatted(spec));
+  }
+
   private static List<String> steps(JsonNode plan) {
     return plan.at("/byHand/steps").valueStream()
         .map(step -> (step.get("action") + " " + step.get("pods") + " " + step.get("nodes")).replaceAll("[\"\\[\\]]|default/", ""))
@@ -93,6 +101,49 @@ class PlanByHandTest {
     assertThat(steps(plan)).containsExactly("cordon n1", "evict tool-1", "wait tool-1");
     assertThat(verdict(plan)).isEqualTo("comes-true");
     assertThat(costs(plan)).containsExactly("downtime ReplicaSet/default/tool");
+  }
+
+  @Test
+  void emptiedNodesAreCordonedBeforePendingPodsArePlaced() throws IOException {
+    nodes(4, 4, 4);
+    deploymentWithoutPods("");
+    JsonNode named = plan("--empty", "n1");
+    assertThat(steps(named)).containsExactly("cordon n1");
+    assertThat(verdict(named)).isEqualTo("comes-true");
+    JsonNode fewest = plan("--fewest-nodes");
+    assertThat(fewest.at("/byHand/steps").findValuesAsString("action")).containsExactly("cordon", "wait");
+    assertThat(verdict(fewest)).isEqualTo("comes-true");
+  }
+
+  @Test
+  void inARunningClusterAPendingPodMayBeQuickerThanTheCordon() throws IOException {
+    nodes(4, 16);
+    pod("db", 1, "n2");
+    pod("web", 1, "");
+    assertThat(verdict(plan("--empty", "n1")))
+        .isEqualTo("uncertain pod default/web fits already, and may get node n1 before it is cordoned");
+  }
+
+  @Test
+  void aPendingPodThatToleratesCordonsSpoilsAPlanWithoutMoves() throws IOException {
+    nodes(16, 4);
+    deploymentWithoutPods("tolerations: [{operator: Exists}]");
+    assertThat(verdict(plan("--empty", "n1"))).startsWith("fails").contains("ends on node n1", "tolerates cordons");
+    pod("db", 1, "n2");
+    assertThat(run(0, "plan", file(), "--empty", "n1")).contains("does not empty nodes").doesNotContain("fewer moves", "system pods");
+  }
+
+  @Test
+  void anInputWithoutRunningPodsIsToldWithTheWayOut() throws IOException {
+    nodes(4, 4, 4);
+    deploymentWithoutPods("");
+    pod("big", 4, "");
+    for (String format : List.of("table", "kubectl", "json")) {
+      assertThat(run(0, "plan", file(), "-o", format)).contains("No workload of the input has a running pod", "berth dump")
+          .doesNotContain("OPSche");
+    }
+    pod("db", 1, "n1");
+    assertThat(run(0, "plan", file())).doesNotContain("No workload");
   }
 
   @Test
@@ -191,6 +242,7 @@ class PlanByHandTest {
   @Test
   void theScriptEvictsThroughTheApiAndWaitsForEachReplacement() {
     String script = run(0, "plan", CASES + "plan-undone.yaml", "--fewest-nodes", "-o", "kubectl");
+    assertThat(script).contains("# By hand: comes true").doesNotContain("-o kubectl");
     assertThat(script).startsWith("#!/usr/bin/env bash\n").endsWith("""
         kubectl cordon 'n1'
         kubectl create --raw '/api/v1/namespaces/default/pods/tool-1/eviction' -f - <<< \

@@ -14,6 +14,7 @@ import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.InputGaps;
 import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.internal.input.NodeTemplate;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.questions.DrainQuestion;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -116,9 +118,18 @@ public final class FrozenCluster implements AutoCloseable {
     return Inquiry.ask(new DrainQuestion(nodes), input, configuration, progress, new Problems()).map(Answer::toMap).orElse(Map.of());
   }
 
-  /** Returns what the function finds in a new simulation of the input, in which the scheduler has done what it can. */
-  <T> T simulate(SchedulerConfiguration configuration, Function<Simulation, T> function) {
-    return Inquiry.ask(inquiry -> function.apply(inquiry.start()), input, configuration, progress, new Problems()).orElseThrow();
+  /** Returns what the function finds in a new simulation of the input, in which the scheduler has done what it can despite cordons. */
+  <T> T simulate(SchedulerConfiguration configuration, Set<String> cordoned, Function<Simulation, T> function) {
+    return Inquiry.ask(inquiry -> function.apply(inquiry.start(cordoned)), input, configuration, progress, new Problems())
+        .orElseThrow();
+  }
+
+  /** Returns whether the input has workloads without their pods: controllers had to create some, and only node agents run. */
+  boolean lacksPods() {
+    Set<String> given = input.podKeys();
+    return input.running().stream().allMatch(manifest -> NodeTemplate.isNodeAgent((Pod) manifest.object()))
+        && world.cluster().list(ResourceKind.PODS).stream()
+            .anyMatch(pod -> !given.contains(Workloads.key(pod)) && !NodeTemplate.isNodeAgent(pod));
   }
 
   /** Warns of running pods of the input that their controllers delete at once, since a plan does not count them. */

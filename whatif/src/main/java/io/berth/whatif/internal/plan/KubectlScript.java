@@ -58,7 +58,7 @@ final class KubectlScript {
     report.byHand().steps().forEach(script::add);
     var text = new StringBuilder("#!/usr/bin/env bash\n");
     comment(report.headline(), text);
-    report.notes().forEach(note -> comment(note, text));
+    report.scriptNotes().forEach(note -> comment(note, text));
     report.costs().forEach(cost -> comment("Cost: " + cost.subject() + " " + cost.description(), text));
     if (!script.commands.isEmpty()) {
       boolean certain = report.byHand().verdict() == ByHand.Verdict.COMES_TRUE;

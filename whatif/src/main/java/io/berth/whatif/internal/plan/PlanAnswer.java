@@ -11,11 +11,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A report on a plan as the result of {@code WhatIf.plan}. */
 public record PlanAnswer(PlanReport report, Rendering rendering) implements PlanResult, Rendering.Rendered {
   public static PlanAnswer of(PlanReport report, List<String> warnings) {
-    return new PlanAnswer(report, new Rendering(() -> PlanText.of(report), () -> PlanTree.of(report, warnings), warnings));
+    List<String> inTree = report.lacksPods() ? Stream.concat(Stream.of(PlanReport.LACKS_PODS), warnings.stream()).toList() : warnings;
+    return new PlanAnswer(report, new Rendering(() -> PlanText.of(report), () -> PlanTree.of(report, inTree), warnings));
   }
 
   @Override

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param kept what keeps each node in use that the goal wants empty
  * @param nodes the new node of each pod: the one that it got in the simulation if the plan comes true by hand, and else the planned one
  * @param drain the answer of {@code berth simulate --drain} for the nodes that the goal names; empty if it names none
+ * @param lacksPods whether the input has workloads, but no running pod of any
  */
 public record PlanReport(
     PlanSnapshot snapshot,
@@ -44,7 +45,11 @@ public record PlanReport(
     ByHand byHand,
     Map<SnapshotPod, String> nodes,
     List<PlanCost> costs,
-    Map<String, Object> drain) {
+    Map<String, Object> drain,
+    boolean lacksPods) {
+  static final String LACKS_PODS = "No workload of the input has a running pod, so all replicas count as pending and none can move. "
+      + "Give the pods too (berth dump saves them), or ask berth simulate whether the workloads fit.";
+
   /** One request to the API server: the eviction of a step's pod, or the binding of the pod or its replacement. */
   record Action(boolean evicts, Step step) {
     String verb() {
@@ -122,7 +127,16 @@ public record PlanReport(
 
   /** Returns lines that state what the plan wins, and what limited the search. */
   List<String> notes() {
-    List<String> notes = new ArrayList<>();
+    return notes(" -o kubectl prints the commands.");
+  }
+
+  /** Returns the {@link #notes()} for a reader who has the commands already. */
+  List<String> scriptNotes() {
+    return notes("");
+  }
+
+  private List<String> notes(String hint) {
+    List<String> notes = new ArrayList<>(lacksPods ? List.of(LACKS_PODS) : List.of());
     if (!emptied().isEmpty()) {
       notes.add("Empty afterwards: " + emptied().stream().map(SnapshotNode::name).collect(Collectors.joining(", ")));
       addTotal("Capacity freed: ", emptied().stream().map(SnapshotNode::allocatable), notes);
@@ -149,16 +163,19 @@ public record PlanReport(
       });
     }
     if (!plan().isEmpty() || !emptied().isEmpty()) {
-      notes.addAll(verdict());
+      notes.add(verdict(hint));
+      if (byHand.verdict() != ByHand.Verdict.COMES_TRUE && !lacksPods) {
+        notes.add(wayOut());
+      }
     }
     return notes;
   }
 
-  private List<String> verdict() {
+  private String verdict(String hint) {
     return switch (byHand.verdict()) {
-      case COMES_TRUE -> List.of("By hand: comes true under the ordinary scheduler. -o kubectl prints the commands.");
-      case UNCERTAIN -> List.of("By hand: uncertain. It came true in the simulation, but " + byHand.reason() + ".", wayOut());
-      case FAILS -> List.of("By hand: does not come true. In the simulation, " + byHand.reason() + ".", wayOut());
+      case COMES_TRUE -> "By hand: comes true under the ordinary scheduler." + hint;
+      case UNCERTAIN -> "By hand: uncertain. It came true in the simulation, but " + byHand.reason() + ".";
+      case FAILS -> "By hand: does not come true. In the simulation, " + byHand.reason() + ".";
     };
   }
 
@@ -167,7 +184,8 @@ public record PlanReport(
       return "You must create the moved pods that have no controller again yourself.";
     }
     if (!goal.equals(Goal.PLACE_PENDING) || plan().moves().stream().anyMatch(move -> Pods.isSystemPod(move.pod().info()))) {
-      return "The OPSche plugin neither empties nodes nor moves system pods. Plan again once that cause is gone, or with fewer moves.";
+      return "The OPSche plugin does not " + (goal.equals(Goal.PLACE_PENDING) ? "move system pods" : "empty nodes")
+          + ". Plan again once that cause is gone" + (plan().moves().isEmpty() ? "." : ", or with fewer moves.");
     }
     return "To be certain, the plan needs the OPSche plugin, which holds room for each pod. With \"solver: thorough\" it searches as here.";
   }

@@ -26,6 +26,7 @@ import io.berth.opsche.solver.Planner;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.Solver;
 import io.berth.simulator.VirtualTime;
+import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.result.ByHand;
@@ -45,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -105,13 +107,33 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Set<String> emptied = emptied(found.goal, snapshot, plan);
     Rehearsal.Outcome played = plan.isEmpty() && emptied.isEmpty()
         ? new Rehearsal.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of())
-        : cluster.simulate(ordinary, simulation -> new Rehearsal(simulation, snapshot, plan, emptied).play(found.procedure));
+        : play(found, emptied, cluster, ordinary);
     Map<SnapshotPod, String> nodes = played.byHand().verdict() == ByHand.Verdict.COMES_TRUE
         ? played.nodes()
         : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
-        PlanCosts.of(snapshot, nodes, emptied), drain);
+        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.lacksPods());
+  }
+
+  /**
+   * Plays the plan with the emptied nodes cordoned from the start. In a cluster that runs, the scheduler may try the pending pods before
+   * a person can cordon, so a plan is certain only if it comes true in that order too.
+   */
+  private static Rehearsal.Outcome play(Found found, Set<String> emptied, FrozenCluster cluster, SchedulerConfiguration ordinary) {
+    Function<Simulation, Rehearsal.Outcome> play =
+        simulation -> new Rehearsal(simulation, found.snapshot, found.result.plan(), emptied).play(found.procedure);
+    Rehearsal.Outcome played = cluster.simulate(ordinary, emptied, play);
+    if (played.byHand().verdict() != ByHand.Verdict.COMES_TRUE || emptied.isEmpty() || found.snapshot.pending().isEmpty()
+        || cluster.lacksPods()) {
+      return played;
+    }
+    ByHand late = cluster.simulate(ordinary, Set.of(), play).byHand();
+    if (late.verdict() == ByHand.Verdict.COMES_TRUE && found.procedure.race().isEmpty()) {
+      return played;
+    }
+    String reason = late.reason().isEmpty() ? found.procedure.race() : "if the scheduler is quicker than the cordon, " + late.reason();
+    return new Rehearsal.Outcome(new ByHand(ByHand.Verdict.UNCERTAIN, reason, played.byHand().steps()), played.nodes());
   }
 
   private SchedulerConfiguration withProbe(SchedulerConfiguration given, Consumer<Probe> created) {
@@ -162,7 +184,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     return probe.presumed().values().stream()
         .filter(pod -> !Pods.isNodeAgent(pod) && procedure.doubt().isEmpty())
         .findFirst()
-        .map(pod -> new Steering.Procedure(procedure.steps(), "the plan presumes that pod " + pod.key() + " gets node " + pod.nodeName()))
+        .map(pod -> "the plan presumes that pod " + pod.key() + " gets node " + pod.nodeName())
+        .map(doubt -> new Steering.Procedure(procedure.steps(), doubt, procedure.race()))
         .orElse(procedure);
   }
 

@@ -30,8 +30,13 @@ import java.util.stream.Stream;
  * Otherwise the pods move in waves, with one destination open for each. The nodes for pending pods are opened last.
  */
 final class Steering {
-  /** The steps, and the first reason why their outcome depends on the scheduler's choices; empty if there is none. */
-  record Procedure(List<ManualStep> steps, String doubt) {}
+  /**
+   * The steps of a plan.
+   *
+   * @param doubt the first reason why their outcome depends on the scheduler's choices; empty if there is none
+   * @param race the first reason why it depends on the first cordon coming before the scheduler's next attempt; empty if there is none
+   */
+  record Procedure(List<ManualStep> steps, String doubt, String race) {}
 
   /** Pods that are evicted or placed while only these of the cordoned nodes are open. */
   private record Wave(Set<String> open, List<Step> pods, boolean steered) {}
@@ -63,7 +68,7 @@ final class Steering {
   /** Returns the steps for a valid plan. Runs trials, so it is called on the scheduler's thread. */
   static Procedure of(Planning planning, PlanSnapshot snapshot, Plan plan, Set<String> emptied, Set<String> avoided) {
     if (plan.isEmpty() && emptied.isEmpty()) {
-      return new Procedure(List.of(), "");
+      return new Procedure(List.of(), "", "");
     }
     var choice = new FreeChoice(snapshot);
     Procedure free = planning.trial(trial -> new Steering(trial, snapshot, choice, plan, emptied).run(avoided, false));
@@ -74,6 +79,7 @@ final class Steering {
   }
 
   private Procedure run(Set<String> avoided, boolean inWaves) {
+    String race = findRace();
     placeEarlyPods();
     if (!left.isEmpty()) {
       cordoned.addAll(avoided);
@@ -90,21 +96,38 @@ final class Steering {
       moveAtOnce();
     }
     placePending();
-    return new Procedure(steps(), doubt);
+    return new Procedure(steps(), doubt, race);
   }
 
-  /** A pending pod that fits now gets a node before the first step. */
+  /** Names a pending pod that fits on an emptied node until that is cordoned. One that fits there afterwards too is a doubt. */
+  private String findRace() {
+    String race = "";
+    for (SnapshotPod pod : waiting) {
+      boolean tolerates = pod.replacement().tolerations().tolerates(NodeTaint.UNSCHEDULABLE);
+      List<String> hosts = emptied.isEmpty() || !(tolerates || race.isEmpty()) ? List.of() : FreeChoice.hosts(trial, pod, emptied);
+      if (!hosts.isEmpty()) {
+        race = "pod " + pod + " fits already, and may get node " + hosts.get(0) + " before it is cordoned";
+        if (tolerates) {
+          doubt("pod " + pod + " tolerates cordons, so they cannot direct it");
+        }
+      }
+    }
+    return race;
+  }
+
+  /** A pending pod that fits now gets a node as soon as the emptied nodes are cordoned, before any other step. */
   private void placeEarlyPods() {
+    Set<String> open = without(schedulable, emptied);
     List<Step> placements = select(Step::isPlacement);
-    boolean anyNode = emptied.isEmpty() && placements.size() == left.size() && rivals(placements, schedulable).isEmpty();
-    if (anyNode && choice.isHarmless(trial, placements, List.of(), schedulable)) {
+    boolean anyNode = placements.size() == left.size() && (left.isEmpty() || rivals(placements, open).isEmpty());
+    if (anyNode && choice.isHarmless(trial, placements, List.of(), open)) {
       early.addAll(placements);
     } else {
       Map<SnapshotPod, List<Step>> byPod = placements.stream().collect(Collectors.groupingBy(Step::pod));
       for (SnapshotPod pod : waiting) {
         List<Step> own = byPod.getOrDefault(pod, List.of());
         Set<String> planned = own.stream().map(Step::to).collect(Collectors.toSet());
-        List<String> hosts = FreeChoice.hosts(trial, pod, doubt.isEmpty() ? schedulable : planned);
+        List<String> hosts = FreeChoice.hosts(trial, pod, doubt.isEmpty() ? open : planned);
         if (!hosts.isEmpty()) {
           early.addAll(own);
         }
@@ -269,13 +292,17 @@ final class Steering {
     cordoned.retainAll(schedulable);
     List<ManualStep> steps = new ArrayList<>();
     Set<String> closed = new TreeSet<>();
-    add(steps, Action.WAIT, List.of(), early);
+    Set<String> freed = new TreeSet<>(emptied.stream().filter(schedulable::contains).toList());
+    if (!early.isEmpty()) {
+      close(freed, closed, steps);
+      add(steps, Action.WAIT, List.of(), early);
+    }
     for (Wave wave : waves) {
       close(without(cordoned, wave.open), closed, steps);
       add(steps, Action.EVICT, List.of(), wave.pods.stream().filter(step -> !step.isPlacement()).toList());
       add(steps, Action.WAIT, wave.steered ? List.of(wave.pods.get(0).to()) : List.of(), wave.pods);
     }
-    close(new TreeSet<>(emptied.stream().filter(schedulable::contains).toList()), closed, steps);
+    close(freed, closed, steps);
     return steps;
   }
 

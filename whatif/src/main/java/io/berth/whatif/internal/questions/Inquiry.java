@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The input of a {@link CapacityQuestion}, from which any number of independent simulations can be started.
@@ -88,11 +89,17 @@ public record Inquiry(
 
   /** Returns a simulation in which the input's changes are applied and its pending pods have been tried. That state is marked. */
   public Simulation start() {
+    return start(Set.of());
+  }
+
+  /** Does the same as {@link #start()}, but cordons these nodes before any pod is tried. */
+  public Simulation start(Set<String> cordoned) {
     World world = World.of(configuration, input);
     worlds.add(world);
     Simulation simulation = Simulation.load(input, world, progress, problems);
     if (simulation != null) {
       simulation.afterSettling(() -> simulation.world().loops().forEach(loop -> loops.put(loop.subject(), loop)));
+      cordoned.forEach(node -> simulation.controlPlane().nodes().cordon(node, true));
       simulation.start();
       simulation.controlPlane().finishTerminations();
       simulation.settle();
