@@ -69,8 +69,8 @@ final class Rehearsal {
     List<SnapshotPod> victims = preempted();
     if (!victims.isEmpty()) { // the steps were made for a cluster that the scheduler does not leave as it is
       String preempts = "the scheduler preempts " + TableReport.names(victims.stream().map(SnapshotPod::toString).toList());
-      Optional<String> failure = shortfall().map(what -> preempts + " before the first step, and then " + what);
-      return outcome(failure, failure.isPresent() ? "" : preempts + " without any step, and may choose other victims", List.of());
+      Optional<String> failure = shortfall().map(what -> preempts + " of its own accord, and then " + what);
+      return outcome(failure, failure.isPresent() ? "" : preempts + " of its own accord, and may choose other victims", List.of());
     }
     Optional<String> failure = procedure.steps().stream().flatMap(step -> take(step).stream()).findFirst();
     simulation.settle();
