@@ -103,6 +103,15 @@ public final class VirtualTime implements Timers {
     advance(Duration.between(now(), instant));
   }
 
+  /** Lets time pass without running events, as for a paused process. Those that fall due run late, with the next call that runs events. */
+  public void skip(Duration duration) {
+    if (duration.isNegative()) {
+      throw new IllegalArgumentException("time does not go back by " + duration.negated());
+    }
+    nowNanos = Math.addExact(nowNanos, duration.toNanos());
+    eventsAtThisInstant = 0;
+  }
+
   /**
    * Runs until nothing is left to do, letting time pass as far as needed.
    *

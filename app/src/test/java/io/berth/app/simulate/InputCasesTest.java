@@ -82,6 +82,18 @@ class InputCasesTest {
   }
 
   @Test
+  void aPodThatWaitsForCenturiesIsPlacedWhenRoomIsFree() throws IOException {
+    write("openb_node_list_all_node.csv", "sn,cpu_milli,memory_mib,gpu,model\nnode-a,1000,2048,0,\n");
+    write("openb_pod_list_default.csv", """
+        name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec,qos,pod_phase,creation_time,deletion_time,scheduled_time
+        pod-a,1000,1024,0,0,,LS,Running,0,8000000000,0
+        pod-b,1000,1024,0,0,,LS,Running,1,8000000100,1
+        """);
+
+    assertThat(output(Ran.berth("simulate", "--trace-format", "openb", folder.toString()))).contains("2 pods: 2 placed");
+  }
+
+  @Test
   void adminAccessNeedsTheLabelOfItsNamespace() throws IOException {
     String name = "admin-access-without-label";
     String rule = "admin access to devices requires the `resource.kubernetes.io/admin-access: true` label";

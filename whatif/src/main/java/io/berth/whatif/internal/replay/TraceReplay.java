@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TraceReplay {
 
+  private static final Duration LONGEST_PAUSE = Duration.ofDays(30);
+
   private final WorkloadTrace trace;
   private final World world;
   private final Progress progress;
@@ -52,7 +54,7 @@ public final class TraceReplay {
         break;
       }
       progress.show(this::progressText);
-      world.goTo(start.plus(event.time()));
+      goTo(start.plus(event.time()));
       Workload workload = trace.workloads().get(event.index());
       if (event.arrival()) {
         player.arrive(workload);
@@ -66,13 +68,23 @@ public final class TraceReplay {
     if (until == null) {
       world.time().run();
     } else {
-      world.goTo(start.plus(until));
+      goTo(start.plus(until));
       stillThere(start);
     }
     world.check();
     progress.clear();
     List<TracedPod> pods = done.values().stream().flatMap(List::stream).toList();
     return new TraceReport(trace.nodes().size(), Duration.between(start, world.time().now()), pods);
+  }
+
+  /** Pending pods are retried every five minutes, so a pause in the trace would cost time in proportion to its length. */
+  private void goTo(Instant instant) {
+    Instant skipFrom = world.time().now().plus(LONGEST_PAUSE);
+    if (skipFrom.isBefore(instant)) {
+      world.goTo(skipFrom);
+      world.time().skip(Duration.between(skipFrom, instant));
+    }
+    world.goTo(instant);
   }
 
   private void stillThere(Instant start) {
