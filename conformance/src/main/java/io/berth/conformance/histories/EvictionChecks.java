@@ -434,9 +434,17 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   /** Topology domains reach beyond a winner's node, so no pod is sure of any node while room is held against all. */
   @Override
   public boolean protectsVictim(Question question) {
-    return question.surely() && (lastRelease.equals(requireNonNull(world).time().now())
+    return question.surely() && (lastRelease.equals(requireNonNull(world).time().now()) || yieldsToPreemptor(question)
         || promises.stream().anyMatch(promise -> promise.isHeld() && promise.room.holdsAgainstAll()
             && promise.room.winners().stream().anyMatch(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))));
+  }
+
+  /** The winner of a reclaim or plan leaves the room of an earlier preemptor of any priority alone. */
+  private boolean yieldsToPreemptor(Question question) {
+    String node = question.node().getMetadata().getName();
+    return held().stream().anyMatch(promise -> promise.room.holdsAgainstAll() && promise.room.isFor(question.pod().getMetadata().getUid()))
+        && held().stream().filter(promise -> !promise.room.holdsAgainstAll()).flatMap(promise -> promise.waiting().stream())
+            .anyMatch(preemptor -> preemptor.nodeName().equals(node));
   }
 
   void count(String name) {

@@ -45,7 +45,8 @@ final class AllThemesPropertyTest {
   @CsvSource({
     "518, a withdrawn nomination does not come back without its devices",
     "806, a resumed preemption does not adopt the victim of a reclaim",
-    "912, a preemptor takes its room on a node that a later plan has closed"
+    "912, a preemptor takes its room on a node that a later plan has closed",
+    "2808, a plan keeps a group whose own profile has no queues"
   })
   void nominationsOutlastPlansAndRestarts(long seed, String rule) {
     assertThat(run(seed, "dra,opsche,preemption,profiles,queues,volumes,workloads").message()).as(rule).isEmpty();

@@ -3,6 +3,7 @@ package io.berth.opsche.plan;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.Resources;
@@ -107,6 +108,10 @@ final class VictimCheck {
     VictimRules own = rules.computeIfAbsent(List.of(winner, cause), key -> room.victimRules(cause, winner.info()));
     if (own.mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
       return not.reason();
+    }
+    VictimGroup group = own.groupOf(victim.info()); // the victim's own profile may know no groups
+    if (group != null && !group.isElastic(victim.info())) {
+      return "it is needed for the minimum of its group";
     }
     NodeInfo node = Objects.requireNonNull(snapshot.node(victim.node())).info();
     return own.mayEvict(victim.info(), node) instanceof PreemptionEligibility.NotEligible not ? not.reason() : null;
