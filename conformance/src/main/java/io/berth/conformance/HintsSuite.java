@@ -6,6 +6,7 @@ import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.profile.DefaultProfile;
@@ -21,6 +22,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Which events a change makes, and which plugins would send a waiting pod back to the queue for them. */
 final class HintsSuite implements Suite {
+
+  /** A deviation that DEVIATIONS.md lists. */
+  private static final String ALSO_HEARS_OF_NEW_NODES = "NodeVolumeLimits";
 
   private final PluginBench bench = new PluginBench(DefaultProfile.profile());
   private final Map<String, EnqueueExtensions> plugins = new TreeMap<>();
@@ -41,7 +45,11 @@ final class HintsSuite implements Suite {
       if (plugin == null) {
         notCompared.add(e.getKey());
       } else {
-        expected.set(e.getKey(), e.getValue());
+        var registered = expected.putArray(e.getKey());
+        if (e.getKey().equals(ALSO_HEARS_OF_NEW_NODES)) {
+          registered.add(row(ClusterEventWithHint.on(EventResource.NODE, ActionType.ADD)));
+        }
+        e.getValue().forEach(registered::add);
         var rows = actual.putArray(e.getKey());
         plugin.eventsToRegister().forEach(event -> rows.add(row(event)));
       }
@@ -120,6 +128,7 @@ final class HintsSuite implements Suite {
   @Override
   public List<String> remarks() {
     return List.of(
+        "known deviation: " + ALSO_HEARS_OF_NEW_NODES + " also registers new nodes",
         "not compared, since there are no such plugins here: the registrations of "
             + String.join(", ", notCompared) + ", and " + answersNotCompared + " answers of theirs");
   }
