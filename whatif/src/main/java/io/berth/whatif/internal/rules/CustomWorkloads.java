@@ -232,7 +232,7 @@ public final class CustomWorkloads {
       Group group = groups.get(i);
       List<Pod> all = claimed.get(i);
       List<Pod> active = all.stream().filter(PodStates::isActive).toList();
-      long succeeded = all.size() - active.size();
+      long succeeded = (long) all.size() - active.size();
       Deployment given = deployments.create(change, group, Math.max(active.size(), known ? group.replicas() - succeeded : 0));
       Deployment deployment = known ? inGang(change, given, group, pods) : GroupDeployments.inferredFrom(active, given);
       for (Pod pod : active) {
