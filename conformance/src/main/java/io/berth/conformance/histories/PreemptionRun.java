@@ -136,6 +136,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     }
     if (choice == null) {
       lacking.put(preemptor.uid(), withoutDevicesOrVolumes(rejected));
+      lacked.put(preemptor.uid(), withoutDevicesOrVolumes(rejected)); // where preemption runs last, unfit has been called already
       return;
     }
     Candidate before = chosen.put(preemptor.uid(), choice);
