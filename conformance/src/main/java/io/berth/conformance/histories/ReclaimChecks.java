@@ -245,7 +245,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
           without = without.without(uid);
         }
         return naive.isWithinLimits(pod, taken) && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
-            && taken.stream().noneMatch(evictions::isBraked)
+            && taken.stream().noneMatch(evictions::isBraked) && taken.stream().noneMatch(rest::mayBeProtected)
             && themed.objection(new NaiveFit.Asked(world, Seen.in(world), NaiveReclaim.uids(taken), true), without, fit.read(pod), node)
                 == null;
       });

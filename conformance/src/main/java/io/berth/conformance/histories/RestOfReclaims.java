@@ -5,6 +5,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.HashSet;
@@ -18,6 +19,8 @@ final class RestOfReclaims implements WorldObserver {
   private final Set<String> placedAgain = new HashSet<>();
   private final Set<String> everLosers = new HashSet<>();
   private final Set<String> everPlacedAgain = new HashSet<>();
+  private final Set<String> everEvicted = new HashSet<>();
+  private final Set<String> placedSinceChange = new HashSet<>();
   private KnownCluster.@Nullable Told last;
   private Instant lastAt = Instant.MIN;
 
@@ -36,6 +39,11 @@ final class RestOfReclaims implements WorldObserver {
     }
     losers.add(workload(victim));
     everLosers.add(workload(victim));
+  }
+
+  /** Returns whether the pod was placed again, and the scheduler has been told of no change since. */
+  boolean mayBeProtected(Pod pod) {
+    return placedSinceChange.contains(pod.getMetadata().getUid());
   }
 
   boolean wasEverPlacedAgain(Pod pod) {
@@ -58,6 +66,7 @@ final class RestOfReclaims implements WorldObserver {
     }
     if (everLosers.contains(workload(pod.pod()))) {
       everPlacedAgain.add(pod.uid());
+      placedSinceChange.add(pod.uid());
     }
   }
 
@@ -71,8 +80,18 @@ final class RestOfReclaims implements WorldObserver {
       lastAt = here.time().now();
       if (isChange(told)) {
         changed();
+        if (changesDemand(told)) {
+          placedSinceChange.clear();
+        }
       }
     }
+  }
+
+  /** Claims, volumes and the replacement of any eviction's victim lift no protection. */
+  private boolean changesDemand(KnownCluster.Told told) {
+    return told.object() instanceof Pod pod
+        ? told.before() != null || !everEvicted.contains(workload(pod))
+        : told.object() instanceof Node || told.object() instanceof KaiQueue;
   }
 
   private boolean isChange(KnownCluster.Told told) {
@@ -86,6 +105,9 @@ final class RestOfReclaims implements WorldObserver {
       return !everLosers.contains(workload(pod)) || Workloads.ownerKind(pod).isEmpty();
     }
     boolean evicted = pod.getStatus().getConditions().stream().anyMatch(condition -> condition.getType().equals("DisruptionTarget"));
+    if (evicted) {
+      everEvicted.add(workload(pod));
+    }
     boolean ends = told.after() == null || pod.isMarkedForDeletion() || PodStates.isEnded(pod);
     return !evicted && (ends || !NaivePod.of(before).takes().equals(NaivePod.of(pod).takes()));
   }
