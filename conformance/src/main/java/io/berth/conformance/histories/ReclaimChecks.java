@@ -48,6 +48,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   /** Victims that the scheduler may or may not count as leaving. */
   private final Set<String> doubtful = new HashSet<>();
   private final Set<String> named = new HashSet<>();
+  /** The victims of the reclaim that is being judged. Its request is open already, but they were running when it was decided. */
+  private Set<String> judged = Set.of();
   private Map<String, QueueShare> shares = Map.of();
   private Instant divided = Instant.MIN;
   private Instant calmFrom = Instant.MAX;
@@ -92,10 +94,12 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     count(victims.isEmpty() ? "reclaims of room that is being released" : "reclaims with evictions");
     boolean resumed = evictions.held().stream()
         .anyMatch(promise -> promise.room.request().isResumed() && promise.room.isFor(reclaim.pod().uid()));
+    judged = NaiveReclaim.uids(victims);
     if (!resumed && isCertain(known)) { // an earlier scheduler has decided, on other facts
       count("reclaims compared with the rules");
       checkRules(known, reclaim, victims);
     }
+    judged = Set.of();
     open.put(reclaim.pod().uid(), reclaim);
     openedAt.put(reclaim, world.time().now());
     named.addAll(NaiveReclaim.uids(victims));
@@ -121,7 +125,12 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     return alone && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty()
         && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
             ? !Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(30).isAfter(world.time().now())
-            : doubtful.contains(pod.getMetadata().getUid()) || (evictions.wasVictim(pod) && !named.contains(pod.getMetadata().getUid())));
+            : doubtful.contains(pod.getMetadata().getUid()) || isVictimOfAnother(pod));
+  }
+
+  private boolean isVictimOfAnother(Pod pod) {
+    String uid = pod.getMetadata().getUid();
+    return evictions.wasVictim(pod) && !named.contains(uid) && !judged.contains(uid);
   }
 
   private void checkRules(KnownCluster known, Reclaim reclaim, List<Pod> victims) {
@@ -144,7 +153,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
 
   private boolean isLeaving(Pod pod) {
     String uid = pod.getMetadata().getUid();
-    return pod.isMarkedForDeletion() || doubtful.contains(uid) || evictions.held().stream().anyMatch(promise -> promise.room.evicts(uid))
+    return pod.isMarkedForDeletion() || doubtful.contains(uid)
+        || (!judged.contains(uid) && evictions.held().stream().anyMatch(promise -> promise.room.evicts(uid)))
         || open.values().stream().flatMap(reclaim -> reclaim.victims().stream()).anyMatch(victim -> victim.pod().uid().equals(uid));
   }
 
