@@ -41,7 +41,7 @@ public final class Setup implements Cloneable {
   public @Nullable Duration until;
   public List<String> explain = List.of();
 
-  /** Whether the rejections of all pending pods are determined, or only of as many as a table shows. */
+  /** True to find the rejections of all pending pods, false for only as many as a table shows. */
   public boolean allRejections = true;
 
   public Pace pace = Pace.FLAT_OUT;
