@@ -46,7 +46,9 @@ final class AllThemesPropertyTest {
     "518, a withdrawn nomination does not come back without its devices",
     "806, a resumed preemption does not adopt the victim of a reclaim",
     "912, a preemptor takes its room on a node that a later plan has closed",
-    "2808, a plan keeps a group whose own profile has no queues"
+    "2808, a plan keeps a group whose own profile has no queues",
+    "3135, a preemptor that is evicted before its binding holds no room",
+    "3474, a replacement does not keep the disk attached that its victim frees for a reclaim"
   })
   void nominationsOutlastPlansAndRestarts(long seed, String rule) {
     assertThat(run(seed, "dra,opsche,preemption,profiles,queues,volumes,workloads").message()).as(rule).isEmpty();

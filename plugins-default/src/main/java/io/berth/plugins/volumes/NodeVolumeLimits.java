@@ -50,12 +50,14 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions {
   /** The new volumes of a pod, or the problem with its claims. */
   private record Demand(List<DriverDemand> drivers, Status problem) {}
 
+  private final Handle handle;
   private final boolean checksInstallation;
   /** The disks of the pods that a trial has removed, by node. Their attachments would end with them. */
   private final Map<String, Set<Disk>> detachedInTrial = new ConcurrentHashMap<>();
 
   NodeVolumeLimits(Handle handle) {
     super(VolumePlugins.NODE_VOLUME_LIMITS, handle);
+    this.handle = handle;
     checksInstallation = handle.featureGates().enabled(FeatureGates.VOLUME_LIMIT_SCALING);
   }
 
@@ -142,7 +144,17 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions {
     Set<Disk> used = new HashSet<>();
     node.pods().forEach(pod -> addDisks(pod, used));
     long added = wanted.disks.stream().filter(disk -> !used.contains(disk)).count();
-    return added > 0 && attached(wanted.driver, node, used) + added > limit;
+    return (added > 0 || keepsFreedDisk(wanted, node)) && attached(wanted.driver, node, used) + added > limit;
+  }
+
+  /** Returns whether the pod would keep a disk attached that only leaving pods use, while a nominated pod waits for an attachment. */
+  private boolean keepsFreedDisk(DriverDemand wanted, NodeInfo node) {
+    if (node.pods().stream().noneMatch(pod -> pod.nodeName().isEmpty() && mayAttach(pod.pod()))) {
+      return false;
+    }
+    Set<Disk> staying = new HashSet<>();
+    node.pods().stream().filter(pod -> !handle.room().isLeaving(pod)).forEach(pod -> addDisks(pod, staying));
+    return !staying.containsAll(wanted.disks);
   }
 
   /** Returns the number of the driver's disks among those of the node's pods and its attachments. */

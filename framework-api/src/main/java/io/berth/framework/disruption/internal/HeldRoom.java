@@ -101,7 +101,7 @@ public final class HeldRoom {
   }
 
   /**
-   * Returns the holds on a node that apply to the pod, for winners that have no node yet.
+   * Returns the holds on a node that apply to the pod, for winners that have no node yet and are no victims themselves.
    *
    * @param searching whether the pod is in a trial
    */
@@ -110,8 +110,8 @@ public final class HeldRoom {
     if (slots.isEmpty()) {
       return List.of();
     }
-    List<OpenReservation.Slot> waiting =
-        slots.stream().filter(slot -> !slot.isResize() && !slot.pod().uid().equals(pod.uid()) && !room.isPlaced(slot.pod())).toList();
+    List<OpenReservation.Slot> waiting = slots.stream().filter(slot -> !slot.isResize() && !slot.pod().uid().equals(pod.uid()))
+        .filter(slot -> !room.isPlaced(slot.pod()) && !room.isVictim(slot.pod())).toList();
     List<OpenReservation.Slot> direct = waiting.stream().filter(slot -> excludes(slot, pod, searching)).toList();
     // An earlier preemptor ignores a later hold. Whoever took its room would thus take the room of that hold.
     return waiting.stream()
