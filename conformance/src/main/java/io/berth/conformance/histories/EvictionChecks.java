@@ -288,6 +288,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         promise.fulfil(winner);
         wins |= promise.isHeld() && winner.nodeName().equals(node);
       }
+      wins |= promise.isHeld() && promise.reservation.placements().stream() // a winner keeps its room if its binding fails
+          .anyMatch(held -> held.pod().uid().equals(pod.uid()) && held.node().equals(node));
     }
     requireNonNull(holds).placed(pod, node, wins, held());
   }

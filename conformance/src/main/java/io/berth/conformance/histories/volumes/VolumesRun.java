@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,11 @@ final class VolumesRun implements ThemeRun {
 
   @Override
   public @Nullable String objection(Question question) {
+    return objection(question, false);
+  }
+
+  /** Answers for now, or for the time when the attachments that no pod of the node needs have ended. */
+  private @Nullable String objection(Question question, boolean detached) {
     Pod pod = question.pod();
     if (pod.getSpec().getVolumes().isEmpty()) {
       return null;
@@ -101,7 +107,7 @@ final class VolumesRun implements ThemeRun {
     question.beside().forEach(nominated -> onNode.add(nominated.pod()));
     // As in kube-scheduler, a nominated pod keeps an exclusive claim from others only while a placed pod uses the claim too.
     String conflict = storage.conflict(pod, onNode, question.surely() ? Stream.concat(placed.stream(), onNode.stream()).toList() : placed);
-    return conflict != null ? conflict : excess(question, storage, onNode);
+    return conflict != null ? conflict : excess(question, storage, onNode, detached);
   }
 
   private static boolean isKnown(Seen seen, String node) {
@@ -125,7 +131,7 @@ final class VolumesRun implements ThemeRun {
    * A victim's attachment counts in preemption, but not in reclaim and plans, so both answers are right. A pod may join a node that is over
    * its limit if its disks are there already, but no event wakes it for that.
    */
-  private static @Nullable String excess(Question question, NaiveStorage storage, List<Pod> onNode) {
+  private static @Nullable String excess(Question question, NaiveStorage storage, List<Pod> onNode, boolean detached) {
     String node = question.node().getMetadata().getName();
     Set<String> wanted = storage.disks(List.of(question.pod()));
     Set<String> used = storage.disks(onNode);
@@ -133,7 +139,7 @@ final class VolumesRun implements ThemeRun {
     if (wanted.isEmpty() || (!question.surely() && limit >= 0 && used.containsAll(wanted))) {
       return null;
     }
-    Set<String> attached = storage.attached(node);
+    Set<String> attached = detached ? new TreeSet<>() : storage.attached(node);
     if (!question.surely()) {
       attached.removeAll(storage.disks(question.seen().all(ResourceKind.PODS).stream()
           .filter(pod -> question.gone().contains(pod.getMetadata().getUid())).toList()));
@@ -145,11 +151,14 @@ final class VolumesRun implements ThemeRun {
 
   @Override
   public @Nullable String lack(Question question) {
-    return objection(new Question(question.seen(), question.pod(), question.node(), List.of(), question.gone(), false));
+    return objection(new Question(question.seen(), question.pod(), question.node(), List.of(), question.gone(), false), true);
   }
 
   @Override
   public void roomRequested(World here, Room room) {
+    if (room.request().isResumed() && room.cause().isPreemption()) {
+      return; // as upstream, the nomination in a pod's status stands until its next cycle, whatever has changed
+    }
     KnownCluster known = requireNonNull(here.known());
     var storage = new NaiveStorage(Seen.by(known));
     for (PodInfo winner : room.winners()) {
