@@ -27,6 +27,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.Enforcer.Restriction;
@@ -54,6 +56,7 @@ public final class Opsche
       PreFilterPlugin,
       FilterPlugin,
       PostFilterPlugin,
+      PodGroupPostFilterPlugin,
       ReservePlugin,
       PreemptionExtensions {
   /** The name under which the plugin is configured. */
@@ -175,6 +178,12 @@ public final class Opsche
       withdrawStaleNomination(pod);
     }
     return parts.trigger().podFailed(pod, cancellation);
+  }
+
+  @Override
+  public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    return members.stream().filter(pod -> !Pods.isProtected(pod)).findFirst().map(parts.trigger()::gangFailed)
+        .orElseGet(PostFilterResult::unschedulable);
   }
 
   /** A plan that a restart interrupted leaves nominations in pods' statuses. Without DefaultPreemption nothing else would clear them. */

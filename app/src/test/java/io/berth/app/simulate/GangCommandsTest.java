@@ -168,6 +168,19 @@ final class GangCommandsTest {
     assertThat(placed(simulate(nodes + gang(5, 5, false), GATES, "--opsche", "periodic", "--until", "5m"))).isZero();
   }
 
+  @Test
+  void aPlanFreesARackForAJobOrMovesNothing() {
+    String[] racks = {"plan", "../examples/manifests/racks", "--config", GANGS, "-o", "json"};
+    JsonNode plan = new JsonMapper().readTree(Ran.berth(racks).out());
+    assertThat(plan.get("placements").findValuesAsString("to")).containsExactlyInAnyOrder("a-1", "a-2");
+    assertThat(plan.get("moves")).hasSize(2);
+    assertThat(plan.at("/byHand/verdict").asString()).isEqualTo("comes-true");
+    assertThat(Ran.berth("plan", racks[1], "--config", GANGS, "--max-moves", "1").out())
+        .contains("No plan found for 2 pending pods.", "gang default/train needs 2 pods, but none fits in rack=a");
+    assertThat(Ran.berth("plan", racks[1], "--config", GANGS, "--fewest-nodes").out()).startsWith("0 of 4 nodes can be removed");
+    assertThat(Ran.berth("simulate", racks[1], "--config", GANGS, "--opsche", "periodic").out()).contains("4 placed, 0 pending");
+  }
+
   private String write(String text) {
     try {
       return Files.writeString(folder.resolve("more.yaml"), text).toString();

@@ -5,9 +5,11 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.conformance.gangs.Gangs;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.FeatureGates;
 import io.berth.opsche.config.Mode;
+import io.berth.opsche.enforce.PlanState;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
@@ -19,6 +21,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A pod needs both devices of n1, so the pod that has one of them must move to n2. */
@@ -107,5 +110,19 @@ class PlannedClaimsScenarioTest {
 
     assertThat(w.after(60).firstEnd()).isEqualTo("done: ");
     assertThat(w.settle().nodesOf("six")).containsExactly("n1", "n1");
+  }
+
+  @Test
+  void aGangWithUnequalClaimsGetsTheDevicesThatMovesFree() {
+    w.gates = w.gates.with(FeatureGates.GENERIC_WORKLOAD, true);
+    startEmpty(true);
+    publish("n1", "a", "b", "c");
+    w.workload(claiming("small", 1, "10"), "").after(5);
+    publish("n2", "a");
+    w.world.cluster().create(Gangs.group("g", 2));
+    w.create(claiming("one", 1, "10").podGroupName("g").nodeSelector("kubernetes.io/hostname", "n1"))
+        .create(claiming("two", 2, "10").podGroupName("g")).settle();
+    assertThat(List.of("one", "two", "small")).flatMap(w::nodesOf).containsExactly("n1", "n1", "n2");
+    assertThat(w.states()).containsOnlyOnce(EVICTING).contains(PlanState.DONE);
   }
 }

@@ -1,5 +1,6 @@
 package io.berth.framework.podgroup;
 
+import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import java.util.List;
@@ -44,4 +45,9 @@ public interface PodGroupState {
    *     group cycle found free comes first. The placement with the lowest sum wins
    */
   PodGroupFit search(Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost);
+
+  /**
+   * Returns success if a group cycle would place exactly these pending members, each on the node that it names. The trial is left as it is.
+   */
+  Status fits(Trial trial, List<PodInfo> members);
 }

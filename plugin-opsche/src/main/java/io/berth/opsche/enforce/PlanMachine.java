@@ -98,12 +98,15 @@ final class PlanMachine implements Enforcer {
   private Restriction byPlan(PodInfo pod) {
     Slots slots = slots();
     if (slots == null) {
-      return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) ? BLOCKED : NONE;
+      return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) && !planner.isSearching() ? BLOCKED : NONE;
     }
     if (slots.isNominating() || Pods.isProtected(pod)) {
       return NONE;
     }
     Step step = slots.assign(pod);
+    if (step == null && slots.isBesideCore(pod)) { // held until then, or its gang could make room a second time
+      return state == PlanState.EVICTING ? NOT_YET : OTHER_NODES;
+    }
     if (step == null) {
       return args.hold() == Hold.ALL ? OUTSIDE : OTHER_NODES;
     }
@@ -160,11 +163,19 @@ final class PlanMachine implements Enforcer {
     }
 
     void solve(Problem problem) {
-      planner.plan(problem, ended, () -> enter(PlanState.SOLVING, ""), () -> enter(PlanState.VALIDATING, ""))
+      planner.plan(problem, ended, () -> be(PlanState.SOLVING), () -> be(PlanState.VALIDATING))
           .thenAccept(result -> step(() -> solved(result)));
     }
 
+    /** Planning for gangs takes several attempts, and need not end with the last of them. */
+    private void be(PlanState planning) {
+      if (state != planning && !ended.isCancelled()) {
+        enter(planning, "");
+      }
+    }
+
     private void solved(Planner.Result result) {
+      be(result.kind() == Planner.Kind.REJECTED ? PlanState.VALIDATING : state);
       switch (result.kind()) {
         case VALID -> install(result.plan());
         case NO_PLAN -> end(PlanState.NO_PLAN, result.reason());

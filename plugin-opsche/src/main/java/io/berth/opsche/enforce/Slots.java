@@ -10,6 +10,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pods;
@@ -48,6 +49,7 @@ final class Slots {
   private final Set<String> nodes;
   private final Plan plan;
   private final Set<String> sources = new HashSet<>();
+  private final Set<String> gangs = new HashSet<>();
   private final Set<String> olderPods = new HashSet<>();
   private final Set<Slot> unfinished = new LinkedHashSet<>();
   private final Map<String, Slot> byHolder = new LinkedHashMap<>();
@@ -82,6 +84,7 @@ final class Slots {
     for (Step step : plan.arrivals()) {
       Slot slot = new Slot(step);
       unfinished.add(slot);
+      Stream.ofNullable(step.pod().gang()).forEach(gangs::add);
       if (step.isPlacement()) {
         slot.holder = slot.planned();
         byHolder.put(slot.planned().uid(), slot);
@@ -132,6 +135,12 @@ final class Slots {
 
   boolean touches(String node) {
     return nodes.contains(node);
+  }
+
+  /** Returns whether the plan places members of this pod's gang. */
+  boolean isBesideCore(PodInfo pod) {
+    PodGroupState group = gangs.isEmpty() ? null : handle.podGroups().of(pod);
+    return group != null && gangs.contains(group.root().toString());
   }
 
   /** Returns whether the step must wait. A replacement whose node has no victims starts at once, to keep its outage short. */

@@ -1,5 +1,7 @@
 package io.berth.opsche.plan;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Code;
 import io.berth.framework.Status;
 import io.berth.framework.planning.Trial;
@@ -8,6 +10,7 @@ import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +37,8 @@ final class FilterCheck {
   Verdict run() {
     plan.steps().forEach(step -> remove(step.pod()));
     List<Step> accepted = new ArrayList<>(plan.evictions());
-    List<Step> waiting = plan.arrivals();
+    // Gangs arrive last, each as one.
+    List<Step> waiting = plan.arrivals().stream().sorted(Comparator.comparing(step -> requireNonNullElse(step.pod().gang(), ""))).toList();
     while (!waiting.isEmpty()) {
       Map<Step, Status> rejected = new LinkedHashMap<>();
       for (Step step : waiting) {

@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.snapshot.Constraints;
@@ -55,8 +56,22 @@ public final class Obstacles {
       List<String> nodes = destinations("");
       snapshot.pending().stream().filter(pod -> !planned.contains(pod.uid()))
           .forEach(pod -> reasons.put(pod.info().key(), rejections(trial, pod, nodes).orElse("it fits, but this plan does not place it")));
+      snapshot.gangs().forEach(members -> explainGang(trial, members, reasons));
       return reasons;
     });
+  }
+
+  private void explainGang(Trial trial, List<SnapshotPod> members, Map<String, String> reasons) {
+    List<PodInfo> left = members.stream().filter(pod -> !planned.contains(pod.uid())).map(SnapshotPod::info).toList();
+    PodGroupState group = handle.podGroups().of(members.get(0).info());
+    String reason = "not planned: its gang reaches its minimum without it";
+    if (group != null && left.size() == members.size()) {
+      Status status = group.search(trial, left, node -> 0).status();
+      reason = status.isSuccess() ? "its gang fits, but this plan does not place it" : status.message();
+    }
+    for (PodInfo pod : left) {
+      reasons.put(pod.key(), reason);
+    }
   }
 
   /** Returns what keeps each node in use that the question is about, by node name. */

@@ -2,12 +2,17 @@ package io.berth.opsche.plan;
 
 import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +31,7 @@ import java.util.stream.Stream;
  * V2  placed pods are pending                  V7      the run is not cancelled
  * V3  evicted pods are on their nodes or gone  V8      the budgets allow all evictions
  * V4  the nodes are usable                     V9      the victim rules allow each victim
- *                                              Filter  each pod's profile accepts its destination
+ * Gang  the group cycle accepts each gang      Filter  each pod's profile accepts its destination
  * </pre>
  */
 public final class Validator {
@@ -62,7 +67,26 @@ public final class Validator {
         .or(() -> check("V7", Stream.ofNullable(run.reason()).map(reason -> "the run was cancelled: " + reason)))
         .or(() -> check("V8", exceededBudgets(current.victims().stream().map(Step::pod).toList(), fresh)))
         .or(() -> new VictimCheck(handle.room(), fresh).check(current, goal))
-        .orElseGet(() -> handle.planning().trial(trial -> new FilterCheck(trial, fresh, current).run()));
+        .orElseGet(() -> handle.planning().trial(trial -> withGangs(new FilterCheck(trial, fresh, current).run(), trial)));
+  }
+
+  /** Asks each gang whether its group cycle would accept the members' nodes. The trial has the whole plan applied. */
+  private Verdict withGangs(Verdict filtered, Trial trial) {
+    if (!(filtered instanceof Verdict.Valid valid)) {
+      return filtered;
+    }
+    Map<String, List<PodInfo>> gangs = new LinkedHashMap<>();
+    valid.plan().placements().forEach(step -> Stream.ofNullable(step.pod().gang())
+        .forEach(gang -> gangs.computeIfAbsent(gang, key -> new ArrayList<>()).add(step.pod().info().withNodeName(step.to()))));
+    for (List<PodInfo> members : gangs.values()) {
+      members.forEach(trial::remove);
+      Status status = Objects.requireNonNull(handle.podGroups().of(members.get(0))).fits(trial, members);
+      if (!status.isSuccess()) {
+        return new Verdict.Rejected("Gang", status.message(), List.of());
+      }
+      members.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
+    }
+    return filtered;
   }
 
   /** Asks the victim rules for every movable pod of the snapshot, with this pending pod as the preemptor. */

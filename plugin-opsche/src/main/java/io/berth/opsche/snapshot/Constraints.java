@@ -53,7 +53,7 @@ public final class Constraints {
       }
       return nodes;
     }).clone();
-    Set<String> reached = snapshot.volumeNodes(pod);
+    Set<String> reached = snapshot.admittedNodes(pod);
     for (int index = 0; reached != null && index < snapshot.nodes().size(); index++) {
       admitted.set(index, admitted.get(index) && reached.contains(snapshot.nodes().get(index).name()));
     }

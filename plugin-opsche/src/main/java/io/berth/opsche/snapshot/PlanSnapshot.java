@@ -4,12 +4,14 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.NodeTaint;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,29 +21,36 @@ public final class PlanSnapshot {
   private final Map<String, SnapshotPod> podsByUid = new HashMap<>();
   private final List<SnapshotNode> nodes;
   private final List<SnapshotPod> pending;
+  private final List<List<SnapshotPod>> gangs;
   private final List<SnapshotPod> pods;
   private final Map<String, Integer> budgets;
   private final Map<String, Map<String, String>> namespaceLabels;
-  private final Map<String, Set<String>> volumeNodes;
+  private final Map<String, Set<String>> admittedNodes;
   private final FeatureGates gates;
   private volatile long fingerprint; // 0 until it is computed
 
   PlanSnapshot(
       List<SnapshotNode> nodes,
       List<SnapshotPod> pending,
+      List<List<SnapshotPod>> gangs,
       Map<String, Integer> budgets,
       Map<String, Map<String, String>> namespaceLabels,
-      Map<String, Set<String>> volumeNodes,
+      Map<String, Set<String>> admittedNodes,
       FeatureGates gates) {
-    this.volumeNodes = volumeNodes;
+    this.admittedNodes = admittedNodes;
     this.nodes = List.copyOf(nodes);
     this.pending = List.copyOf(pending);
+    this.gangs = List.copyOf(gangs);
     this.pods = Stream.concat(nodes.stream().flatMap(node -> node.pods().stream()), pending.stream()).toList();
     this.budgets = Collections.unmodifiableMap(new TreeMap<>(budgets));
     this.namespaceLabels = namespaceLabels;
     this.gates = gates;
     nodes.forEach(node -> nodesByName.put(node.name(), node));
-    pods.forEach(pod -> podsByUid.put(pod.uid(), pod));
+    withMembers().forEach(pod -> podsByUid.put(pod.uid(), pod));
+  }
+
+  private List<SnapshotPod> withMembers() {
+    return gangs.isEmpty() ? pods : Stream.concat(pods.stream(), gangs.stream().flatMap(List::stream)).toList();
   }
 
   /** Returns all nodes, ordered by name. */
@@ -69,6 +78,20 @@ public final class PlanSnapshot {
     return pending;
   }
 
+  /** Returns the pending members of each gang, the oldest gang first. They are not among {@link #pods} and {@link #pending}. */
+  public List<List<SnapshotPod>> gangs() {
+    return gangs;
+  }
+
+  /** Returns a copy without gangs, in which exactly these of its pending pods and members are pending, each limited to the given nodes. */
+  public PlanSnapshot withPending(Map<SnapshotPod, Set<String>> nodesByPod) {
+    Map<String, Set<String>> limits = new HashMap<>(admittedNodes);
+    nodesByPod.forEach((pod, names) -> limits.merge(pod.uid(), names,
+        (reached, given) -> reached.stream().filter(given::contains).collect(Collectors.toSet())));
+    List<SnapshotPod> sorted = nodesByPod.keySet().stream().sorted(Comparator.comparing(pod -> pod.info().key())).toList();
+    return new PlanSnapshot(nodes, sorted, List.of(), budgets, namespaceLabels, limits, gates);
+  }
+
   /** Returns the number of evictions that each disruption budget allows, by {@code namespace/name}. */
   public Map<String, Integer> budgets() {
     return budgets;
@@ -80,9 +103,9 @@ public final class PlanSnapshot {
     return pod.arriving().tolerations().firstUntolerated(node.info().taints(), NodeTaint::preventsScheduling, comparisons);
   }
 
-  /** Returns the nodes that reach the volumes of a pod that is not pinned, or {@code null} if its volumes exclude no node. */
-  @Nullable Set<String> volumeNodes(SnapshotPod pod) {
-    return volumeNodes.get(pod.uid());
+  /** Returns the nodes to which its volumes or its gang limit a pod that is not pinned, or {@code null} if there is no limit. */
+  @Nullable Set<String> admittedNodes(SnapshotPod pod) {
+    return admittedNodes.get(pod.uid());
   }
 
   /** Returns the labels of a namespace; none if it is unknown. */
@@ -103,11 +126,12 @@ public final class PlanSnapshot {
     for (SnapshotNode node : nodes) {
       hash = mix(hash, node.name(), node.unusable(), node.allocatable(), node.info().labels(), node.info().taints(), node.devices());
     }
-    for (SnapshotPod pod : pods) {
+    for (SnapshotPod pod : withMembers()) {
       PodInfo info = pod.info();
+      hash = pod.gang() == null ? hash : mix(hash, pod.gangRules());
       hash = mix(hash, pod.uid(), pod.node(), pod.pin(), pod.budget(), info.priority(), info.labels(), info.tolerations());
       hash = mix(hash, info.resources().onNode(), info.resources().incoming());
-      hash = volumeNodes(pod) == null ? hash : mix(hash, volumeNodes(pod));
+      hash = admittedNodes(pod) == null ? hash : mix(hash, admittedNodes(pod));
       PodInfo next = pod.arriving();
       if (!pod.isPending() && pod.pin() == null && !next.pod().getSpec().equals(info.pod().getSpec())) {
         hash = mix(hash, next.labels(), next.pod().getSpec().toString());

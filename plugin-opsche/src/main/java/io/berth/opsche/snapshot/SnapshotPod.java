@@ -1,9 +1,12 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A pod of a snapshot: pending, movable or pinned. Immutable; compared by identity. */
@@ -19,10 +22,18 @@ public final class SnapshotPod {
   private final int moveCost;
   private final PodDevices devices;
   private final boolean uncheckedVolumes;
+  private @Nullable PodGroupInfo gang;
 
   /** Creates a pod that is pending, or pinned for the given reason. */
   SnapshotPod(PodInfo info, @Nullable Pin pin, PodDevices devices) {
     this(info, info, pin, null, 0, OrderedSets.NONE, false, devices, false);
+  }
+
+  /** Returns a pending member of a gang. */
+  static SnapshotPod member(PodInfo info, PodDevices devices, PodGroupInfo gang) {
+    var pod = new SnapshotPod(info, null, devices);
+    pod.gang = gang;
+    return pod;
   }
 
   SnapshotPod(PodInfo info, PodInfo replacement, @Nullable Pin pin, @Nullable String budget, int moveCost, int ordinal,
@@ -74,6 +85,17 @@ public final class SnapshotPod {
   /** Returns whether a plan may place the pod. */
   public boolean isPending() {
     return node().isEmpty();
+  }
+
+  /** Returns the kind and name of the gang with which this pending pod must be placed, or {@code null} if it goes alone. */
+  public @Nullable String gang() {
+    return gang == null ? null : gang.toString();
+  }
+
+  /** Returns the minimums and required keys of the pod's gang. */
+  List<Object> gangRules() {
+    return Stream.ofNullable(gang).flatMap(PodGroupInfo::tree)
+        .<Object>map(node -> List.of(node.name(), node.minPods(), node.minChildren(), node.requiredKeys())).toList();
   }
 
   /** Returns what the pod or its replacement needs on a new node, including one of the resource {@code pods}. */

@@ -11,6 +11,8 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.Namespace;
@@ -19,8 +21,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -39,6 +43,8 @@ public final class SnapshotReader {
       Stream.of(ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES, ResourceKind.DEVICE_CLASSES))
       .collect(Collectors.toUnmodifiableSet());
 
+  private static final Comparator<PodInfo> OLDEST_FIRST =
+      Comparator.comparing((PodInfo pod) -> String.valueOf(pod.pod().getMetadata().getCreationTimestamp())).thenComparing(PodInfo::key);
   private static final Comparator<SnapshotPod> BY_KEY = Comparator.comparing(pod -> pod.info().key());
 
   private final Handle handle;
@@ -84,12 +90,17 @@ public final class SnapshotReader {
   /** Returns the unprotected pods that wait for a node and that no other plugin holds back or makes room for. Reads no node. */
   public List<PodInfo> pending() {
     return handle.podWaits().stream()
-        .filter(wait -> wait.stage() != PodWait.Stage.BIND && (!wait.isHeld() || wait.holds().keySet().equals(Set.of(PLUGIN))))
+        .filter(wait -> wait.stage() != PodWait.Stage.BIND && !isHeldByOthers(wait))
         .map(PodWait::pod)
         .filter(pod -> pod.schedulingGates().isEmpty())
         .filter(pod -> ownScheduler.test(pod.schedulerName()) && !pod.terminating() && !Pods.isProtected(pod))
-        .filter(pod -> !isServedOtherwise(pod) && !handle.podGroups().needsGroupCycle(pod)) // solvers place pods one by one
+        .filter(pod -> !isServedOtherwise(pod))
         .toList();
+  }
+
+  /** The gate of a gang holds the other members of those that this plugin holds. */
+  private static boolean isHeldByOthers(PodWait wait) {
+    return wait.isHeld() && !(wait.isHeldBy(PLUGIN) && Set.of(PLUGIN, PodGroupSource.GATE).containsAll(wait.holds().keySet()));
   }
 
   /** A preemptor that is rejected although its room is free has lost that room, so a plan may help it. */
@@ -130,16 +141,28 @@ public final class SnapshotReader {
     owners.retain(placed);
     facts.retain(placed);
     List<SnapshotPod> pending = waiting.stream()
-        .filter(pod -> !placed.contains(pod.uid()))
+        .filter(pod -> !placed.contains(pod.uid()) && !handle.podGroups().needsGroupCycle(pod))
         .map(pod -> new SnapshotPod(pod, null, devices.devices(pod)))
         .sorted(BY_KEY)
         .toList();
+    List<List<SnapshotPod>> gangs = gangs(waiting, placed);
     Map<String, Integer> allowed = new HashMap<>(reading.retries);
     budgets.all().forEach(budget -> allowed.put(budget.key(), budget.evictionsAllowed()));
     Map<String, Set<String>> volumeNodes = new HashMap<>();
-    Stream.concat(pods.stream().flatMap(List::stream), pending.stream()).filter(pod -> pod.pin() == null)
+    Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).filter(pod -> pod.pin() == null)
         .forEach(pod -> volumeNodes.compute(pod.uid(), (uid, none) -> reading.volumes.reachedNodes(pod.arriving())));
-    return new PlanSnapshot(nodes, pending, allowed, namespaceLabels(), volumeNodes, handle.featureGates());
+    return new PlanSnapshot(nodes, pending, gangs, allowed, namespaceLabels(), volumeNodes, handle.featureGates());
+  }
+
+  /** Leaves out a gang for which room is being made already. */
+  private List<List<SnapshotPod>> gangs(List<PodInfo> waiting, Set<String> holders) {
+    Map<PodGroupState, List<SnapshotPod>> members = new LinkedHashMap<>();
+    waiting.stream().filter(handle.podGroups()::needsGroupCycle).sorted(OLDEST_FIRST).forEach(pod -> {
+      PodGroupState group = Objects.requireNonNull(handle.podGroups().of(pod));
+      members.computeIfAbsent(group, key -> new ArrayList<>()).add(SnapshotPod.member(pod, devices.devices(pod), group.root()));
+    });
+    members.keySet().removeIf(group -> group.pending().stream().anyMatch(pod -> holders.contains(pod.uid())));
+    return members.values().stream().map(List::copyOf).toList();
   }
 
   private Map<String, Map<String, String>> namespaceLabels() {

@@ -4,10 +4,13 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.opsche.plan.Cut;
+import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
 import io.berth.opsche.plan.Validator;
 import io.berth.opsche.plan.Verdict;
 import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,9 +19,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * The loop that produces a valid plan: solve, validate against a fresh snapshot, and solve again with what the Filter plugins or the
@@ -37,6 +42,7 @@ public final class Planner {
   private final Handle handle;
   private final Validator validator;
   private final Solver solver;
+  private boolean searching;
 
   /** Creates a planner that validates with snapshots of the reader. */
   public Planner(Handle handle, SnapshotReader reader, Solver solver) {
@@ -82,22 +88,74 @@ public final class Planner {
    * @param onValidating called before each validation
    */
   public CompletionStage<Result> plan(Problem problem, Cancellation cancellation, Runnable onSolving, Runnable onValidating) {
-    var run = new Run(cancellation, onSolving, onValidating);
-    run.solve(problem);
-    return run.result;
+    var attempts = new Attempts(problem.goal(), cancellation, onSolving, onValidating);
+    if (problem.snapshot().gangs().isEmpty() || !problem.goal().nodes().isEmpty()) {
+      return attempts.solve(problem, Set.of());
+    }
+    onSolving.run();
+    return new GangPlanning(handle, problem, attempts).start();
+  }
+
+  /** Returns whether the planner is searching for a gang's domain just now. Its trials must not be held back as pods are. */
+  public boolean isSearching() {
+    return searching;
+  }
+
+  private final class Attempts implements GangPlanning.Attempts {
+    private final Goal goal;
+    private final Cancellation cancellation;
+    private final Runnable onSolving;
+    private final Runnable onValidating;
+
+    Attempts(Goal goal, Cancellation cancellation, Runnable onSolving, Runnable onValidating) {
+      this.goal = goal;
+      this.cancellation = cancellation;
+      this.onSolving = onSolving;
+      this.onValidating = onValidating;
+    }
+
+    @Override
+    public CompletionStage<Result> solve(Problem problem, Set<SnapshotPod> required) {
+      var run = new Run(required, cancellation, onSolving, onValidating);
+      run.solve(problem);
+      return run.result;
+    }
+
+    @Override
+    public Result confirm(Plan plan) {
+      onValidating.run();
+      Verdict verdict = validator.validate(plan, goal, cancellation);
+      return verdict instanceof Verdict.Rejected rejected
+          ? new Result(Kind.REJECTED, Plan.EMPTY, rejected.check() + ": " + rejected.reason(), 0)
+          : new Result(Kind.VALID, ((Verdict.Valid) verdict).plan(), "", 0);
+    }
+
+    @Override
+    public void later(Runnable task) {
+      handle.schedulingExecutor().execute(() -> {
+        searching = true;
+        try {
+          task.run();
+        } finally {
+          searching = false;
+        }
+      });
+    }
   }
 
   private final class Run {
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private final Map<String, Integer> rejections = new HashMap<>();
     private final Refusals refusals = new Refusals(validator);
+    private final Set<SnapshotPod> required;
     private final Cancellation cancellation;
     private final Runnable onSolving;
     private final Runnable onValidating;
     private String lastRejection = "";
     private int rounds;
 
-    Run(Cancellation cancellation, Runnable onSolving, Runnable onValidating) {
+    Run(Set<SnapshotPod> required, Cancellation cancellation, Runnable onSolving, Runnable onValidating) {
+      this.required = required;
       this.cancellation = cancellation;
       this.onSolving = onSolving;
       this.onValidating = onValidating;
@@ -144,6 +202,10 @@ public final class Planner {
       if (plan.isEmpty()) {
         String reason = lastRejection.isEmpty() ? "the solver found no plan" : "the solver found no other plan after " + lastRejection;
         result.complete(new Result(Kind.NO_PLAN, withProofOf(plan, Plan.EMPTY), reason, rounds));
+        return;
+      }
+      if (!plan.placements().stream().map(Step::pod).collect(Collectors.toSet()).containsAll(required)) {
+        end(Kind.NO_PLAN, "the solver found no plan for a whole gang" + (lastRejection.isEmpty() ? "" : " after " + lastRejection));
         return;
       }
       onValidating.run();

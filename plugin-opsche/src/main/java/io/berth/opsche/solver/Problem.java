@@ -34,6 +34,10 @@ public final class Problem {
     return new Problem(snapshot, Goal.PLACE_PENDING, DEFAULT_TIME_LIMIT, Integer.MAX_VALUE, List.of(), List.of());
   }
 
+  Problem withSnapshot(PlanSnapshot value) {
+    return new Problem(value, goal, timeLimit, maxMoves, cuts, refusals);
+  }
+
   /** Returns a copy with another goal. */
   public Problem withGoal(Goal value) {
     return new Problem(snapshot, value, timeLimit, maxMoves, cuts, refusals);

@@ -21,11 +21,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a run in PostFilter. A pod that fails while no run can start is retried as soon as one can. */
 final class FailureTrigger implements Trigger {
   private static final long BURST_NANOS = Duration.ofMillis(250).toNanos();
+  private static final PostFilterResult SEARCHING =
+      new PostFilterResult(Status.of(Code.SUCCESS, "plan: a placement plan is being computed."), NominatingInfo.NOOP);
   private static final PostFilterResult NO_PLAN = PostFilterResult.unschedulable("plan: no placement plan makes room for the pod.");
 
   private final Handle handle;
@@ -33,6 +36,7 @@ final class FailureTrigger implements Trigger {
   private final Enforcer enforcer;
   private final Map<String, PodInfo> postponed = new LinkedHashMap<>();
   private @Nullable Burst burst;
+  private String refusedMember = "";
 
   /** The pending pods of a solved state. They fail one after the other, and share one snapshot. */
   private record Burst(long version, long start, Set<String> uids) {}
@@ -54,7 +58,8 @@ final class FailureTrigger implements Trigger {
       return CompletableFuture.completedStage(NO_PLAN);
     }
     PlanSnapshot snapshot = launcher.snapshot();
-    Set<String> pending = snapshot.pending().stream().map(SnapshotPod::uid).collect(Collectors.toCollection(HashSet::new));
+    Set<String> pending = Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream))
+        .map(SnapshotPod::uid).collect(Collectors.toCollection(HashSet::new));
     if (!pending.remove(pod.uid())) {
       return Trigger.super.podFailed(pod, cancellation);
     }
@@ -63,6 +68,25 @@ final class FailureTrigger implements Trigger {
       return CompletableFuture.completedStage(NO_PLAN);
     }
     return launch(snapshot, pod, cancellation);
+  }
+
+  /** A group cycle cannot wait. Later plugins get their turn in a further cycle, which follows a run without a plan for the gang. */
+  @Override
+  public PostFilterResult gangFailed(PodInfo member) {
+    if (member.uid().equals(refusedMember)) {
+      refusedMember = "";
+      return NO_PLAN;
+    }
+    CompletableFuture<PostFilterResult> answer = podFailed(member, Cancellation.NEVER).toCompletableFuture();
+    if (answer.isDone()) {
+      return answer.join();
+    }
+    answer.thenAccept(result -> {
+      if (result.equals(NO_PLAN) && postponed.putIfAbsent(member.uid(), member) == null) {
+        refusedMember = member.uid();
+      }
+    });
+    return SEARCHING;
   }
 
   private boolean continuesBurst(PodInfo pod) {

@@ -53,7 +53,7 @@ final class Launcher {
   }
 
   boolean isUnsolved(PlanSnapshot snapshot) {
-    return !snapshot.pending().isEmpty() && !solved.contains(snapshot.fingerprint());
+    return !(snapshot.pending().isEmpty() && snapshot.gangs().isEmpty()) && !solved.contains(snapshot.fingerprint());
   }
 
   void launch(PlanSnapshot snapshot, PlanObserver progress) {

@@ -34,6 +34,11 @@ public interface Trigger {
     return CompletableFuture.completedStage(PostFilterResult.unschedulable());
   }
 
+  /** Called for a gang that does not fit, with one of its members. Does not wait for the run. */
+  default PostFilterResult gangFailed(PodInfo member) {
+    return PostFilterResult.unschedulable();
+  }
+
   /** Returns whether a run will start even if the cluster does not change. May take a snapshot. */
   boolean isDue();
 }

@@ -221,6 +221,21 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     return new PodGroupSearch(own, group, members, settings(own, new NodeFinder(100, null), new Random(0), free, nodeCost)).run().asFit();
   }
 
+  @Override
+  public Status fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
+    Map<String, String> nodes = members.stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
+    List<PodInfo> pending = group.pending().stream().filter(pod -> nodes.containsKey(pod.uid())).toList();
+    if (pending.isEmpty() || pending.size() < members.size()) {
+      return Status.unresolvable("not all of the pods are pending members of " + group.root());
+    }
+    SearchTrial own = own(trial);
+    PodGroupFit fit = new PodGroupSearch(own, group, pending, settings(own, new NodeFinder(100, null), new Random(0), nodes, null))
+        .onPreferredNodesOnly().run().asFit();
+    return !fit.status().isSuccess() || fit.placed().size() == members.size()
+        ? fit.status()
+        : Status.unschedulable("only " + fit.placed().size() + " of " + members.size() + " members of " + group.root() + " fit");
+  }
+
   /** Returns what a cycle would find for all pending members of the pod's group, or {@code null} if it has none. Leaves no trace. */
   public @Nullable PodGroupFit explain(PodInfo pod) {
     IndexedGroup group = parts.index.of(pod);

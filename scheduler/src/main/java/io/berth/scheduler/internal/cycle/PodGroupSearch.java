@@ -78,6 +78,11 @@ final class PodGroupSearch {
     this.seating = new Seating(trial, group, members, settings);
   }
 
+  PodGroupSearch onPreferredNodesOnly() {
+    seating.pinned = true;
+    return this;
+  }
+
   /** Searches, and leaves the trial as it was. */
   Result run() {
     int mark = trial.mark();

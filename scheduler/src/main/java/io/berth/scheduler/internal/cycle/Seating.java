@@ -54,6 +54,8 @@ final class Seating {
   private int stepsHere;
   private int stepsInAll;
 
+  /** True if each member may have its preferred node only. */
+  boolean pinned;
   /** The latest member that found no node, or {@code null}. */
   @Nullable Obstacle obstacle;
 
@@ -275,10 +277,15 @@ final class Seating {
     ClusterSnapshot snapshot = trial.snapshot();
     ProfileRunner runner = trial.runnerOf(pod);
     throwOnError(trial.readiness(runner));
-    NodeSearch search = finder.find(runner, state, pod, snapshot, scope);
+    NodeSearch search = finder.find(runner, state, pod, snapshot, pinned ? pin(pod, scope) : scope);
     throwOnError(search.status());
     rejectors.addAll(search.diagnosis().rejection().unschedulablePlugins());
     return search;
+  }
+
+  private NodeFinder.Scope pin(PodInfo pod, NodeFinder.Scope scope) {
+    int own = trial.snapshot().indexOf(preferredNodes.getOrDefault(pod.uid(), ""));
+    return new NodeFinder.Scope(Arrays.stream(scope.nodes()).filter(node -> node == own).toArray(), "", 1);
   }
 
   private static void throwOnError(Status status) {

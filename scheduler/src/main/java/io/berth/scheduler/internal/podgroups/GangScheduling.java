@@ -6,7 +6,6 @@ import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Status;
-import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Source of the gate: pkg/scheduler/framework/plugins/gangscheduling/gangscheduling.go, v1.38.0-rc.0.
  */
 public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions {
-  private static final PreemptionEligibility NOT_ALONE = PreemptionEligibility.notEligible("not eligible without the rest of its gang.");
   private static final PreemptionEligibility.NotEligible NEEDED =
       new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group", PodGroupSource.GATE);
   private static final PreemptionEligibility.NotEligible IN_DOMAIN =
@@ -65,12 +63,6 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
         }));
   }
 
-  /** A plan places pods one by one. */
-  @Override
-  public PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {
-    return cause.isPlan() && index.needsGroupCycle(preemptor) ? NOT_ALONE : PreemptionEligibility.ELIGIBLE;
-  }
-
   /** A move is an eviction, so it spares a core even if preemption need not. The room service adds the groups of {@link #groupOf}. */
   @Override
   public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
@@ -78,10 +70,10 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     if (group == null) {
       return List.of();
     }
-    if (group.pathOf(pod).stream().anyMatch(PodGroupInfo::hasTopology)) {
+    if (group.pathOf(pod).stream().anyMatch(PodGroupInfo::hasTopology) || index.hasPlacementPlugins(pod)) {
       return List.of(IN_DOMAIN);
     }
-    VictimGroup core = unitOf(group, pod) == null ? victimGroup(group, group.root(), false) : null;
+    VictimGroup core = group.root().equals(unitOf(group, pod)) ? null : victimGroup(group, group.root(), false);
     return core == null || core.isElastic(pod) ? List.of() : List.of(NEEDED);
   }
 

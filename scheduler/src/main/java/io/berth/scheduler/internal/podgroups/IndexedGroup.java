@@ -239,6 +239,11 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   @Override
+  public Status fits(Trial trial, List<PodInfo> candidates) {
+    return index.searcher().fits(this, trial, candidates);
+  }
+
+  @Override
   public List<PodInfo> stranded() {
     Set<PodGroupInfo> lacking = root.tree().filter(node -> !node.hasMinimum(this::placedIn)).collect(Collectors.toSet());
     return lacking.isEmpty() || root.count(leaf -> count(leaf, Member.Phase.SUCCEEDED)) > 0

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.Plugin;
 import io.berth.framework.PodActivator;
+import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -51,6 +52,9 @@ public final class PodGroupIndex implements PodGroups {
   public interface Searcher {
     /** Searches nodes for the group's missing core. */
     PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost);
+
+    /** Checks members on the nodes that they name. */
+    Status fits(IndexedGroup group, Trial trial, List<PodInfo> members);
 
     /** Returns the placements of the group's root. */
     List<Placement> placements(IndexedGroup group, Trial trial);
@@ -146,7 +150,11 @@ public final class PodGroupIndex implements PodGroups {
   public boolean needsGroupCycle(PodInfo pod) {
     Member member = member(pod);
     return member != null && member.phase == Member.Phase.PENDING && member.group != null
-        && (!member.group.canGoAlone(pod) || profilesWithPlacementPlugins.contains(pod.schedulerName()));
+        && (!member.group.canGoAlone(pod) || hasPlacementPlugins(pod));
+  }
+
+  boolean hasPlacementPlugins(PodInfo pod) {
+    return profilesWithPlacementPlugins.contains(pod.schedulerName());
   }
 
   /** Returns whether the pod has a link, and waits for a node. */

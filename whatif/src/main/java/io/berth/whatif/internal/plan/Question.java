@@ -168,8 +168,16 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
           .filter(pod -> pod.getSpec().getNodeName() == null || pod.getSpec().getNodeName().isEmpty())
           .map(pod -> PodInfo.of(pod, probe.handle().effectiveRequests()))
           .forEach(pod -> whyNotPlanned(pod, snapshot, probe.handle()).ifPresent(why -> pending.put(pod.key(), "not planned: it " + why)));
-      return Optional.of(new Found(snapshot, valued, result, pending, obstacles.ofNodes(maxMoves), steer(probe, snapshot, result.plan())));
+      PlanSnapshot seen = withMembersPending(snapshot);
+      return Optional.of(new Found(seen, valued, result, pending, obstacles.ofNodes(maxMoves), steer(probe, seen, result.plan())));
     });
+  }
+
+  /** The steps and the report treat the members of gangs as pending pods. */
+  private static PlanSnapshot withMembersPending(PlanSnapshot snapshot) {
+    Set<String> nodes = snapshot.nodes().stream().map(SnapshotNode::name).collect(Collectors.toSet());
+    Stream<SnapshotPod> pods = Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream));
+    return snapshot.gangs().isEmpty() ? snapshot : snapshot.withPending(pods.collect(Collectors.toMap(pod -> pod, pod -> nodes)));
   }
 
   /** Validation takes a snapshot of its own, and pods are compared by identity. */

@@ -14,11 +14,13 @@ import io.berth.whatif.result.ManualStep;
 import io.berth.whatif.result.ManualStep.Action;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -60,7 +62,7 @@ final class Steering {
     this.choice = choice;
     this.emptied = emptied;
     left = new ArrayList<>(plan.steps());
-    waiting = new LinkedHashSet<>(snapshot.pending());
+    waiting = new LinkedHashSet<>(snapshot.pending().stream().filter(pod -> pod.gang() == null).toList());
     snapshot.nodes().stream().filter(node -> !node.info().unschedulable()).map(SnapshotNode::name).forEach(schedulable::add);
     cordoned.addAll(emptied);
   }
@@ -120,7 +122,7 @@ final class Steering {
     Set<String> open = without(schedulable, emptied);
     List<Step> placements = select(Step::isPlacement);
     boolean anyNode = placements.size() == left.size() && (left.isEmpty() || rivals(placements, open).isEmpty());
-    if (anyNode && choice.isHarmless(trial, placements, List.of(), open)) {
+    if (anyNode && gangs().isEmpty() && choice.isHarmless(trial, placements, List.of(), open)) {
       early.addAll(placements);
     } else {
       Map<SnapshotPod, List<Step>> byPod = placements.stream().collect(Collectors.groupingBy(Step::pod));
@@ -139,6 +141,37 @@ final class Steering {
     if (!arrive(early)) {
       doubt("the pods that fit already depend on later steps");
     }
+    for (List<Step> members : gangs()) {
+      if (place(members)) {
+        early.addAll(members);
+        done(members);
+        if (!left.isEmpty() || early.size() > members.size()) {
+          doubt(members.get(0).pod().gang() + " fits already, and the scheduler may give it other nodes than the plan does");
+        }
+      }
+    }
+  }
+
+  /** Returns the remaining steps of each gang. A member takes no room before its whole gang fits, so it is no rival of a move. */
+  private Collection<List<Step>> gangs() {
+    return select(step -> step.pod().gang() != null).stream()
+        .collect(Collectors.groupingBy(step -> String.valueOf(step.pod().gang()), TreeMap::new, Collectors.toList())).values();
+  }
+
+  /** Opens all nodes of a gang at once. */
+  private void placeGang(List<Step> members, Set<String> open) {
+    open.addAll(members.stream().map(Step::to).toList());
+    SnapshotPod first = members.get(0).pod();
+    Set<String> placed = new HashSet<>();
+    Stream.concat(early.stream(), waves.stream().flatMap(wave -> wave.pods.stream())).forEach(step -> placed.add(step.pod().gang()));
+    snapshot.pending().stream()
+        .filter(pod -> pod.gang() == null ? waiting.contains(pod) : !pod.gang().equals(first.gang()) && !placed.contains(pod.gang()))
+        .filter(pod -> !FreeChoice.hosts(trial, pod, open).isEmpty()).findFirst()
+        .ifPresent(rival -> doubt("pod " + rival + " may take the room that is meant for " + first.gang()));
+    if (!arrive(members)) {
+      doubt(first.gang() + " may depend on the nodes that the scheduler chooses for other pods");
+    }
+    waves.add(new Wave(Set.copyOf(open), members, false));
   }
 
   private void moveAtOnce() {
@@ -232,6 +265,7 @@ final class Steering {
   /** Opens first the nodes for which no other pod competes, unless any choice among all the nodes is harmless. */
   private void placePending() {
     Set<String> open = new TreeSet<>();
+    gangs().forEach(members -> placeGang(members, open));
     while (left.stream().anyMatch(Step::isPlacement)) {
       List<Step> all = select(Step::isPlacement);
       Set<String> nodes = new TreeSet<>(all.stream().map(Step::to).toList());
