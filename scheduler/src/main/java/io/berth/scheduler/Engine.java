@@ -18,6 +18,8 @@ import io.berth.framework.podgroup.PlacementFeasiblePlugin;
 import io.berth.framework.podgroup.PlacementGeneratePlugin;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.scheduler.internal.cycle.CycleContext;
 import io.berth.scheduler.internal.cycle.NominationLosses;
 import io.berth.scheduler.internal.cycle.PodGroupCycle;
@@ -36,12 +38,12 @@ import io.berth.scheduler.internal.events.Watches;
 import io.berth.scheduler.internal.explain.Explainer;
 import io.berth.scheduler.internal.planning.PlanningService;
 import io.berth.scheduler.internal.podgroups.GangScheduling;
-import io.berth.scheduler.internal.podgroups.PodGroupIndex;
 import io.berth.scheduler.internal.podgroups.UpstreamPodGroups;
 import io.berth.scheduler.internal.queue.HintMap;
 import io.berth.scheduler.internal.queue.QueueEvents;
 import io.berth.scheduler.internal.queue.QueueSettings;
 import io.berth.scheduler.internal.queue.QueuedPod;
+import io.berth.scheduler.internal.queue.Role;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.BlockedThreadWatchdog;
 import io.berth.scheduler.internal.runtime.PluginByPlugin;
@@ -168,7 +170,12 @@ final class Engine {
         new PodGroupCycle.Parts(cycle, index, planning, profiles, snapshots, parts.random(), options.percentageOfNodesToScore()));
     index.connect(queue, groups);
     parts.usage().alsoNotify(index::podChanged);
-    queue.classifyBy(index::roleOf);
+    parts.pods().onEnded(index::podEnded);
+    queue.classifyBy(pod -> {
+      IndexedGroup group = index.of(pod);
+      boolean broken = group != null && group.isBroken();
+      return broken || index.needsGroupCycle(pod) ? new Role.Member(broken) : Role.SINGLE;
+    });
     return groups;
   }
 

@@ -9,6 +9,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.Health;
@@ -16,7 +17,6 @@ import io.berth.scheduler.internal.events.PodStore;
 import io.berth.scheduler.internal.events.Stores;
 import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.planning.UsageFeed;
-import io.berth.scheduler.internal.podgroups.PodGroupIndex;
 import io.berth.scheduler.internal.queue.Nominator;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.RoomFilter;
@@ -116,7 +116,7 @@ record EngineParts(
         new Guards(builder.strict, thread.confinement()),
         new Health(),
         lifecycle,
-        new PodGroupIndex(cache, pods, nodeChanges, timers, lifecycle),
+        new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle),
         own);
   }
 

@@ -8,7 +8,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.scheduler.internal.podgroups.IndexedGroup;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.scheduler.internal.queue.Rejection;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -15,6 +15,8 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -93,7 +95,7 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     List<PodInfo> running =
         group.placed().stream().filter(pod -> group.pathOf(pod).contains(unit) && !handle.room().isVictim(pod)).toList();
     ToIntFunction<PodGroupInfo> needed =
-        node -> Math.max(0, node.minPods() - node.count(leaf -> group.count(leaf, Member.Phase.SUCCEEDED)));
+        node -> Math.max(0, node.minPods() - node.count(group::succeededIn));
     Set<PodInfo> ordered = new LinkedHashSet<>();
     if (!whole && !unit.children().isEmpty()) {
       group.byLeaf(running).forEach((leaf, pods) -> pods.stream().limit(needed.applyAsInt(leaf)).forEach(ordered::add));
@@ -101,6 +103,6 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     int leaders = ordered.size();
     ordered.addAll(running);
     int minimum = whole ? running.size() : Math.max(leaders, needed.applyAsInt(unit));
-    return minimum > 1 || leaders > 0 ? new VictimGroup(group.source.name() + " " + unit, List.copyOf(ordered), minimum, leaders) : null;
+    return minimum > 1 || leaders > 0 ? new VictimGroup(group.sourceName() + " " + unit, List.copyOf(ordered), minimum, leaders) : null;
   }
 }

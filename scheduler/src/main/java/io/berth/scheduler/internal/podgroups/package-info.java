@@ -1,4 +1,4 @@
-/** The members of pod groups, the gate that holds them, and the source for upstream's API. The group cycle is in {@code cycle}. */
+/** The plugin that holds the members of pod groups, and the source for upstream's API. The group cycle is in {@code cycle}. */
 @NullMarked
 package io.berth.scheduler.internal.podgroups;
 

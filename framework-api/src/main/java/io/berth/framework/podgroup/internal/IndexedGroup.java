@@ -1,4 +1,4 @@
-package io.berth.scheduler.internal.podgroups;
+package io.berth.framework.podgroup.internal;
 
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
@@ -59,6 +59,11 @@ public final class IndexedGroup implements PodGroupState {
     return id;
   }
 
+  /** Returns the name of the plugin that has made the group. */
+  public String sourceName() {
+    return source.name();
+  }
+
   @Override
   public PodGroupInfo root() {
     return root;
@@ -94,8 +99,13 @@ public final class IndexedGroup implements PodGroupState {
     return members.isEmpty();
   }
 
-  int count(PodGroupInfo leaf, Member.Phase phase) {
+  private int count(PodGroupInfo leaf, Member.Phase phase) {
     return countsByLeaf.getOrDefault(leaf.toString(), Map.of()).getOrDefault(phase, 0);
+  }
+
+  /** Returns the number of a leaf's members that have succeeded. */
+  public int succeededIn(PodGroupInfo leaf) {
+    return count(leaf, Member.Phase.SUCCEEDED);
   }
 
   private int boundIn(PodGroupInfo leaf) {
@@ -172,7 +182,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   /** Returns whether members run although the group lacks its minimum. */
-  boolean isBroken() {
+  public boolean isBroken() {
     return !hasMinimum() && root.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0;
   }
 
@@ -246,7 +256,7 @@ public final class IndexedGroup implements PodGroupState {
   @Override
   public List<PodInfo> stranded() {
     Set<PodGroupInfo> lacking = root.tree().filter(node -> !node.hasMinimum(this::placedIn)).collect(Collectors.toSet());
-    return lacking.isEmpty() || root.count(leaf -> count(leaf, Member.Phase.SUCCEEDED)) > 0
+    return lacking.isEmpty() || root.count(this::succeededIn) > 0
         ? List.of()
         : pods(member -> member.phase == Member.Phase.BOUND && pathOf(member.pod).stream().anyMatch(lacking::contains));
   }

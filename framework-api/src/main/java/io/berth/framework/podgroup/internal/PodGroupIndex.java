@@ -1,4 +1,4 @@
-package io.berth.scheduler.internal.podgroups;
+package io.berth.framework.podgroup.internal;
 
 import static java.util.Objects.requireNonNull;
 
@@ -13,10 +13,6 @@ import io.berth.framework.podgroup.Placement;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroups;
-import io.berth.scheduler.internal.cache.SchedulerCache;
-import io.berth.scheduler.internal.events.PodStore;
-import io.berth.scheduler.internal.queue.Role;
-import io.berth.scheduler.internal.runtime.PluginFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * sources have seen the whole change. Without sources nothing is recorded. Owned by the scheduler's thread.
  */
 public final class PodGroupIndex implements PodGroups {
-  private final SchedulerCache cache;
-  private final PodStore pods;
+  private final Function<String, @Nullable PodInfo> podByKey;
+  private final Function<String, @Nullable PodInfo> assumedByUid;
   private final NodeChanges nodeChanges;
   private final GroupWakeUps wakeUps;
   private final Map<String, List<PodGroupSource>> sourcesByProfile = new HashMap<>();
@@ -60,10 +57,16 @@ public final class PodGroupIndex implements PodGroups {
     List<Placement> placements(IndexedGroup group, Trial trial);
   }
 
-  /** Creates an index without sources. The executor runs tasks on the scheduler's thread until the scheduler closes. */
-  public PodGroupIndex(SchedulerCache cache, PodStore pods, NodeChanges nodeChanges, Timers timers, Executor executor) {
-    this.cache = cache;
-    this.pods = pods;
+  /**
+   * Creates an index without sources.
+   *
+   * @param podByKey the pods that have not ended, as the cluster has them
+   * @param executor runs tasks on the scheduler's thread until the scheduler closes
+   */
+  public PodGroupIndex(Function<String, @Nullable PodInfo> podByKey, Function<String, @Nullable PodInfo> assumedByUid,
+      NodeChanges nodeChanges, Timers timers, Executor executor) {
+    this.podByKey = podByKey;
+    this.assumedByUid = assumedByUid;
     this.nodeChanges = nodeChanges;
     this.wakeUps = new GroupWakeUps(timers, executor, this::resolveMarked);
   }
@@ -85,7 +88,6 @@ public final class PodGroupIndex implements PodGroups {
   public void connect(PodActivator activator, Searcher groupSearch) {
     wakeUps.activateBy(activator);
     searcher = groupSearch;
-    pods.onEnded(this::podEnded);
   }
 
   Searcher searcher() {
@@ -104,7 +106,8 @@ public final class PodGroupIndex implements PodGroups {
     return byUid.computeIfAbsent(pod.uid(), uid -> linksOf(pod).isEmpty() ? null : new Member(pod));
   }
 
-  private void podEnded(String key, @Nullable PodInfo pod) {
+  /** Reports a pod that has succeeded or failed, or with {@code null} that such a pod is deleted. */
+  public void podEnded(String key, @Nullable PodInfo pod) {
     Member before = succeededByKey.remove(key);
     if (before != null) {
       before.succeeded = false;
@@ -153,7 +156,8 @@ public final class PodGroupIndex implements PodGroups {
         && (!member.group.canGoAlone(pod) || hasPlacementPlugins(pod));
   }
 
-  boolean hasPlacementPlugins(PodInfo pod) {
+  /** Returns whether plugins of the pod's profile generate or reject placements. */
+  public boolean hasPlacementPlugins(PodInfo pod) {
     return profilesWithPlacementPlugins.contains(pod.schedulerName());
   }
 
@@ -171,13 +175,6 @@ public final class PodGroupIndex implements PodGroups {
     }
     String quorum = member.group.missingQuorum(pod);
     return quorum == null ? member.group.hold : quorum;
-  }
-
-  /** Returns the pod's role in the queue. */
-  public Role roleOf(PodInfo pod) {
-    IndexedGroup group = of(pod);
-    boolean broken = group != null && group.isBroken();
-    return broken || needsGroupCycle(pod) ? new Role.Member(broken) : Role.SINGLE;
   }
 
   private void resolveMarked() {
@@ -229,12 +226,12 @@ public final class PodGroupIndex implements PodGroups {
 
   /** Reads the member's pod and phase, and returns whether the pod still exists. */
   private boolean refresh(Member member) {
-    PodInfo latest = member.succeeded ? member.pod : pods.get(member.pod.key());
+    PodInfo latest = member.succeeded ? member.pod : podByKey.apply(member.pod.key());
     if (latest == null || !latest.uid().equals(member.pod.uid())) {
       member.phase = Member.Phase.LEAVING;
       return false;
     }
-    PodInfo assumed = latest.nodeName().isEmpty() ? cache.pod(latest.uid()) : null;
+    PodInfo assumed = latest.nodeName().isEmpty() ? assumedByUid.apply(latest.uid()) : null;
     member.pod = assumed == null ? latest : assumed;
     if (member.succeeded) {
       member.phase = Member.Phase.SUCCEEDED;
@@ -302,7 +299,7 @@ public final class PodGroupIndex implements PodGroups {
     try {
       return source.linkOf(pod) == null ? PodGroupSource.Resolution.NONE : requireNonNull(source.resolve(pod), "it returned null");
     } catch (RuntimeException e) {
-      return new PodGroupSource.Resolution.Blocked("plugin " + source.name() + " failed: " + PluginFailure.of(e).message());
+      return new PodGroupSource.Resolution.Blocked("plugin " + source.name() + " failed: " + Status.error(e).message());
     }
   }
 

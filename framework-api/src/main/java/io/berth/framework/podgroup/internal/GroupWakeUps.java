@@ -1,4 +1,4 @@
-package io.berth.scheduler.internal.podgroups;
+package io.berth.framework.podgroup.internal;
 
 import io.berth.framework.PodActivator;
 import io.berth.framework.Timers;

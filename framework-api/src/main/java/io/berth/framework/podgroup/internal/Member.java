@@ -1,4 +1,4 @@
-package io.berth.scheduler.internal.podgroups;
+package io.berth.framework.podgroup.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
