@@ -1,5 +1,6 @@
 package io.berth.benchmarks;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.framework.Profile;
 import io.berth.framework.RealTime;
@@ -11,18 +12,21 @@ import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.controllers.ResourceClaimController;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * One cluster, from its first node to its last binding. Nodes and pods arrive by watch and all pods wait in the active queue before
@@ -32,10 +36,10 @@ import java.util.function.Supplier;
 final class BenchmarkRun {
   private static final int POLL_MILLIS = 5;
   private static final Duration ARRIVAL_TIMEOUT = Duration.ofMinutes(5);
+  private static final OperatingSystemMXBean PROCESS = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
   private final Contender contender;
-  private final Workload workload;
-  private final int nodes;
+  private final Input input;
   private final int pods;
   private final Duration patience;
 
@@ -44,11 +48,10 @@ final class BenchmarkRun {
    *
    * @param patience after so long without a cycle the run ends
    */
-  BenchmarkRun(Contender contender, int nodes, int pods, Duration patience) {
+  BenchmarkRun(Contender contender, Input input, Duration patience) {
     this.contender = contender;
-    this.workload = contender.workload();
-    this.nodes = nodes;
-    this.pods = pods;
+    this.input = input;
+    this.pods = input.pods().size();
     this.patience = patience;
   }
 
@@ -62,9 +65,9 @@ final class BenchmarkRun {
     if (contender.hasQueues()) {
       cluster.register(KaiQueue.KIND);
       cluster.register(KaiPodGroup.KIND);
-      QueuedPods.queues(pods).forEach(cluster::create);
     }
-    CountingBinder binder = new CountingBinder();
+    Map<Integer, List<Input.Change>> churn = input.changes().stream().collect(Collectors.groupingBy(Input.Change::after));
+    CountingBinder binder = new CountingBinder(bound -> churn.getOrDefault(bound, List.of()).forEach(change -> apply(change, cluster)));
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     try (ResourceClaimController claims = new ResourceClaimController(cluster, timers, controllers, Duration.ZERO);
         Scheduler scheduler =
@@ -80,15 +83,14 @@ final class BenchmarkRun {
                 .build()) {
       scheduler.start();
       await(() -> scheduler.isSynced(), scheduler);
-      create(cluster, workload::node, nodes);
-      workload.others(nodes, pods).forEach(cluster::create);
-      if (workload.releasesClaims()) {
+      cluster.createAll(input.cluster());
+      if (input.workload().hasClaimController()) {
         claims.start();
       }
       if (contender.hasQueues()) { // registering 2,000 gauges belongs to the start of a scheduler, not to its pods
         await(() -> registry.find("queue_condition").gauge() != null, scheduler);
       }
-      create(cluster, contender.hasQueues() ? QueuedPods::pod : workload::pod, pods);
+      cluster.createAll(input.pods());
       await(() -> scheduler.queue().count(PendingPod.Place.ACTIVE) >= pods, scheduler);
       return measure(scheduler, timers, binder);
     } finally {
@@ -110,15 +112,15 @@ final class BenchmarkRun {
 
   private Profile profile(CountingBinder binder) {
     Profile.Builder profile = DefaultProfile.profile().toBuilder().disable("DefaultBinder").enable(CountingBinder.NAME, handle -> binder);
-    if (contender.hasQueues()) {
-      QueuedPods.enable(profile);
-    }
+    contender.enablePlugins(profile);
     return profile.build();
   }
 
-  private static void create(InMemoryCluster cluster, IntFunction<? extends HasMetadata> object, int count) {
-    for (int i = 0; i < count; i++) {
-      cluster.create(object.apply(i));
+  private static void apply(Input.Change change, InMemoryCluster cluster) {
+    if (change.delete()) {
+      cluster.remove(change.object());
+    } else {
+      cluster.create(change.object());
     }
   }
 
@@ -141,7 +143,10 @@ final class BenchmarkRun {
   private RunResult measure(Scheduler scheduler, RealTime timers, CountingBinder binder) throws InterruptedException {
     System.gc();
     Executor thread = scheduler.schedulingExecutor();
-    CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, binder::bound, pods);
+    IntSupplier done =
+        input.workload().allFit() ? binder::bound : () -> binder.bound() + scheduler.queue().count(PendingPod.Place.UNSCHEDULABLE);
+    CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, done, pods);
+    long processCpu = PROCESS.getProcessCpuTime();
     long start = System.nanoTime();
     thread.execute(pump);
     long last = start;
@@ -162,7 +167,8 @@ final class BenchmarkRun {
         pump.done().await();
       }
     }
-    long end = binder.bound() >= pods ? pump.end() : last;
+    processCpu = PROCESS.getProcessCpuTime() - processCpu;
+    long end = binder.bound() >= pods || !input.workload().allFit() ? pump.end() : last;
     long cpu = pump.cpu();
     Latencies latencies = pump.latencies();
     return new RunResult(
@@ -170,6 +176,7 @@ final class BenchmarkRun {
         (end - start) / 1e9,
         (double) pump.cycles() / Math.max(1, binder.bound()),
         cpu / 1e3 / Math.max(1, binder.bound()),
+        processCpu / 1e3 / Math.max(1, binder.bound()),
         pump.bytes() / 1024.0 / Math.max(1, binder.bound()),
         latencies.percentile(50) / 1e3,
         latencies.percentile(99) / 1e3,

@@ -2,34 +2,23 @@ package io.berth.benchmarks;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.stream.Stream;
 
-/** Runs upstream's scheduler and ours in turn and prints how they compare, one JSON line a workload. */
+/** The command {@code benchmarks/compare}: prints one JSON line a workload as soon as it is measured, and a summary. */
 final class Comparison {
-  private static final JsonMapper JSON = new JsonMapper();
   private static final int UNUSABLE = 2;
   private static final int FAILED = 1;
+  private static final String ALL = "--all";
 
-  private final String upstream;
-  private final String ours;
-  private final Options options;
-  private final int runs;
-  private final PrintStream progress;
+  /** The options that take a value. */
+  static final List<String> OPTIONS = List.of("perf", "run", "baseline", "nodes", "pods", "runs", "seconds", "openb", "out");
 
-  private Comparison(Options options, PrintStream progress) {
-    this.upstream = options.required("perf");
-    this.ours = options.required("run");
-    this.options = options;
-    this.runs = options.positive("runs", 3);
-    this.progress = progress;
-  }
+  private Comparison() {}
 
   public static void main(String[] args) throws InterruptedException {
     int status = run(args, System.out, System.err);
@@ -38,115 +27,54 @@ final class Comparison {
     }
   }
 
-  /** As {@link #main}; returns the exit status. */
+  /** As {@link #main}; returns the exit status. A workload that fails does not stop the others. */
   static int run(String[] args, PrintStream out, PrintStream err) throws InterruptedException {
     List<Workload> workloads;
-    Comparison comparison;
+    Match match;
+    String results;
     try {
-      Options options = Options.parse(args, List.of("perf", "run", "baseline", "nodes", "pods", "runs"));
-      workloads = options.names().stream().map(Workload::of).toList();
-      if (workloads.isEmpty()) {
-        throw new IllegalArgumentException("name workloads: " + Workload.names(Workload.comparable()));
-      }
-      workloads.forEach(Comparison::check);
-      comparison = new Comparison(options, err);
+      Options options = Options.parse(Stream.of(args).filter(arg -> !arg.equals(ALL)).toArray(String[]::new), OPTIONS);
+      workloads = workloads(options, List.of(args).contains(ALL), err);
+      match = new Match(options, err);
+      results = options.values().get("out");
     } catch (IllegalArgumentException wrong) {
       err.println("benchmarks/compare: " + wrong.getMessage());
       return UNUSABLE;
     }
-    try {
-      for (Workload workload : workloads) {
-        out.println(JSON.writeValueAsString(comparison.compare(workload)));
+    List<Row> rows = new ArrayList<>();
+    for (Workload workload : workloads) {
+      try {
+        Row row = match.play(workload);
+        out.println(row.toJson());
+        if (results != null) {
+          Files.writeString(Path.of(results), row.toJson() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
+        rows.add(row);
+      } catch (IOException | IllegalArgumentException failed) {
+        err.println("benchmarks/compare: " + workload + ": " + failed.getMessage());
       }
-      return 0;
-    } catch (IOException failed) {
-      err.println("benchmarks/compare: " + failed.getMessage());
-      return FAILED;
     }
+    if (workloads.size() > 1 && !rows.isEmpty()) {
+      out.println(Summary.of(rows).toJson());
+    }
+    return rows.size() == workloads.size() ? 0 : FAILED;
   }
 
-  private static void check(Workload workload) {
-    if (!Workload.comparable().contains(workload)) {
-      throw new IllegalArgumentException("upstream has no " + workload);
-    }
-  }
-
-  private Map<String, Object> compare(Workload workload) throws IOException, InterruptedException {
-    int nodes = options.positive("nodes", workload.usualNodes());
-    int pods = options.positive("pods", workload.usualPods());
-    List<Double> theirs = new ArrayList<>();
-    List<Double> warm = new ArrayList<>();
-    List<Double> cold = new ArrayList<>();
-    List<Double> ratios = new ArrayList<>();
-    List<Double> cpuRatios = new ArrayList<>();
-    String baseline = options.values().get("baseline");
-    for (int i = 1; i <= runs; i++) {
-      progress.printf("%s: run %d of %d, upstream%n", workload, i, runs);
-      JsonNode upstreams = measure(List.of(upstream, "-kind", workload.toString(), "-nodes", nodes + "", "-pods", pods + ""), pods);
-      progress.printf("%s: run %d of %d, ours%n", workload, i, runs);
-      JsonNode mine = measureBerth(ours, workload, nodes, pods);
-      if (baseline != null) {
-        progress.printf("%s: run %d of %d, baseline%n", workload, i, runs);
-        JsonNode old = measureBerth(baseline, workload, nodes, pods);
-        cpuRatios.add(mine.get("cpuMicrosPerPod").asDouble() / old.get("cpuMicrosPerPod").asDouble());
+  private static List<Workload> workloads(Options options, boolean all, PrintStream err) {
+    String openb = options.values().get("openb");
+    List<String> names = new ArrayList<>();
+    if (all) {
+      Workloads.SUITE.forEach(workload -> names.add(workload.toString()));
+      if (openb == null) {
+        err.println("benchmarks/compare: openb is left out; give the folder of its trace with --openb DIR");
+      } else {
+        names.add(Workloads.OPENB);
       }
-      theirs.add(upstreams.get("podsPerSecond").asDouble());
-      warm.add(mine.get("podsPerSecond").asDouble());
-      cold.add(mine.get("coldPodsPerSecond").asDouble());
-      ratios.add(mine.get("podsPerSecond").asDouble() / upstreams.get("podsPerSecond").asDouble());
     }
-    Map<String, Object> line = new LinkedHashMap<>();
-    line.put("workload", workload.toString());
-    line.put("nodes", nodes);
-    line.put("pods", pods);
-    line.put("runs", runs);
-    line.put("ratio", round(median(ratios)));
-    line.put("coldRatio", round(median(cold) / median(theirs)));
-    line.put("podsPerSecond", round(median(warm)));
-    line.put("coldPodsPerSecond", round(median(cold)));
-    line.put("upstreamPodsPerSecond", round(median(theirs)));
-    line.put("ratios", ratios.stream().map(Comparison::round).toList());
-    if (baseline != null) {
-      line.put("cpuRatioToBaseline", round(median(cpuRatios)));
+    names.addAll(options.names());
+    if (names.isEmpty()) {
+      throw new IllegalArgumentException("give --all, or name workloads: " + Workloads.names());
     }
-    return line;
-  }
-
-  /** A warm run lasts less than a second, so one pause would decide it. The median of several counts. */
-  private JsonNode measureBerth(String script, Workload workload, int nodes, int pods) throws IOException, InterruptedException {
-    return measure(List.of(script, workload.toString(), "--nodes", nodes + "", "--pods", pods + "", "--runs", "5"), pods);
-  }
-
-  /** Runs a command whose last line of output is JSON, and which binds all pods. */
-  private JsonNode measure(List<String> command, int pods) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    int status = process.waitFor();
-    String[] lines = output.strip().split("\n");
-    String last = lines[lines.length - 1];
-    if (status != 0) {
-      throw new IOException(String.join(" ", command) + " ended with status " + status + ": " + last);
-    }
-    JsonNode result;
-    try {
-      result = JSON.readTree(last);
-    } catch (JacksonException broken) {
-      throw new IOException(String.join(" ", command) + " printed no JSON: " + last, broken);
-    }
-    if (result.path("bound").asInt(-1) != pods) {
-      throw new IOException(String.join(" ", command) + " did not bind all " + pods + " pods: " + last);
-    }
-    return result;
-  }
-
-  /** The one in the middle of at least one. */
-  static double median(List<Double> values) {
-    List<Double> sorted = values.stream().sorted().toList();
-    int middle = sorted.size() / 2;
-    return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
-  }
-
-  private static double round(double value) {
-    return Math.round(value * 100) / 100.0;
+    return names.stream().distinct().map(name -> Workloads.find(name, openb)).toList();
   }
 }

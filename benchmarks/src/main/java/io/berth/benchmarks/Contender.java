@@ -1,6 +1,9 @@
 package io.berth.benchmarks;
 
+import io.berth.framework.Feature;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.Profile;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is measured: a workload, and the feature gates with which it is.
@@ -8,15 +11,24 @@ import io.berth.framework.FeatureGates;
  * @param name as it stands on the command line
  */
 record Contender(String name, Workload workload, FeatureGates gates) {
+  /** The workload {@code basic} with {@link OwnPlugin}. */
+  static final String OWN_PLUGIN = "own-plugin";
+
   /**
    * Reads {@code WORKLOAD} or {@code WORKLOAD:GATE=true,GATE=false}.
    *
+   * @param openb the folder of the openb trace
    * @throws IllegalArgumentException naming what is unknown, and what is known
    */
-  static Contender of(String name) {
+  static Contender of(String name, @Nullable String openb) {
     int colon = name.indexOf(':');
     String word = colon < 0 ? name : name.substring(0, colon);
-    Workload workload = word.equals(QueuedPods.NAME) ? Workload.BASIC : Workload.of(word);
+    Workload workload =
+        switch (word) {
+          case QueuedPods.NAME -> QueuedPods.WORKLOAD;
+          case OWN_PLUGIN -> Workload.BASIC;
+          default -> Workloads.find(word, openb);
+        };
     return new Contender(name, workload, colon < 0 ? FeatureGates.defaults() : FeatureGates.parse(name.substring(colon + 1)));
   }
 
@@ -25,9 +37,22 @@ record Contender(String name, Workload workload, FeatureGates gates) {
     return name.startsWith(QueuedPods.NAME);
   }
 
+  /** Adds the plugins that are measured beside the default ones. */
+  void enablePlugins(Profile.Builder profile) {
+    if (hasQueues()) {
+      QueuedPods.enable(profile);
+    } else if (name.startsWith(OWN_PLUGIN)) {
+      profile.enable(OwnPlugin.NAME, handle -> new OwnPlugin());
+    }
+  }
+
   /** What the workload needs, and what was said. */
   FeatureGates allGates() {
-    return workload.gates(gates);
+    FeatureGates all = gates;
+    for (Feature feature : workload.gates()) {
+      all = all.with(feature, true);
+    }
+    return all;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.berth.framework.model.PodInfo;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 
 /** Binds pods by counting them, so that what is measured is the scheduler and not a cluster. Thread-safe. */
 final class CountingBinder implements BindPlugin {
@@ -15,6 +16,12 @@ final class CountingBinder implements BindPlugin {
   private static final CompletionStage<Status> BOUND = CompletableFuture.completedStage(Status.SUCCESS);
 
   private final AtomicInteger bound = new AtomicInteger();
+  private final IntConsumer progress;
+
+  /** Creates a binder that calls {@code progress} with the number of measured pods bound, after each of them. */
+  CountingBinder(IntConsumer progress) {
+    this.progress = progress;
+  }
 
   @Override
   public String name() {
@@ -23,7 +30,9 @@ final class CountingBinder implements BindPlugin {
 
   @Override
   public CompletionStage<Status> bind(CycleState state, PodInfo pod, String nodeName) {
-    bound.incrementAndGet();
+    if (!pod.name().startsWith(Input.CHURN)) {
+      progress.accept(bound.incrementAndGet());
+    }
     return BOUND;
   }
 

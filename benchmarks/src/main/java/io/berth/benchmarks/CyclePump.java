@@ -36,7 +36,7 @@ final class CyclePump implements Runnable {
    * Will run cycles.
    *
    * @param cycle runs one; false when no pod was ready
-   * @param bound how many pods are bound
+   * @param bound how many pods are done with
    */
   CyclePump(Executor schedulingThread, Timers timers, BooleanSupplier cycle, IntSupplier bound, int expected) {
     this.schedulingThread = schedulingThread;

@@ -1,13 +1,8 @@
 package io.berth.benchmarks;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.NodeSelector;
-import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
-import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
-import io.fabric8.kubernetes.api.model.resource.v1.AllocationResultBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
@@ -63,7 +58,7 @@ final class DeviceHolders {
   }
 
   private static String claimName(int node, int device) {
-    return Workload.nodeName(node) + "-" + Devices.deviceName(device);
+    return Nodes.name(node) + "-" + Devices.deviceName(device);
   }
 
   private static ResourceClaim claim(int node, int device, Pod holder) {
@@ -74,28 +69,13 @@ final class DeviceHolders {
         .addToOwnerReferences(new OwnerReference("v1", null, true, "Pod", holder.getMetadata().getName(), holder.getMetadata().getUid()))
         .endMetadata()
         .withNewStatus()
-        .withAllocation(allocation(Workload.nodeName(node), device))
+        .withAllocation(Devices.allocation(Nodes.name(node), device))
         .addNewReservedFor()
         .withResource("pods")
         .withName(holder.getMetadata().getName())
         .withUid(holder.getMetadata().getUid())
         .endReservedFor()
         .endStatus()
-        .build();
-  }
-
-  private static AllocationResult allocation(String node, int device) {
-    var here = new NodeSelectorRequirement("metadata.name", "In", List.of(node));
-    return new AllocationResultBuilder()
-        .withNewDevices()
-        .addNewResult()
-        .withRequest("r")
-        .withDriver(Devices.DRIVER)
-        .withPool(node)
-        .withDevice(Devices.deviceName(device))
-        .endResult()
-        .endDevices()
-        .withNodeSelector(new NodeSelector(List.of(new NodeSelectorTerm(List.of(), List.of(here)))))
         .build();
   }
 }

@@ -1,10 +1,15 @@
 package io.berth.benchmarks;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.NodeSelector;
+import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResultBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceAttribute;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceSelectorBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
@@ -44,7 +49,7 @@ final class Devices {
     return MODELS.get(i % MODELS.size());
   }
 
-  private static DeviceClass deviceClass() {
+  static DeviceClass deviceClass() {
     return new DeviceClassBuilder()
         .withNewMetadata()
         .withName("gpu")
@@ -58,7 +63,7 @@ final class Devices {
   }
 
   private static ResourceSlice slice(int i) {
-    String node = Workload.nodeName(i);
+    String node = Nodes.name(i);
     ResourceSliceBuilder slice =
         new ResourceSliceBuilder()
             .withNewMetadata()
@@ -93,12 +98,17 @@ final class Devices {
 
   /** A claim of one device of the model that nodes of this number have. */
   static ResourceClaim claim(String name, int i) {
+    ResourceClaim claim = claimAny(name, 1);
+    String expression = "device.attributes[\"" + DRIVER + "\"].model == \"" + model(i) + "\"";
+    var selector = new DeviceSelectorBuilder().withNewCel(expression).build();
+    claim.getSpec().getDevices().getRequests().get(0).getExactly().setSelectors(List.of(selector));
+    return claim;
+  }
+
+  /** Returns a claim of any devices of the class. */
+  static ResourceClaim claimAny(String name, long devices) {
     return new ResourceClaimBuilder()
-        .withNewMetadata()
-        .withName(name)
-        .withNamespace("default")
-        .withUid(name)
-        .endMetadata()
+        .withMetadata(Nodes.metadata("default", name))
         .withNewSpec()
         .withNewDevices()
         .addNewRequest()
@@ -106,14 +116,20 @@ final class Devices {
         .withNewExactly()
         .withDeviceClassName("gpu")
         .withAllocationMode("ExactCount")
-        .withCount(1L)
-        .addNewSelector()
-        .withNewCel("device.attributes[\"" + DRIVER + "\"].model == \"" + model(i) + "\"")
-        .endSelector()
+        .withCount(devices)
         .endExactly()
         .endRequest()
         .endDevices()
         .endSpec()
         .build();
+  }
+
+  static AllocationResult allocation(String node, int... devices) {
+    var results = new AllocationResultBuilder().withNewDevices();
+    for (int device : devices) {
+      results.addNewResult().withRequest("r").withDriver(DRIVER).withPool(node).withDevice(deviceName(device)).endResult();
+    }
+    var here = new NodeSelectorTerm(List.of(), List.of(Pods.isIn("metadata.name", node)));
+    return results.endDevices().withNodeSelector(new NodeSelector(List.of(here))).build();
   }
 }

@@ -15,6 +15,8 @@ import java.util.Map;
 /** The workload {@code queues}: 4 departments, 20 teams and 100 leaves with one PodGroup each. Every third leaf wants twice its quota. */
 final class QueuedPods {
   static final String NAME = "queues";
+  static final Workload WORKLOAD =
+      Workload.named(NAME).nodes(5000, Nodes::large).with((nodes, pods) -> queues(pods)).pods(5000, QueuedPods::pod).build();
 
   private static final int LEAVES = 100;
   private static final int FAN_OUT = 5;
@@ -26,7 +28,7 @@ final class QueuedPods {
     profile.disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory()).enable(FairShare.NAME, FairShare.factory());
   }
 
-  static List<HasMetadata> queues(int pods) {
+  private static List<HasMetadata> queues(int pods) {
     double request = Math.ceil((double) pods / LEAVES) * POD_MILLI_CPU;
     List<HasMetadata> objects = new ArrayList<>();
     for (int leaf = 0; leaf < LEAVES; leaf++) {
@@ -44,8 +46,8 @@ final class QueuedPods {
     return objects;
   }
 
-  static Pod pod(int i) {
-    Pod pod = Workload.BASIC.pod(i);
+  private static Pod pod(int i) {
+    Pod pod = Pods.basic(i);
     pod.getMetadata().setAnnotations(Map.of(KaiPodGroup.ANNOTATION, "job-" + i % LEAVES));
     return pod;
   }

@@ -7,6 +7,7 @@ package io.berth.benchmarks;
  * @param seconds from the first cycle to the last binding, or to the last progress
  * @param cpuMicrosPerPod how long the scheduler's own thread ran for each pod, in microseconds; unlike the rest, hardly touched by
  *     what else the machine does
+ * @param processCpuMicrosPerPod the same for all threads, those of the collector and the compiler included
  * @param cyclesPerPod how many scheduling cycles a pod took
  * @param kibPerPod how much that thread allocated for each pod, in KiB
  * @param p50Micros the median cycle, in microseconds
@@ -18,6 +19,7 @@ record RunResult(
     double seconds,
     double cyclesPerPod,
     double cpuMicrosPerPod,
+    double processCpuMicrosPerPod,
     double kibPerPod,
     double p50Micros,
     double p99Micros,

@@ -14,9 +14,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class SchedulingBenchmark {
   private static final int UNUSABLE = 2;
   private static final int NOT_ALL_BOUND = 1;
-  private static final int WARM_AFTER_PODS = 5000;
-  /** Workloads in one JVM undo each other's compiled code at first, so a ratio needs a longer warm-up and a median. */
-  private static final int COMPARABLE_AFTER_PODS = 30_000;
+  private static final int WARM_AFTER_PODS = 30_000;
+  /** Limits the warm-up of a single workload. Several in one JVM undo each other's compiled code at first, and need all of it. */
+  private static final Duration WARM_AFTER = Duration.ofSeconds(5);
   private static final int RUNS_FOR_A_RATIO = 31;
   private static final int MOST_WARMUPS = 10;
   private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -35,26 +35,31 @@ final class SchedulingBenchmark {
     List<Series> all;
     int warmups;
     int runs;
+    boolean timed;
     try {
-      Options options = Options.parse(args, List.of("nodes", "pods", "warmups", "runs"));
+      Options options = Options.parse(args, List.of("nodes", "pods", "warmups", "runs", "openb"));
       if (options.names().isEmpty()) {
-        throw new IllegalArgumentException("name a workload: " + Workload.names());
+        throw new IllegalArgumentException("name a workload: " + Workloads.names());
       }
-      all = options.names().stream().map(Contender::of).map(contender -> series(contender, options)).toList();
+      all = options.names().stream().map(name -> series(Contender.of(name, options.values().get("openb")), options)).toList();
       int fewest = all.stream().mapToInt(Series::pods).min().orElse(WARM_AFTER_PODS);
-      int warmAfter = all.size() == 1 ? WARM_AFTER_PODS : COMPARABLE_AFTER_PODS;
-      warmups = options.number("warmups", Math.min((warmAfter + fewest - 1) / fewest, MOST_WARMUPS));
+      warmups = options.number("warmups", Math.min((WARM_AFTER_PODS + fewest - 1) / fewest, MOST_WARMUPS));
+      timed = all.size() == 1 && !options.values().containsKey("warmups");
       runs = options.positive("runs", all.size() == 1 ? 1 : RUNS_FOR_A_RATIO);
     } catch (IllegalArgumentException wrong) {
       err.println("benchmarks/run: " + wrong.getMessage());
       return UNUSABLE;
     }
     List<Series> order = new ArrayList<>(all);
+    long start = System.nanoTime();
     for (int round = 0; round < warmups + runs; round++) {
+      if (timed && System.nanoTime() - start > WARM_AFTER.toNanos()) {
+        warmups = Math.min(warmups, round);
+      }
       for (Series series : order) {
-        RunResult result = new BenchmarkRun(series.contender(), series.nodes(), series.pods(), PATIENCE).run();
+        RunResult result = new BenchmarkRun(series.contender(), series.input(), PATIENCE).run();
         series.add(result, round >= warmups);
-        if (result.bound() < series.pods()) {
+        if (result.bound() < series.pods() && series.input().workload().allFit()) {
           err.println("benchmarks/run: " + series.contender() + ": " + result.bound() + " of " + series.pods() + " pods were bound");
           return NOT_ALL_BOUND;
         }

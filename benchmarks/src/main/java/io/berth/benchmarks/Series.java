@@ -12,26 +12,27 @@ import org.jspecify.annotations.Nullable;
 final class Series {
   private final Contender contender;
   private final int nodes;
-  private final int pods;
+  private final Input input;
   private final List<RunResult> measured = new ArrayList<>();
   private @Nullable RunResult first;
+  private int warmups;
 
   Series(Contender contender, int nodes, int pods) {
     this.contender = contender;
     this.nodes = nodes;
-    this.pods = pods;
+    this.input = contender.workload().input(nodes, pods);
   }
 
   Contender contender() {
     return contender;
   }
 
-  int nodes() {
-    return nodes;
+  Input input() {
+    return input;
   }
 
   int pods() {
-    return pods;
+    return input.pods().size();
   }
 
   /** One more run; those of the warm-up do not count. */
@@ -39,6 +40,8 @@ final class Series {
     first = first == null ? result : first;
     if (counts) {
       measured.add(result);
+    } else {
+      warmups++;
     }
   }
 
@@ -48,7 +51,7 @@ final class Series {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("workload", contender.toString());
     line.put("nodes", nodes);
-    line.put("pods", pods);
+    line.put("pods", pods());
     line.put("bound", run.bound());
     line.put("seconds", round(run.seconds(), 1000));
     line.put("podsPerSecond", round(run.podsPerSecond(), 10));
@@ -57,10 +60,13 @@ final class Series {
     }
     line.put("cyclesPerPod", round(run.cyclesPerPod(), 100));
     line.put("cpuMicrosPerPod", round(run.cpuMicrosPerPod(), 10));
+    line.put("processCpuMicrosPerPod", round(run.processCpuMicrosPerPod(), 10));
     line.put("kibPerPod", round(run.kibPerPod(), 10));
     line.put("p50Micros", round(run.p50Micros(), 10));
     line.put("p99Micros", round(run.p99Micros(), 10));
     line.put("heapMiB", run.heapMiB());
+    line.put("warmups", warmups);
+    line.put("rates", measured.stream().map(each -> round(each.podsPerSecond(), 10)).toList());
     if (baseline != this) {
       line.put("ratio", ratio(baseline, RunResult::podsPerSecond));
       line.put("cpuRatio", ratio(baseline, RunResult::cpuMicrosPerPod));
@@ -78,7 +84,14 @@ final class Series {
     for (int i = 0; i < measured.size(); i++) {
       ratios.add(figure.applyAsDouble(measured.get(i)) / figure.applyAsDouble(baseline.measured.get(i)));
     }
-    return round(Comparison.median(ratios), 1000);
+    return round(median(ratios), 1000);
+  }
+
+  /** Returns the median of at least one value. */
+  static double median(List<Double> values) {
+    List<Double> sorted = values.stream().sorted().toList();
+    int middle = sorted.size() / 2;
+    return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
   }
 
   private static double round(double value, int steps) {

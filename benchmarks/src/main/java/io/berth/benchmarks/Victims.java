@@ -32,14 +32,14 @@ final class Victims {
   /** One pod, which takes next to nothing. */
   static PodBuilder victim(int node, int number) {
     String name = String.format(Locale.ROOT, "low-%05d-%d", node, number);
-    return new PodBuilder(Workload.BASIC.pod(0))
+    return new PodBuilder(Pods.basic(0))
         .editMetadata()
         .withName(name)
         .withUid(name)
         .endMetadata()
         .editSpec()
         .withPriority(number % PRIORITIES)
-        .withNodeName(Workload.nodeName(node))
+        .withNodeName(Nodes.name(node))
         .endSpec()
         .withNewStatus()
         .withStartTime(Instant.ofEpochSecond(FIRST_START + node * SECONDS_A_NODE + number).toString())

@@ -1,192 +1,202 @@
 package io.berth.benchmarks;
 
-import io.berth.framework.FeatureGates;
-import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.berth.framework.Feature;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeBuilder;
-import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodSpecBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
-/** A kind of cluster and of pods, object by object as {@code conformance/upstream/cmd/perf} builds them. */
-public enum Workload {
+/** The description of a cluster and of the pods whose scheduling is measured, at any size. {@link Workloads} lists them. */
+public final class Workload {
   /** Pods with requests only. */
-  BASIC,
-  /** Pods of ten applications, each spread over zones with a skew of five at most. */
-  SPREAD,
-  /** Pods of a hundred applications, no two of one application on a node. */
-  ANTIAFFINITY,
-  /** Pods that claim one of the eight devices of a node, each of one of two models. */
-  DRA,
-  /** Pods of high priority on nodes that are full of pods of low priority: each preempts one. */
-  PREEMPT,
-  /** Pods of high priority that claim one of the devices of a node, all of which pods of low priority hold: each preempts one. */
-  DRA_PREEMPT,
-  /** Pods with a claim each, bound to a zonal volume, on nodes with attach limits. */
-  VOLUMES;
+  public static final Workload BASIC = named("basic").nodes(5000, Nodes::large).pods(5000, Pods::basic).batchable().build();
 
-  private static final Map<String, Quantity> NODE_RESOURCES =
-      Map.of(
-          "cpu", new Quantity("32"),
-          "memory", new Quantity("256Gi"),
-          "pods", new Quantity("110"),
-          "ephemeral-storage", new Quantity("500Gi"));
+  /** Objects of a cluster other than its nodes and the measured pods. */
+  interface Part {
+    List<? extends HasMetadata> objects(int nodes, int pods);
+  }
+
+  /** Changes that are made while pods are scheduled. */
+  interface Churn {
+    List<Input.Change> changes(int pods);
+  }
+
+  private final Builder spec;
+
+  private Workload(Builder spec) {
+    this.spec = spec;
+  }
+
+  static Builder named(String name) {
+    return new Builder(name);
+  }
 
   /**
-   * The workload of that name.
+   * Returns the workload of that name, unless it needs a trace.
    *
    * @throws IllegalArgumentException naming the known ones
    */
   public static Workload of(String name) {
-    return Arrays.stream(values())
-        .filter(workload -> workload.toString().equals(name))
-        .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("unknown workload " + name + "; known: " + names()));
+    return Workloads.find(name, null);
   }
 
-  /** All names, for people. */
-  public static String names() {
-    return names(List.of(values()));
+  /** Returns the i-th node, from 0. */
+  public Node node(int i) {
+    return spec.node.apply(i);
   }
 
-  static String names(List<Workload> workloads) {
-    return workloads.stream().map(Workload::toString).collect(Collectors.joining(", "));
+  /** Returns the i-th measured pod, from 0. */
+  public Pod pod(int i) {
+    return spec.pod.apply(i);
   }
 
-  /** Those that upstream's scheduler can be given, too. */
-  static List<Workload> comparable() {
-    return List.of(BASIC, SPREAD, ANTIAFFINITY, DRA, PREEMPT, DRA_PREEMPT, VOLUMES);
+  /** Returns the name of the test case of scheduler_perf whose shape this is, or an empty string. */
+  String origin() {
+    return spec.origin;
   }
 
-  /** The name on the command line. */
+  int usualNodes() {
+    return spec.nodes;
+  }
+
+  int usualPods() {
+    return spec.pods;
+  }
+
+  /** Returns the feature gates that must be on. */
+  List<Feature> gates() {
+    return List.copyOf(spec.gates);
+  }
+
+  /** Returns whether upstream's batching can apply: consecutive pods have equal signatures, and fit more than one node. */
+  boolean isBatchable() {
+    return spec.batchable;
+  }
+
+  /** Returns whether every measured pod must be bound. Otherwise a run ends when each is bound or unschedulable. */
+  boolean allFit() {
+    return spec.allFit;
+  }
+
+  /** Returns whether the resource claim controller runs beside the scheduler. */
+  boolean hasClaimController() {
+    return spec.claimController;
+  }
+
+  /** Rounds a number of pods up to whole gangs, and to at least one pod. */
+  int wholeGangs(int pods) {
+    return (Math.max(1, pods) + spec.gangSize - 1) / spec.gangSize * spec.gangSize;
+  }
+
+  /** Generates the objects. */
+  Input input(int nodes, int pods) {
+    List<HasMetadata> cluster = new ArrayList<>(times(nodes, spec.node));
+    spec.parts.forEach(part -> cluster.addAll(part.objects(nodes, pods)));
+    return new Input(this, cluster, times(pods, spec.pod), spec.churn.changes(pods));
+  }
+
+  static <T> List<T> times(int count, IntFunction<T> element) {
+    return IntStream.range(0, count).mapToObj(element).toList();
+  }
+
+  /** Returns the name on the command line. */
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return spec.name;
   }
 
-  /** How many nodes there are unless somebody says otherwise. */
-  int usualNodes() {
-    return switch (this) {
-      case BASIC, SPREAD, ANTIAFFINITY -> 5000;
-      case PREEMPT, VOLUMES -> 1000;
-      case DRA, DRA_PREEMPT -> 500;
-    };
-  }
+  /** A workload under construction. It must not be used after {@link #build}. */
+  static final class Builder {
+    private final String name;
+    private final List<Part> parts = new ArrayList<>();
+    private final List<Feature> gates = new ArrayList<>();
+    private String origin = "";
+    private int nodes = 5000;
+    private IntFunction<Node> node = Nodes::small;
+    private int pods;
+    private IntFunction<Pod> pod = Pods::plain;
+    private Churn churn = count -> List.of();
+    private int gangSize = 1;
+    private boolean batchable;
+    private boolean allFit = true;
+    private boolean claimController;
 
-  /** How many pods come unless somebody says otherwise. */
-  int usualPods() {
-    return switch (this) {
-      case BASIC, SPREAD, ANTIAFFINITY, VOLUMES -> 5000;
-      case DRA -> 2000;
-      case PREEMPT, DRA_PREEMPT -> 500;
-    };
-  }
-
-  /** The gates of features that it needs. */
-  FeatureGates gates(FeatureGates gates) {
-    return this == DRA_PREEMPT ? gates.with(FeatureGates.DRA_PREEMPTION, true) : gates;
-  }
-
-  /** Whether a controller has to take claims from pods that are gone. */
-  boolean releasesClaims() {
-    return this == DRA_PREEMPT;
-  }
-
-  /** What there is beside nodes and pods, in the order in which it is created. */
-  List<HasMetadata> others(int nodes, int pods) {
-    return switch (this) {
-      case BASIC, SPREAD, ANTIAFFINITY -> List.of();
-      case DRA -> Devices.of(nodes, pods);
-      case VOLUMES -> Disks.of(nodes, pods);
-      case PREEMPT -> Victims.of(nodes);
-      case DRA_PREEMPT -> DeviceHolders.of(nodes);
-    };
-  }
-
-  static String nodeName(int i) {
-    return String.format(Locale.ROOT, "node-%05d", i);
-  }
-
-  /** The i-th node, from 0. */
-  public Node node(int i) {
-    String name = nodeName(i);
-    return new NodeBuilder()
-        .withNewMetadata()
-        .withName(name)
-        .withUid(name)
-        .withLabels(Map.of("kubernetes.io/hostname", name, "topology.kubernetes.io/zone", "zone-" + i % 10))
-        .endMetadata()
-        .withNewStatus()
-        .withCapacity(NODE_RESOURCES)
-        .withAllocatable(NODE_RESOURCES)
-        .withConditions(new NodeConditionBuilder().withType("Ready").withStatus("True").build())
-        .endStatus()
-        .build();
-  }
-
-  /** The i-th pod, from 0. */
-  public Pod pod(int i) {
-    String name = String.format(Locale.ROOT, "pod-%06d", i);
-    String app = "app-" + i % (this == ANTIAFFINITY ? 100 : 10);
-    PodSpecBuilder spec =
-        new PodSpecBuilder()
-            .withSchedulerName("default-scheduler")
-            .withPriority(0)
-            .withContainers(
-                new ContainerBuilder()
-                    .withName("c")
-                    .withImage("registry/pause:3.10")
-                    .withNewResources()
-                    .withRequests(Map.of("cpu", new Quantity("100m"), "memory", new Quantity("500Mi")))
-                    .endResources()
-                    .build());
-    switch (this) {
-      case BASIC -> {
-        // requests are all there is
-      }
-      case PREEMPT ->
-          spec.withPriority(1000).editContainer(0).editResources().addToRequests("cpu", new Quantity("4")).endResources().endContainer();
-      case DRA -> spec.addNewResourceClaim().withName("gpu").withResourceClaimName(Devices.claimName(i)).endResourceClaim();
-      case DRA_PREEMPT ->
-          spec.withPriority(1000).addNewResourceClaim().withName("gpu").withResourceClaimTemplateName(Devices.model(i)).endResourceClaim();
-      case VOLUMES -> spec.addNewVolume().withName("data").withNewPersistentVolumeClaim(Disks.name(i), null).endVolume();
-      case SPREAD ->
-          spec.addNewTopologySpreadConstraint()
-              .withMaxSkew(5)
-              .withTopologyKey("topology.kubernetes.io/zone")
-              .withWhenUnsatisfiable("DoNotSchedule")
-              .withNewLabelSelector()
-              .withMatchLabels(Map.of("app", app))
-              .endLabelSelector()
-              .endTopologySpreadConstraint();
-      case ANTIAFFINITY ->
-          spec.withNewAffinity()
-              .withNewPodAntiAffinity()
-              .addNewRequiredDuringSchedulingIgnoredDuringExecution()
-              .withTopologyKey("kubernetes.io/hostname")
-              .withNewLabelSelector()
-              .withMatchLabels(Map.of("app", app))
-              .endLabelSelector()
-              .endRequiredDuringSchedulingIgnoredDuringExecution()
-              .endPodAntiAffinity()
-              .endAffinity();
+    private Builder(String name) {
+      this.name = name;
     }
-    return new PodBuilder()
-        .withNewMetadata()
-        .withName(name)
-        .withNamespace("default")
-        .withUid(name)
-        .withLabels(Map.of("app", app))
-        .endMetadata()
-        .withSpec(spec.build())
-        .build();
+
+    Builder after(String testCase) {
+      origin = testCase;
+      return this;
+    }
+
+    /** Replaces the default of 5,000 small nodes. */
+    Builder nodes(int count, IntFunction<Node> shape) {
+      nodes = count;
+      node = shape;
+      return this;
+    }
+
+    Builder pods(int count, IntFunction<Pod> shape) {
+      pods = count;
+      pod = shape;
+      return this;
+    }
+
+    Builder with(Part part) {
+      parts.add(part);
+      return this;
+    }
+
+    /** Adds bound pods, one on each node in turn. */
+    Builder running(int count, IntFunction<Pod> shape) {
+      return running(count, 1, shape);
+    }
+
+    /** Adds bound pods, {@code together} on each node in turn. A smaller cluster than the usual one has fewer of them. */
+    Builder running(int count, int together, IntFunction<Pod> shape) {
+      return with((n, p) -> times(scaled(count, n), i -> Pods.running(shape.apply(i), i, i / together % n)));
+    }
+
+    private int scaled(int count, int actualNodes) {
+      return (int) ((long) count * Math.min(actualNodes, nodes) / nodes);
+    }
+
+    Builder churn(Churn changes) {
+      churn = changes;
+      return this;
+    }
+
+    Builder gates(Feature... on) {
+      gates.addAll(List.of(on));
+      return this;
+    }
+
+    Builder gangsOf(int members) {
+      gangSize = members;
+      return this;
+    }
+
+    Builder batchable() {
+      batchable = true;
+      return this;
+    }
+
+    Builder notAllFit() {
+      allFit = false;
+      return this;
+    }
+
+    Builder claimController() {
+      claimController = true;
+      return this;
+    }
+
+    Workload build() {
+      return new Workload(this);
+    }
   }
 }

@@ -9,9 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class ComparisonTest {
@@ -33,12 +34,23 @@ class ComparisonTest {
     return file.toString();
   }
 
-  private static String upstream(int bound, int podsPerSecond) {
-    return "{\"bound\":" + bound + ",\"podsPerSecond\":" + podsPerSecond + "}";
+  /** Returns the line of a run of upstream in which so many pods were bound, and all of them unless it was stopped. */
+  private static String upstream(boolean finished, int bound, double seconds) {
+    return new JsonMapper().writeValueAsString(Map.of("finished", finished, "attempted", bound, "bound", bound, "batched", bound / 2,
+        "seconds", seconds, "podsPerSecond", bound / seconds, "cpuMicrosPerPod", 900));
   }
 
-  private static String ours(int bound, int podsPerSecond, int cold) {
-    return "{\"bound\":" + bound + ",\"podsPerSecond\":" + podsPerSecond + ",\"coldPodsPerSecond\":" + cold + "}";
+  private static String ours(int bound, int cpu, Integer... rates) {
+    return new JsonMapper()
+        .writeValueAsString(Map.of("bound", bound, "rates", rates, "coldPodsPerSecond", 100, "cpuMicrosPerPod", cpu, "warmups", 4));
+  }
+
+  private List<String> calls(String name) throws IOException {
+    return Files.readAllLines(folder.resolve(name + ".calls")).stream().map(line -> line.replaceFirst("-input \\S+ ", "")).toList();
+  }
+
+  private List<String> printed() {
+    return out.toString(StandardCharsets.UTF_8).lines().toList();
   }
 
   private int compare(String... args) throws InterruptedException {
@@ -47,43 +59,55 @@ class ComparisonTest {
   }
 
   @Test
-  void theRatioIsTheMedianOfRunsInTurn() throws Exception {
-    String perf = program("perf", upstream(7, 100), upstream(7, 50), upstream(7, 200));
-    String run = program("run", ours(7, 400, 90), ours(7, 500, 110), ours(7, 600, 100));
+  void theBetterModeCountsAndItsFinishedTrialIsTheFirstRun() throws Exception {
+    String perf = program("perf", upstream(true, 100, 4), upstream(true, 100, 1), upstream(true, 100, 2), upstream(true, 100, 0.5));
+    String run = program("run", ours(100, 30, 400, 600, 500));
 
-    assertThat(compare("basic", "--perf", perf, "--run", run, "--nodes", "3", "--pods", "7")).isZero();
+    assertThat(compare("basic", "--perf", perf, "--run", run, "--nodes", "3", "--pods", "100")).isZero();
 
-    JsonNode line = new JsonMapper().readTree(out.toString(StandardCharsets.UTF_8));
-    assertThat(line.get("workload").asString()).isEqualTo("basic");
-    assertThat(line.get("ratios").toString()).isEqualTo("[4.0,10.0,3.0]");
-    assertThat(line.get("ratio").asDouble()).isEqualTo(4);
-    assertThat(line.get("podsPerSecond").asDouble()).isEqualTo(500);
-    assertThat(line.get("coldPodsPerSecond").asDouble()).isEqualTo(100);
-    assertThat(line.get("upstreamPodsPerSecond").asDouble()).isEqualTo(100);
-    assertThat(line.get("coldRatio").asDouble()).isEqualTo(1);
-    assertThat(folder.resolve("perf.calls")).content().startsWith("-kind basic -nodes 3 -pods 7\n");
-    assertThat(folder.resolve("run.calls")).content().startsWith("basic --nodes 3 --pods 7 --runs 5\n");
+    assertThat(printed().stream().map(Row::fromJson))
+        .containsExactly(new Row("basic", 3, 100, 100, 3, "batching", 0.5, 5, 2, 12, 1, 500, 100, 100, 30, 0, 900, null));
+    assertThat(calls("perf"))
+        .containsExactly("-batching=false -seconds 60", "-batching=true -seconds 60", "-batching=true -seconds 0", "-batching=true -seconds 0");
+    assertThat(calls("run")).containsExactly("basic --nodes 3 --pods 100 --runs 3");
   }
 
   @Test
-  void aBaselineIsComparedByProcessorTime() throws Exception {
-    String perf = program("perf", upstream(7, 100));
-    String run = program("run", ours(7, 400, 90).replace("}", ",\"cpuMicrosPerPod\":30}"));
-    String old = program("old", ours(7, 400, 90).replace("}", ",\"cpuMicrosPerPod\":120}"));
+  void bothSidesGetTheWholeGangsThatUpstreamReachedInTime() throws Exception {
+    String perf = program("perf", upstream(false, 40, 2), upstream(false, 30, 2), upstream(true, 42, 2));
+    String run = program("run", ours(42, 30, 420));
 
-    assertThat(compare("basic", "--perf", perf, "--run", run, "--baseline", old, "--pods", "7", "--runs", "1")).isZero();
-    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"cpuRatioToBaseline\":0.25");
+    assertThat(compare("gang", "--perf", perf, "--run", run, "--nodes", "3", "--pods", "90", "--runs", "1", "--seconds", "2")).isZero();
+
+    assertThat(printed().get(0)).contains("\"pods\":42,\"fullPods\":90", "\"mode\":\"defaults\"", "\"ratio\":20.0");
+    assertThat(calls("perf")).containsExactly("-batching=false -seconds 2", "-batching=true -seconds 2", "-batching=false -seconds 0");
+    assertThat(calls("run")).containsExactly("gang --nodes 3 --pods 42 --runs 1");
   }
 
   @Test
-  void aRunThatDoesNotBindAllPodsCountsForNothing() throws Exception {
-    String perf = program("perf", upstream(7, 100));
-    String run = program("run", ours(6, 400, 90));
+  void aBaselineIsComparedByProcessorTimeAfterTheSameWarmUp() throws Exception {
+    String perf = program("perf", upstream(true, 7, 1));
+    String run = program("run", ours(7, 30, 400));
+    String old = program("old", ours(7, 120, 400));
 
-    assertThat(compare("basic", "--perf", perf, "--run", run, "--pods", "7")).isEqualTo(1);
+    assertThat(compare("spread", "--perf", perf, "--run", run, "--baseline", old, "--nodes", "3", "--pods", "7", "--runs", "1")).isZero();
 
-    assertThat(out.size()).isZero();
-    assertThat(err.toString(StandardCharsets.UTF_8)).contains("did not bind all 7 pods");
+    assertThat(printed().get(0)).contains("\"cpuRatioToBaseline\":0.25");
+    assertThat(calls("old")).containsExactly("spread --nodes 3 --pods 7 --runs 1 --warmups 4");
+  }
+
+  @Test
+  void aWorkloadWithUnboundPodsFailsAndTheOthersAreSavedAndSummarised() throws Exception {
+    String perf = program("perf", upstream(true, 7, 1), upstream(true, 7, 1), upstream(true, 7, 1));
+    String run = program("run", ours(7, 30, 56), ours(6, 30, 400), ours(7, 30, 14));
+    Path saved = folder.resolve("saved");
+
+    assertThat(compare("spread", "dra", "volumes", "--perf", perf, "--run", run, "--nodes", "3", "--pods", "7", "--runs", "1",
+        "--out", saved.toString())).isEqualTo(1);
+
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("dra: of 7 pods, upstream bound 7 and Berth 6");
+    assertThat(Files.readAllLines(saved)).isEqualTo(printed().subList(0, 2));
+    assertThat(printed().get(2)).isEqualTo("{\"workloads\":2,\"lowest\":\"volumes\",\"lowestRatio\":2.0,\"geometricMean\":4.0}");
   }
 
   @Test
@@ -94,6 +118,6 @@ class ComparisonTest {
     assertThat(err.toString(StandardCharsets.UTF_8).lines())
         .containsExactly(
             "benchmarks/compare: --runs needs a number from 1, not 0",
-            "benchmarks/compare: name workloads: basic, spread, antiaffinity, dra, preempt, dra-preempt, volumes");
+            "benchmarks/compare: give --all, or name workloads: " + Workloads.names());
   }
 }

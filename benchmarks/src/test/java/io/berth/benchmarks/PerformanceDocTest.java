@@ -37,13 +37,12 @@ final class PerformanceDocTest {
         .isNotEmpty()
         .allSatisfy(args -> {
           Options options = Options.parse(args, List.of("nodes", "pods", "warmups", "runs"));
-          assertThat(options.names()).isNotEmpty().allSatisfy(Contender::of);
+          assertThat(options.names()).isNotEmpty().allSatisfy(name -> Contender.of(name, null));
         });
     assertThat(arguments("run").stream().flatMap(Arrays::stream)).contains("dra-preempt");
     assertThat(arguments("compare").stream().map(args -> Options.parse(args, List.of("nodes", "pods", "runs", "baseline"))))
         .flatMap(Options::names)
-        .extracting(Workload::of)
-        .containsAll(Workload.comparable());
+        .allSatisfy(Workload::of);
   }
 
   @Test

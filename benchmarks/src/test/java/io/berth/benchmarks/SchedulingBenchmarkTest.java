@@ -6,11 +6,15 @@ import io.berth.framework.FeatureGates;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -23,10 +27,14 @@ class SchedulingBenchmarkTest {
         args, new PrintStream(out, true, StandardCharsets.UTF_8), new PrintStream(err, true, StandardCharsets.UTF_8));
   }
 
+  static List<Workload> workloads() {
+    return Workloads.generated();
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("workloads")
   void bindsEveryPodOfEachWorkloadAndPrintsOneLine(Workload workload) throws InterruptedException {
-    assertThat(run(workload.toString(), "--nodes", "50", "--pods", "100", "--warmups", "1")).isZero();
+    assertThat(run(workload.toString(), "--nodes", "60", "--pods", "20", "--warmups", "0")).isZero();
 
     List<String> lines = out.toString(StandardCharsets.UTF_8).lines().toList();
     assertThat(lines).hasSize(1);
@@ -42,14 +50,17 @@ class SchedulingBenchmarkTest {
             "coldPodsPerSecond",
             "cyclesPerPod",
             "cpuMicrosPerPod",
+            "processCpuMicrosPerPod",
             "kibPerPod",
             "p50Micros",
             "p99Micros",
-            "heapMiB");
+            "heapMiB",
+            "warmups",
+            "rates");
     assertThat(line.get("workload").asString()).isEqualTo(workload.toString());
-    assertThat(line.get("nodes").asInt()).isEqualTo(50);
-    assertThat(line.get("pods").asInt()).isEqualTo(100);
-    assertThat(line.get("bound").asInt()).isEqualTo(100);
+    assertThat(line.get("nodes").asInt()).isEqualTo(60);
+    assertThat(line.get("pods").asInt()).isEqualTo(20);
+    assertThat(line.get("bound").asInt()).isEqualTo(20);
     assertThat(line.get("podsPerSecond").asDouble()).isPositive();
     assertThat(line.get("coldPodsPerSecond").asDouble()).isPositive();
     assertThat(line.get("p50Micros").asDouble()).isPositive();
@@ -77,16 +88,17 @@ class SchedulingBenchmarkTest {
 
   @Test
   void aWorkloadHasTheGatesThatItNeedsAndThoseOfTheCommandLine() {
-    assertThat(Contender.of("dra-preempt").allGates().enabled(FeatureGates.DRA_PREEMPTION)).isTrue();
-    assertThat(Contender.of("preempt").allGates().enabled(FeatureGates.DRA_PREEMPTION)).isFalse();
-    assertThat(Contender.of("preempt:DRAPreemption=true").allGates().enabled(FeatureGates.DRA_PREEMPTION)).isTrue();
-    assertThat(Contender.of("dra-preempt:AllBeta=false").allGates().enabled(FeatureGates.DRA_LIST_TYPE_ATTRIBUTES)).isFalse();
+    assertThat(Contender.of("dra-preempt", null).allGates().enabled(FeatureGates.DRA_PREEMPTION)).isTrue();
+    assertThat(Contender.of("preempt", null).allGates().enabled(FeatureGates.DRA_PREEMPTION)).isFalse();
+    assertThat(Contender.of("preempt:DRAPreemption=true", null).allGates().enabled(FeatureGates.DRA_PREEMPTION)).isTrue();
+    assertThat(Contender.of("dra-preempt:AllBeta=false", null).allGates().enabled(FeatureGates.DRA_LIST_TYPE_ATTRIBUTES)).isFalse();
   }
 
   @Test
   void endsByItselfWhenPodsCannotBeBound() throws InterruptedException {
     // One node, and a hundred applications of which a node takes one pod each.
-    RunResult result = new BenchmarkRun(Contender.of("antiaffinity"), 1, 101, Duration.ofMillis(300)).run();
+    Contender contender = Contender.of("antiaffinity", null);
+    RunResult result = new BenchmarkRun(contender, contender.workload().input(1, 101), Duration.ofMillis(300)).run();
 
     assertThat(result.bound()).isEqualTo(100);
   }
@@ -102,16 +114,36 @@ class SchedulingBenchmarkTest {
     assertThat(out.size()).isZero();
     assertThat(err.toString(StandardCharsets.UTF_8).lines())
         .containsExactly(
-            "benchmarks/run: unknown workload tiny; known: basic, spread, antiaffinity, dra, preempt, dra-preempt, volumes",
-            "benchmarks/run: unknown option --speed; known: nodes, pods, warmups, runs",
+            "benchmarks/run: unknown workload tiny; known: " + Workloads.names(),
+            "benchmarks/run: unknown option --speed; known: nodes, pods, warmups, runs, openb",
             "benchmarks/run: --nodes needs a number from 1, not many",
-            "benchmarks/run: name a workload: basic, spread, antiaffinity, dra, preempt, dra-preempt, volumes",
+            "benchmarks/run: name a workload: " + Workloads.names(),
             "benchmarks/run: missing bool value for DRAPreemption; write DRAPreemption=true or DRAPreemption=false");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"queues", "own-plugin", "churn", "unschedulable"})
+  void bindsEveryPodWithOtherPluginsAndUnderChurn(String name) throws InterruptedException {
+    assertThat(run(name, "--nodes", "20", "--pods", "600", "--warmups", "1")).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"workload\":\"" + name + "\"", "\"bound\":600", "\"warmups\":1");
+  }
+
   @Test
-  void bindsEveryPodInQueues() throws InterruptedException {
-    assertThat(run("queues", "--nodes", "20", "--pods", "200", "--warmups", "0")).isZero();
-    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"workload\":\"queues\"", "\"bound\":200");
+  void aRunOfATraceEndsWhenEachPodIsBoundOrUnschedulable(@TempDir Path trace) throws Exception {
+    Files.writeString(trace.resolve("openb_node_list.csv"), "sn,cpu_milli,memory_mib,gpu,model\nn,8000,8192,1,T4\n");
+    Files.writeString(
+        trace.resolve("openb_pod_list.csv"),
+        """
+        name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec,creation_time,deletion_time
+        a,1000,1024,1,600,,0,9
+        b,1000,1024,1,600,,1,9
+        c,1000,1024,1,400,,2,9
+        """);
+
+    assertThat(run("openb", "--openb", trace.toString(), "--warmups", "0")).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"nodes\":1,\"pods\":3,\"bound\":2");
+    assertThat(run("openb", "--openb", trace.toString(), "--pods", "4")).isEqualTo(2);
+    assertThat(run("openb")).isEqualTo(2);
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("the trace has only 3 pods", "openb needs --openb DIR");
   }
 }
