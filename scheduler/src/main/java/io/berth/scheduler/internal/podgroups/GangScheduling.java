@@ -6,6 +6,8 @@ import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Status;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Source of the gate: pkg/scheduler/framework/plugins/gangscheduling/gangscheduling.go, v1.38.0-rc.0.
  */
 public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions {
+  private static final PreemptionEligibility SIBLING = PreemptionEligibility.notEligible("pods belong to the same gang");
   private static final PreemptionEligibility.NotEligible NEEDED =
       new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group", PodGroupSource.GATE);
   private static final PreemptionEligibility.NotEligible IN_DOMAIN =
@@ -63,6 +66,15 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
           IndexedGroup group = index.of(pod);
           return group != null && group.root().tree().anyMatch(PodGroupInfo::hasTopology) ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
         }));
+  }
+
+  /** A member that evicted its siblings could break the gang that it wants to join. */
+  @Override
+  public VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
+    IndexedGroup group = cause == EvictionCause.PLAN_MOVE ? null : index.of(preemptor);
+    return group == null
+        ? VictimEligibility.ALL
+        : (unused, victim, node) -> group.equals(index.of(victim)) ? SIBLING : PreemptionEligibility.ELIGIBLE;
   }
 
   /** A move is an eviction, so it spares a core even if preemption need not. The room service adds the groups of {@link #groupOf}. */
