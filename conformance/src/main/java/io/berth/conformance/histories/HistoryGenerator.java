@@ -1,10 +1,14 @@
 package io.berth.conformance.histories;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.conformance.histories.History.Step;
 import io.berth.framework.cluster.ResourceKind;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -30,7 +34,7 @@ final class HistoryGenerator {
   }
 
   private final RandomGenerator random;
-  private final RandomGenerator overlayRandom;
+  private final Map<Theme, RandomGenerator> streams = new HashMap<>();
   private final Options options;
   private final long seed;
   private final boolean slow;
@@ -51,15 +55,15 @@ final class HistoryGenerator {
     this.options = options;
     // Twice, since the streams of seeds that follow each other are the same one, shifted.
     this.random = new SplittableRandom(new SplittableRandom(seed).nextLong());
-    this.overlayRandom = new SplittableRandom(seed).split();
     this.slow = random.nextInt(100) < 40;
     this.flushes = random.nextInt(100) < 15;
     this.specs = new RandomSpecs(random, slow, flushes);
-    options.themes().forEach(theme -> themes.add(theme.draft(theme.isOverlay() ? overlayRandom : random)));
+    options.themes().forEach(theme -> themes.add(theme.draft(streams.computeIfAbsent(theme, this::streamOf))));
     for (int i = 0; i < themes.size(); i++) {
       Theme own = options.themes().get(i);
       themes.get(i).meet(options.themes().stream().filter(theme -> theme != own).toList());
-      themes.get(i).drawPodsFrom(this::knownPod);
+      themes.get(i).configure(seed);
+      themes.get(i).drawPodsFrom(own.stream() == 0 ? this::knownPod : name -> copy(requireNonNull(streams.get(own))).named(name));
     }
     this.faults = new RandomFaults(random, themes.stream().<ResourceKind<?>>flatMap(theme -> theme.kinds().stream()).distinct().toList());
     ThemeDraft.Sizes narrowed = new ThemeDraft.Sizes(options.maxNodes(), 5, 30);
@@ -67,6 +71,21 @@ final class HistoryGenerator {
       narrowed = theme.narrow(narrowed);
     }
     this.sizes = narrowed;
+  }
+
+  private RandomGenerator streamOf(Theme theme) {
+    var root = new SplittableRandom(seed);
+    RandomGenerator stream = random;
+    for (int i = 0; i < theme.stream(); i++) {
+      stream = root.split();
+    }
+    return stream;
+  }
+
+  private PodSpec copy(RandomGenerator stream) {
+    return pods.isEmpty()
+        ? new PodSpec("", "a0", new PodSpec.Size(0, 0, 0, 0), PodSpec.Rules.NONE, PodSpec.Life.PLAIN, List.of())
+        : List.copyOf(pods.values()).get(stream.nextInt(pods.size()));
   }
 
   /** The history of the seed. */
@@ -110,10 +129,11 @@ final class HistoryGenerator {
 
   private void overlay() {
     for (int i = 0; i < themes.size(); i++) {
-      Action action = options.themes().get(i).isOverlay() && overlayRandom.nextInt(100) < themes.get(i).share()
+      RandomGenerator stream = requireNonNull(streams.get(options.themes().get(i)));
+      Action action = options.themes().get(i).stream() > 0 && stream.nextInt(100) < themes.get(i).share()
           ? themes.get(i).next(there()) : null;
       if (action != null && (options.faults() || !isFault(action))) {
-        add(overlayRandom.nextInt(8), Duration.ZERO, action);
+        add(stream.nextInt(8), Duration.ZERO, action);
       }
     }
   }
@@ -133,7 +153,7 @@ final class HistoryGenerator {
       }
     }
     for (int i = 0; i < themes.size(); i++) {
-      if (!options.themes().get(i).isOverlay() && random.nextInt(100) < themes.get(i).share()) {
+      if (options.themes().get(i).stream() == 0 && random.nextInt(100) < themes.get(i).share()) {
         add(events, after, themes.get(i).next(there()));
         return;
       }

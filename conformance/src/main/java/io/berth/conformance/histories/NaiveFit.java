@@ -54,7 +54,8 @@ final class NaiveFit {
     NaivePod pod = asking(asks.seen, asking, node.bean());
     List<PodInfo> beside = new ArrayList<>();
     for (PodInfo other : asks.world.nominations()) {
-      if (other.nodeName().equals(node.name()) && other.priority() >= pod.priority() && !other.uid().equals(pod.uid())) {
+      if (other.nodeName().equals(node.name()) && other.priority() >= pod.priority() && !other.uid().equals(pod.uid())
+          && (asks.surely || !ThemeRun.areSiblings(themes, pod.bean(), other.pod()))) {
         beside.add(other);
       }
     }

@@ -6,11 +6,11 @@ import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.preemption.Candidate;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionRules;
-import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
@@ -170,10 +170,11 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     }
   }
 
-  private static boolean leavesWithItsGroup(PodInfo victim, Candidate candidate) {
+  private boolean leavesWithItsGroup(PodInfo victim, Candidate candidate) {
     return candidate.victims().stream()
         .anyMatch(other -> other.nodeName().equals(candidate.node())
-            && NaiveReclaim.job(other.pod()).equals(NaiveReclaim.job(victim.pod())));
+            && (NaiveReclaim.job(other.pod()).equals(NaiveReclaim.job(victim.pod()))
+                || ThemeRun.areSiblings(others, other.pod(), victim.pod())));
   }
 
   /** Each victim is needed: with it, and without the others, the preemptor would not fit. Those that are going anyway are not asked about. */

@@ -1,17 +1,28 @@
 package io.berth.conformance.histories;
 
+import io.berth.framework.model.PodInfo;
+import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.Scheduler;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** It is the turn of the pod with the highest priority among those that are active; one in its backoff has a turn when none is. */
 final class QueueOrder implements WorldObserver {
+  private final Set<String> placed = new HashSet<>();
   private List<PendingPod> before = List.of();
+
+  @Override
+  public void placed(World world, PodInfo pod, String nodeName, KnownCluster known) {
+    placed.add(pod.uid());
+  }
 
   @Override
   public void schedulerStarted(World world, Scheduler scheduler) {
@@ -27,14 +38,13 @@ final class QueueOrder implements WorldObserver {
     List<PendingPod> now = scheduler.queue().pods();
     Map<String, PendingPod> later = new HashMap<>();
     now.forEach(pod -> later.put(pod.pod().uid(), pod));
-    for (PendingPod pod : before) {
-      PendingPod after = later.get(pod.pod().uid());
-      boolean hadItsTurn = after != null && after.attempts() > pod.attempts();
-      if (hadItsTurn && (pod.place() == Place.ACTIVE || pod.place() == Place.BACKOFF)) {
-        check(world, pod);
-      }
-    }
+    // A member of a gang takes its siblings along, so only the first of the pods that were tried must have had its turn.
+    before.stream().filter(pod -> pod.place() == Place.ACTIVE || pod.place() == Place.BACKOFF)
+        .filter(pod -> placed.contains(pod.pod().uid()) || later.getOrDefault(pod.pod().uid(), pod).attempts() > pod.attempts())
+        .max(Comparator.comparing((PendingPod pod) -> pod.place() == Place.ACTIVE).thenComparingInt(pod -> pod.pod().priority()))
+        .ifPresent(pod -> check(world, pod));
     before = now;
+    placed.clear();
   }
 
   private void check(World world, PendingPod pod) {

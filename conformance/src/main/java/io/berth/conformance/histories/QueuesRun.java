@@ -218,7 +218,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     for (PendingPod pod : requireNonNull(here.scheduler()).queue().pods()) {
       Pod bean = pod.pod().pod();
       if (QueueCapacity.NAME.equals(pod.gatedBy()) && !isRoomHeld(bean) && !queues.isChargeUncertain(bean)
-          && queues.objection(bean) == null) {
+          && queues.objection(bean) == null && ThemeRun.gangOf(others, bean) == null) {
         here.violated("held in vain", "pod " + pod.key() + " has room in its queue, but is held");
       }
     }

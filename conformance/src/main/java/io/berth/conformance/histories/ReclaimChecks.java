@@ -38,6 +38,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   private final NaiveFit fit;
   private final QueueReader reader;
   private final NaiveFit themed;
+  private final List<ThemeRun> others;
   private final EvictionChecks evictions;
   private final Map<String, Long> counts;
   private final RestOfReclaims rest;
@@ -58,6 +59,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     this.world = world;
     this.fit = fit;
     this.reader = reader;
+    this.others = others;
     this.themed = new NaiveFit(others);
     this.evictions = EvictionChecks.among(others);
     this.counts = counts;
@@ -140,7 +142,10 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     checkShares(naive);
     require(naive.mayAsk(asker), "reclaim", reclaim + ", but may not ask");
     require(naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
-    require(new NaiveReclaim(naive, running, asker, world.time().now()).allows(victims), "reclaim", reclaim + " from forbidden victims");
+    // The search by brute force knows only KAI's flat groups. GangEvictionChecks judges which members leave together.
+    boolean allowed = victims.stream().anyMatch(victim -> ThemeRun.gangOf(others, victim) != null)
+        ? naive.isBalanced(asker, victims) : new NaiveReclaim(naive, running, asker, world.time().now()).allows(victims);
+    require(allowed, "reclaim", reclaim + " from forbidden victims");
   }
 
   /** Returns the pods that are placed or among the given ones, and that are not leaving. */

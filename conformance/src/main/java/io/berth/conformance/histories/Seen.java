@@ -42,6 +42,11 @@ public interface Seen {
 
   /** What the cluster has. */
   static Seen in(World world) {
+    return in(world, List.of());
+  }
+
+  /** Returns what the cluster has, as if nodes had been chosen for these pods. */
+  static Seen in(World world, List<PodInfo> chosen) {
     return new Seen() {
       @Override
       public <T extends HasMetadata> Collection<T> all(ResourceKind<T> kind) {
@@ -51,7 +56,7 @@ public interface Seen {
 
       @Override
       public Collection<PodInfo> chosen() {
-        return List.of();
+        return chosen;
       }
 
       @Override

@@ -23,11 +23,11 @@ public interface Theme {
   }
 
   /**
-   * Returns whether the theme draws from a random stream of its own and takes no other step's place, so that it leaves the other
-   * themes' draws unchanged.
+   * Returns the number of the theme's own random stream, or 0 for the common one. A theme with its own takes no other step's place, so it
+   * leaves the other themes' draws unchanged.
    */
-  default boolean isOverlay() {
-    return false;
+  default int stream() {
+    return 0;
   }
 
   /** What it adds to one run of a history. Runs of several histories may go on at once. */

@@ -9,7 +9,13 @@ public interface ThemeDraft {
   /** The other themes of the history. Called first of all. */
   default void meet(List<Theme> others) {}
 
-  /** Called after {@link #meet} with a function that makes a pod of a given name, with the traits of every theme. */
+  /** Called after {@link #meet} with the history's seed, for a theme that must agree with {@link ThemeRun#configure}. */
+  default void configure(long seed) {}
+
+  /**
+   * Called after {@link #meet} with a function that makes a pod of a given name, with the traits of every theme. A theme with a stream of
+   * its own gets copies of earlier pods.
+   */
   default void drawPodsFrom(Function<String, PodSpec> pods) {}
 
   /** How large histories are. Several themes narrow one after the other. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a theme adds to one run of a history. All methods are called on the thread that runs the world. */
@@ -23,6 +24,25 @@ public interface ThemeRun {
 
   /** Adds plugins to the profile, which starts as the default one. Called once for each profile, before {@link #begin}. */
   default void enable(Profile.Builder profile) {}
+
+  /** Adds plugins that depend on those of other themes. Called once for each profile, after all other changes. */
+  default void complete(Profile.Builder profile) {}
+
+  /** Returns the name of the gang in which the scheduler knows the pod to be, or {@code null}. */
+  default @Nullable String gangOf(Pod pod) {
+    return null;
+  }
+
+  /** Returns the name of the pod's gang by any of the themes, or {@code null}. */
+  static @Nullable String gangOf(List<ThemeRun> themes, Pod pod) {
+    return themes.stream().flatMap(theme -> Stream.ofNullable(theme.gangOf(pod))).findFirst().orElse(null);
+  }
+
+  /** Returns whether both pods are members of one gang. */
+  static boolean areSiblings(List<ThemeRun> themes, Pod one, Pod other) {
+    String gang = gangOf(themes, one);
+    return gang != null && gang.equals(gangOf(themes, other));
+  }
 
   /** Returns profiles to run beside the usual one. The function starts a profile of a given name with the plugins of all themes. */
   default List<Profile.Builder> moreProfiles(Function<String, Profile.Builder> profiles) {

@@ -16,6 +16,7 @@ final class Themes {
 
   static {
     ALL.put(FailoverTheme.NAME, FailoverTheme::new);
+    ALL.put(GroupsTheme.NAME, GroupsTheme::new);
     ALL.put(OpscheTheme.NAME, OpscheTheme::new);
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
     ALL.put(ProfilesTheme.NAME, ProfilesTheme::new);
@@ -34,7 +35,8 @@ final class Themes {
     Set<String> chosen = new TreeSet<>(List.of(names.split(",")));
     if (chosen.remove("all")) {
       String other = chosen.contains("dra-alpha") ? "dra" : "dra-alpha";
-      ALL.keySet().stream().filter(name -> !name.equals(other) && !name.equals(FailoverTheme.NAME)).forEach(chosen::add);
+      ALL.keySet().stream().filter(name -> !name.equals(other) && !name.equals(FailoverTheme.NAME) && !name.equals(GroupsTheme.NAME))
+          .forEach(chosen::add);
     }
     List<Theme> themes = new ArrayList<>();
     for (String name : chosen) {

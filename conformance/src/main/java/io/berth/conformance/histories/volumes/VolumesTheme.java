@@ -15,8 +15,8 @@ public record VolumesTheme() implements Theme {
   }
 
   @Override
-  public boolean isOverlay() {
-    return true;
+  public int stream() {
+    return 1;
   }
 
   @Override

@@ -1,0 +1,170 @@
+package io.berth.conformance.histories;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.FeatureGates;
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.plugins.SchedulerPluginsPodGroups;
+import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.scenario.KnownCluster;
+import io.berth.scenario.World;
+import io.berth.scenario.WorldObserver;
+import io.berth.scheduler.Scheduler;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The sources of pod groups in one history, and the theme's answers to the general checks. */
+final class GroupsRun implements ThemeRun, WorldObserver {
+  private final Map<String, Long> counts = new TreeMap<>();
+  /** The succeeded pods that the scheduler has been told of, by UID. */
+  private final Map<String, Pod> succeeded = new TreeMap<>();
+  private List<ThemeRun> others = List.of();
+  private boolean kai;
+  private @Nullable World world;
+  private @Nullable GangEvictionChecks evictions;
+
+  @Override
+  public void meet(List<ThemeRun> themes) {
+    others = themes;
+  }
+
+  @Override
+  public void configure(long seed) {
+    kai = GroupsTheme.hasKaiSource(seed);
+  }
+
+  @Override
+  public FeatureGates gates(FeatureGates gates) {
+    return gates.with(FeatureGates.GENERIC_WORKLOAD, true).with(FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING, true)
+        .with(FeatureGates.COMPOSITE_POD_GROUP, true);
+  }
+
+  @Override
+  public void complete(Profile.Builder profile) {
+    profile.enable(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
+        .enable(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
+    if (kai && profile.isEnabled(QueueCapacity.NAME)) {
+      profile.enable(KaiPodGroups.NAME, KaiPodGroups.factory());
+    }
+  }
+
+  @Override
+  public boolean needsControllers() {
+    return true;
+  }
+
+  @Override
+  public void begin(World begun) {
+    world = begun;
+    begun.cluster().create(GangSpec.kaiTopology());
+    begun.observe(this);
+    begun.observe(new GangCycleChecks(this));
+    begun.observe(new GangRestChecks(this, others));
+    evictions = new GangEvictionChecks(this);
+    begun.observe(evictions);
+  }
+
+  @Override
+  public void schedulerStarted(World here, Scheduler scheduler) {
+    succeeded.clear();
+  }
+
+  @Override
+  public void afterEvent(World here) {
+    KnownCluster.Told told = here.known() == null ? null : here.known().told();
+    if (told != null && told.before() instanceof Pod before) {
+      succeeded.remove(before.getMetadata().getUid());
+    }
+    if (told != null && told.after() instanceof Pod after && hasSucceeded(after)) {
+      succeeded.put(after.getMetadata().getUid(), after);
+    }
+  }
+
+  private static boolean hasSucceeded(Pod pod) {
+    return "Succeeded".equals(pod.getStatus().getPhase());
+  }
+
+  NaiveGangs gangs(Seen seen) {
+    World here = requireNonNull(world);
+    return new NaiveGangs(here, seen, seen.isSchedulers()
+        ? succeeded.values() : here.cluster().list(ResourceKind.PODS).stream().filter(GroupsRun::hasSucceeded).toList());
+  }
+
+  /** Returns the gangs as the running scheduler knows them. */
+  NaiveGangs known() {
+    return gangs(Seen.by(requireNonNull(requireNonNull(world).known())));
+  }
+
+  /** Returns the requests whose room is held now. */
+  List<Promise> held() {
+    return others.stream().anyMatch(ThemeRun::evicts) ? EvictionChecks.among(others).held() : List.of();
+  }
+
+  @Override
+  public @Nullable String gangOf(Pod pod) {
+    NaiveGang gang = known().of(pod);
+    return gang == null ? null : gang.name();
+  }
+
+  /** The general rules ask about one pod at a time. {@link GangRestChecks} asks about members that need each other. */
+  @Override
+  public @Nullable String objection(Question question) {
+    if (!question.surely()) {
+      return null;
+    }
+    NaiveGangs gangs = gangs(question.seen());
+    NaiveGang gang = gangs.of(question.pod());
+    if (gangs.isBlocked(question.pod()) || (gang != null && !gang.canGoAlone(question.pod().getMetadata().getUid()))) {
+      return "it depends on its gang";
+    }
+    if (question.seen().isSchedulers() && gangs.isLinked(question.pod()) && requireNonNull(requireNonNull(world).known()).told() != null) {
+      return "a change of its gang wakes it in the next task";
+    }
+    return protectsVictim(question) ? "a victim depends on its gang" : null;
+  }
+
+  @Override
+  public boolean protectsVictim(Question question) {
+    return question.surely() && !question.gone().isEmpty() && question.seen().all(ResourceKind.PODS).stream()
+        .filter(pod -> question.gone().contains(pod.getMetadata().getUid()))
+        .flatMap(pod -> Stream.ofNullable(gangs(question.seen()).of(pod)))
+        .anyMatch(gang -> gang.disruption() != NaiveGang.Disruption.SINGLE || gang.name().equals(gangOf(question.pod())));
+  }
+
+  @Override
+  public void roomRequested(World here, Room room) {
+    requireNonNull(evictions).requested(here, room);
+  }
+
+  /** A slow plugin that rejects one member rejects the gang. */
+  @Override
+  public boolean mayFail(World here, PodInfo winner) {
+    NaiveGang gang = known().of(winner.pod());
+    return gang != null && gang.members().stream()
+        .anyMatch(member -> !member.pod().getMetadata().getAnnotations().getOrDefault(PodBeans.HELD, "").isEmpty());
+  }
+
+  /** The engine activates members in tasks of its own, when their group or its members have changed. */
+  @Override
+  public boolean mayWake(String plugin, PodInfo pod, KnownCluster.@Nullable Told told) {
+    return (told == null || plugin.equals(PodGroupSource.GATE)) && known().isLinked(pod.pod());
+  }
+
+  void count(String name) {
+    counts.merge(name, 1L, Long::sum);
+  }
+
+  @Override
+  public Map<String, Long> counts() {
+    return counts;
+  }
+}

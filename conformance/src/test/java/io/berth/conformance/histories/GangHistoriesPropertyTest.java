@@ -1,0 +1,25 @@
+package io.berth.conformance.histories;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** A few histories with gangs; {@code conformance/histories --with groups} runs any number. */
+final class GangHistoriesPropertyTest {
+  @Test
+  void everyRuleHoldsWhileGangsArePlacedAndWait() {
+    Set<String> cases = new TreeSet<>();
+    for (long seed = 1; seed <= 15; seed++) {
+      HistoryRun.Result result = run(seed, "groups");
+      assertThat(result.message()).as("conformance/histories --with groups --count 1 --seed %d", seed).isEmpty();
+      cases.addAll(result.counts().keySet());
+    }
+    assertThat(cases).contains("gangs bound", "gangs placed with a topology or subgroups", "waiting gangs compared with the free room");
+  }
+
+  private static HistoryRun.Result run(long seed, String themes) {
+    return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named(themes))));
+  }
+}
