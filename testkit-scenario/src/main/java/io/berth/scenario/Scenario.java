@@ -1,6 +1,7 @@
 package io.berth.scenario;
 
 import io.berth.framework.Feature;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
@@ -8,6 +9,7 @@ import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.KubeletOptions;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import io.berth.testkit.PodGroupFixture;
 import io.berth.testkit.SeededCases;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
@@ -91,6 +93,12 @@ public final class Scenario {
   public Scenario with(HasMetadata... more) {
     objects.addAll(List.of(more));
     return this;
+  }
+
+  /** Adds Kubernetes PodGroups, and turns on the gates for them and their topology. */
+  public Scenario withPodGroups(PodGroupFixture... groups) {
+    Stream.of(groups).map(PodGroupFixture::obj).forEach(objects::add);
+    return gate(FeatureGates.GENERIC_WORKLOAD, true).gate(FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING, true);
   }
 
   /** Pods that run already; each must say where. */

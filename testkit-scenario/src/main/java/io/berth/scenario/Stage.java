@@ -1,6 +1,7 @@
 package io.berth.scenario;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.faults.Faults;
@@ -134,6 +135,17 @@ public final class Stage {
   public Outcome pod(String name) {
     String key = name.contains("/") ? name : "default/" + name;
     return new Outcome(key, List.of(Sight.of(world, order, key)));
+  }
+
+  /**
+   * Returns how many pending members of the pod's group fit together, where, and what stops the next.
+   *
+   * @throws IllegalArgumentException if the pod is in no group with pending members
+   */
+  public PodGroupFit explainPodGroup(String podName) {
+    return Objects.requireNonNull(world.scheduler(), "no scheduler runs")
+        .explainPodGroup(podName.contains("/") ? podName : "default/" + podName)
+        .orElseThrow(() -> new IllegalArgumentException("pod " + podName + " is in no pod group with pending members"));
   }
 
   /**

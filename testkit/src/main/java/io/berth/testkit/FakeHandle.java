@@ -24,6 +24,9 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroups;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
@@ -41,6 +44,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +71,9 @@ public final class FakeHandle implements Handle {
   private final List<String> changedGroups = new ArrayList<>();
   private final List<ClusterEvent<?>> published = new ArrayList<>();
   private @Nullable EventPublisher listener;
+  private final FakePodGroups groups;
+  /** The number of open trials. */
+  int trials;
   private final Map<Class<?>, Object> shared = new HashMap<>();
   private final List<WaitingPod> waiting = new ArrayList<>();
   private final Map<String, PodInPreBind> preBinding = new LinkedHashMap<>();
@@ -89,6 +96,7 @@ public final class FakeHandle implements Handle {
     cache.onNodeChange(checks.borrowed::lend);
     cache.onPodChange(pod -> checks.borrowed.lend(pod.pod()));
     time.aroundSteps(checks.thread::claim, checks::verify);
+    groups = new FakePodGroups(this, plugins, changes);
   }
 
   /** Returns the pod, and lets {@link #verify()} check it. For a pod that the test passes to the plugin itself. */
@@ -128,7 +136,34 @@ public final class FakeHandle implements Handle {
   /** The plugins that {@link #runner()} runs, beside those given before. */
   public FakeHandle running(Plugin... more) {
     plugins.addAll(List.of(more));
+    if (groups.index.hasSources() || Stream.of(more).anyMatch(PodGroupSource.class::isInstance)) {
+      groups.use(plugins);
+    }
     return this;
+  }
+
+  /**
+   * Adds or replaces pod groups. A pod belongs to the leaf {@code namespace/name} that its {@link PodFixture#podGroupName} names. Other
+   * groups come from the sources given to {@link #running}.
+   */
+  public FakeHandle podGroups(PodGroupInfo... roots) {
+    Stream.of(roots).forEach(groups::put);
+    groups.use(plugins);
+    return this;
+  }
+
+  /**
+   * Finds the members in {@link #cache()} and {@code objects(ResourceKind.PODS)}. A search takes the first fit in each placement of a
+   * group's root, and does not backtrack.
+   */
+  @Override
+  public PodGroups podGroups() {
+    checks.guard.checkThread("Handle.podGroups");
+    return groups.index;
+  }
+
+  boolean isInTrial() {
+    return trials > 0;
   }
 
   /** Adds a pod that waits in the permit phase. */

@@ -53,10 +53,12 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
   public <T> T trial(Function<Trial, T> steps) {
     guard.checkThread("Planning.trial");
     FakeTrial trial = new FakeTrial();
+    handle.trials++;
     try {
       return steps.apply(trial);
     } finally {
       trial.undo.forEach(Runnable::run);
+      handle.trials--;
       currentSnapshot();
       all(TrialExtensions.class).forEach(TrialExtensions::trialEnded);
     }

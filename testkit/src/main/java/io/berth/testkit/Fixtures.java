@@ -45,6 +45,11 @@ public final class Fixtures {
     return new PdbFixture(name);
   }
 
+  /** A gang that needs so many members. */
+  public static PodGroupFixture podGroup(String name, int minCount) {
+    return new PodGroupFixture(name, minCount);
+  }
+
   /** A label selector that matches everything until it is narrowed down. */
   public static LabelSelectorFixture selector() {
     return new LabelSelectorFixture();

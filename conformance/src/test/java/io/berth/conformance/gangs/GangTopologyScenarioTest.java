@@ -33,6 +33,7 @@ import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.SpecObject;
 import io.berth.scenario.Scenario;
+import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.HashMap;
@@ -56,7 +57,8 @@ class GangTopologyScenarioTest {
 
   @Test
   void aGangTakesTheFullestRackThatFits() {
-    upstream(racks(2, 5, 3)).with(in(RACK, group("g", 3))).arrives(members("g", 3)).then(bound("g", 3))
+    Scenario.withNodes(racks(2, 5, 3)).withPodGroups(Fixtures.podGroup("g", 3).topologyKey(RACK)).arrives(members("g", 3))
+        .then(bound("g", 3))
         .then(stage -> assertThat(domains(stage, "g", RACK)).containsExactly("c")).run();
   }
 

@@ -58,7 +58,7 @@ final class AuthorsMistakesTest {
     assertThat(failures(kit(kit, mistake))).anySatisfy(failure -> assertThat(failure).contains(message));
   }
 
-  private static List<String> failures(PluginContract<?> kit) throws ReflectiveOperationException {
+  static List<String> failures(PluginContract<?> kit) throws ReflectiveOperationException {
     var failures = new ArrayList<String>();
     for (Method method : kit.getClass().getSuperclass().getDeclaredMethods()) {
       try {

@@ -1,0 +1,82 @@
+package io.berth.testkit;
+
+import io.berth.framework.Plugin;
+import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.Placement;
+import io.berth.framework.podgroup.PlacementFeasiblePlugin;
+import io.berth.framework.podgroup.PlacementGeneratePlugin;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The search for a pod group in a fake handle: first fit in each placement of the root. Subgroups get no placements of their own. */
+record FakeGroupSearch(List<Plugin> plugins) implements PodGroupIndex.Searcher {
+  @Override
+  public List<Placement> placements(IndexedGroup group, Trial trial) {
+    List<String> keys = group.root().requiredKeys();
+    List<Placement> placements = trial.snapshot().nodes().stream().filter(node -> node.labels().keySet().containsAll(keys))
+        .collect(Collectors.groupingBy(node -> String.join(", ", keys.stream().map(key -> key + "=" + node.labels().get(key)).toList()),
+            TreeMap::new, Collectors.mapping(NodeInfo::name, Collectors.toList())))
+        .entrySet().stream().map(domain -> new Placement(domain.getKey(), domain.getValue())).toList();
+    for (PlacementGeneratePlugin plugin : all(PlacementGeneratePlugin.class).toList()) {
+      placements = placements.stream().flatMap(parent -> plugin.generatePlacements(group.root(), parent, trial.snapshot()).stream()
+          .map(part -> new Placement(part.name(), part.nodes().stream().filter(parent.nodes()::contains).toList()))).toList();
+    }
+    List<String> used = group.placed().stream().map(PodInfo::nodeName).toList();
+    return placements.stream().filter(placement -> !placement.nodes().isEmpty() && placement.nodes().containsAll(used)).toList();
+  }
+
+  @Override
+  public PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost) {
+    return placements(group, trial).stream()
+        .map(placement -> fill(group, trial, placement, members, true,
+            pod -> placement.nodes().stream().sorted(Comparator.comparingLong(nodeCost))))
+        .min(Comparator.comparing((PodGroupFit fit) -> !fit.status().isSuccess()).thenComparingLong(fit -> fit.status().isSuccess()
+            ? fit.placed().stream().map(PodInfo::nodeName).mapToLong(nodeCost).sum()
+            : -fit.placed().size()))
+        .orElse(new PodGroupFit(Status.unschedulable("gang " + group.root().name() + " has no placement"), List.of(), ""));
+  }
+
+  @Override
+  public Status fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
+    return placements(group, trial).stream().filter(placement -> members.stream().allMatch(it -> placement.nodes().contains(it.nodeName())))
+        .map(placement -> fill(group, trial, placement, members, false, pod -> Stream.of(pod.nodeName())).status())
+        .min(Comparator.comparing(status -> !status.isSuccess()))
+        .orElse(Status.unschedulable("the members of gang " + group.root().name() + " are not in one placement"));
+  }
+
+  private PodGroupFit fill(IndexedGroup group, Trial trial, Placement placement, List<PodInfo> members, boolean coreOnly,
+      Function<PodInfo, Stream<String>> nodes) {
+    List<PodInfo> placed = new ArrayList<>();
+    BooleanSupplier hasMinimum = () -> !placed.isEmpty()
+        && group.root().hasMinimum(leaf -> group.placedIn(leaf) + group.byLeaf(placed).getOrDefault(leaf, List.of()).size());
+    members.forEach(trial::remove);
+    for (PodInfo pod : members.stream().sorted(Comparator.comparing(member -> !group.missingCore().contains(member))).toList()) {
+      if (!coreOnly || !hasMinimum.getAsBoolean()) {
+        nodes.apply(pod).filter(node -> trial.place(pod, node).isSuccess()).findFirst().map(pod::withNodeName).ifPresent(placed::add);
+      }
+    }
+    Status status = hasMinimum.getAsBoolean() && (coreOnly || placed.size() == members.size())
+        ? all(PlacementFeasiblePlugin.class).map(plugin -> plugin.placementFeasible(group.root(), placement, List.copyOf(placed)))
+            .filter(answer -> !answer.isSuccess()).findFirst().orElse(Status.SUCCESS)
+        : Status.unschedulable("only " + placed.size() + " members of gang " + group.root().name() + " fit");
+    placed.forEach(trial::remove);
+    return new PodGroupFit(status, placed, placement.name());
+  }
+
+  private <P> Stream<P> all(Class<P> type) {
+    return plugins.stream().filter(type::isInstance).map(type::cast);
+  }
+}
