@@ -3,12 +3,13 @@ package io.berth.examples;
 import io.berth.app.Berth;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
+import io.berth.framework.NodeOnly;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 
 /** The whole {@code berth} command with one more plugin, which keeps pods off nodes that have the label {@code maintenance}. */
-public final class MyScheduler implements FilterPlugin {
+public final class MyScheduler implements FilterPlugin, NodeOnly { // NodeOnly lets the scheduler cache the results
   @Override public String name() { return "Maintenance"; }
 
   @Override public Status filter(CycleState state, PodInfo pod, NodeInfo node) {

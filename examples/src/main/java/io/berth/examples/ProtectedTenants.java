@@ -15,6 +15,7 @@ import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.List;
 
 /** Nobody but a system service preempts pods of another namespace. */
 public final class ProtectedTenants implements VictimEligibility {
@@ -25,6 +26,11 @@ public final class ProtectedTenants implements VictimEligibility {
     return preemptor.priority() >= SYSTEM || victim.namespace().equals(preemptor.namespace())
         ? PreemptionEligibility.ELIGIBLE
         : PreemptionEligibility.notEligible("pods of namespace " + victim.namespace() + " are protected");
+  }
+
+  @Override
+  public Object victimSignature(PodInfo preemptor) {
+    return List.of(preemptor.priority() >= SYSTEM, preemptor.namespace());
   }
 
   /** The default profile with this rule beside upstream's. */

@@ -28,11 +28,11 @@ public interface FilterPlugin extends Plugin {
    *
    * <p>The idea is that of SignPlugin, kube-scheduler/framework/interface.go, v1.38.0-rc.0.
    *
-   * @return an immutable object with {@code equals} and {@code hashCode}; {@code null}, the default, turns caching off, and is right if
-   *     the result depends on other nodes or on time
+   * @return an immutable object with {@code equals} and {@code hashCode}; {@code null}, the default unless the plugin is {@link NodeOnly},
+   *     turns off the caching of this plugin's results, and is right if they depend on other nodes or on time
    */
   default @Nullable Object filterSignature(CycleState state, PodInfo pod) {
-    return null;
+    return this instanceof NodeOnly ? NodeOnly.class : null;
   }
 
   /**
@@ -48,10 +48,10 @@ public interface FilterPlugin extends Plugin {
    * Returns whether {@link #filter} has no effect but its result. If so, and if there is a {@link #filterSignature}, the scheduler also caches
    * that a node has passed, and may choose the node without calling {@code filter} in that cycle.
    *
-   * @return {@code false} by default, which is right for a Filter that leaves data in the cycle state for Score or Reserve, unless those
-   *     compute the data again where it is missing
+   * @return by default, whether the plugin is {@link NodeOnly}. {@code false} is right for a Filter that leaves data in the cycle state
+   *     for Score or Reserve, unless those compute the data again where it is missing
    */
   default boolean isFilterPure() {
-    return false;
+    return this instanceof NodeOnly;
   }
 }

@@ -28,10 +28,10 @@ public interface ScorePlugin extends Plugin {
    * Returns everything but the node that {@link #score} depends on. The scheduler caches raw scores for pods with equal signatures until the
    * {@link NodeInfo} changes or {@link Handle#nodeChanges} names the node. Called after PreScore. Normalisation runs in every cycle.
    *
-   * @return an immutable object with {@code equals} and {@code hashCode}; {@code null}, the default, if scores depend on other nodes or on time,
-   *     or if {@code score} has side effects
+   * @return an immutable object with {@code equals} and {@code hashCode}; {@code null}, the default unless the plugin is {@link NodeOnly},
+   *     if scores depend on other nodes or on time, or if {@code score} has side effects
    */
   default @Nullable Object scoreSignature(CycleState state, PodInfo pod) {
-    return null;
+    return this instanceof NodeOnly ? NodeOnly.class : null;
   }
 }

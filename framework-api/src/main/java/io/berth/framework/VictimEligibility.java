@@ -3,7 +3,9 @@ package io.berth.framework;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a pod may be a victim. Preemption asks only for pods of a lower priority than the preemptor's; a reclaim or a plan's move also asks
@@ -15,7 +17,17 @@ import java.util.function.Function;
 @FunctionalInterface
 public interface VictimEligibility {
   /** Every pod may. */
-  VictimEligibility ALL = (preemptor, victim, node) -> PreemptionEligibility.ELIGIBLE;
+  VictimEligibility ALL = new VictimEligibility() {
+    @Override
+    public PreemptionEligibility eligibleAsVictim(PodInfo preemptor, PodInfo victim, NodeInfo node) {
+      return PreemptionEligibility.ELIGIBLE;
+    }
+
+    @Override
+    public Object victimSignature(PodInfo preemptor) {
+      return "";
+    }
+  };
 
   /**
    * Whether the pod may be evicted for the preemptor. The reason of a no reaches the preemptor's condition where its node is no candidate.
@@ -23,6 +35,38 @@ public interface VictimEligibility {
    * @param node where the victim is, as the cycle sees it
    */
   PreemptionEligibility eligibleAsVictim(PodInfo preemptor, PodInfo victim, NodeInfo node);
+
+  /**
+   * Returns a cache key: everything except the victim and the node that this rule's answers depend on. Preemption then reuses its dry runs
+   * for preemptors with equal keys until a node changes, or {@link Handle#nodeChanges} names it. Called once for each search.
+   *
+   * @return an immutable object with {@code equals} and {@code hashCode}; {@code null}, the default, if the answers depend on time or on
+   *     other nodes
+   */
+  default @Nullable Object victimSignature(PodInfo preemptor) {
+    return null;
+  }
+
+  /** Returns the rule with a {@link #victimSignature}, such as {@code PodInfo::namespace} if it reads nothing else of the preemptor. */
+  static VictimEligibility cachedBy(Function<PodInfo, ? extends @Nullable Object> signature, VictimEligibility rule) {
+    return new VictimEligibility() {
+      @Override
+      public PreemptionEligibility eligibleAsVictim(PodInfo preemptor, PodInfo victim, NodeInfo node) {
+        return rule.eligibleAsVictim(preemptor, victim, node);
+      }
+
+      @Override
+      public @Nullable Object victimSignature(PodInfo preemptor) {
+        Object key = signature.apply(preemptor);
+        return key == null ? null : List.of(rule.getClass(), key);
+      }
+
+      @Override
+      public VictimEligibility forCause(EvictionCause cause) {
+        return cachedBy(signature, rule.forCause(cause));
+      }
+    };
+  }
 
   /** Returns the rule that applies to one cause: this rule, unless it was made by {@link #byCause}. */
   default VictimEligibility forCause(EvictionCause cause) {
@@ -49,12 +93,18 @@ public interface VictimEligibility {
     return byCause(cause -> {
       VictimEligibility first = forCause(cause);
       VictimEligibility second = next.forCause(cause);
-      return (preemptor, victim, node) -> {
+      return cachedBy(preemptor -> signatureOfBoth(first, second, preemptor), (preemptor, victim, node) -> {
         PreemptionEligibility eligibility = first.eligibleAsVictim(preemptor, victim, node);
         return eligibility instanceof PreemptionEligibility.Eligible
             ? second.eligibleAsVictim(preemptor, victim, node)
             : eligibility;
-      };
+      });
     });
+  }
+
+  private static @Nullable Object signatureOfBoth(VictimEligibility first, VictimEligibility second, PodInfo preemptor) {
+    Object a = first.victimSignature(preemptor);
+    Object b = second.victimSignature(preemptor);
+    return a == null || b == null ? null : List.of(first.getClass(), a, second.getClass(), b);
   }
 }

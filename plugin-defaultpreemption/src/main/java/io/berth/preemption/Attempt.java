@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** One attempt of a pod to preempt: which pods it may evict from a node, and in which units. */
 final class Attempt {
@@ -52,9 +53,10 @@ final class Attempt {
     this.snapshot = snapshot;
   }
 
-  /** Returns whether the victims depend on priorities alone, so that dry runs can be cached. */
-  boolean isUpstream() {
-    return rules.allowsAll() && order.equals(VictimOrder.UPSTREAM) && possible.equals(PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY);
+  /** Returns what the choice of victims depends on beside the node and the preemptor's priority, or {@code null} if that is unknown. */
+  @Nullable Object signature() {
+    boolean byPriority = order.equals(VictimOrder.UPSTREAM) && possible.equals(PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY);
+    return byPriority && !preemptor.resizeDeferred() ? rules.signature() : null;
   }
 
   /** Returns whether the node of the last call of {@link #units} has a member of a group. */
@@ -67,7 +69,9 @@ final class Attempt {
       return possible.on(preemptor, node);
     }
     int priority = rules.rankOf(preemptor).priority();
-    return node.pods().stream().filter(pod -> rules.rankOf(pod).priority() < priority).toList();
+    List<PodInfo> lower = new ArrayList<>(node.pods());
+    lower.removeIf(pod -> rules.rankOf(pod).priority() >= priority);
+    return lower;
   }
 
   /** Returns what may be evicted from the node, and adds the reasons of refusals to the set. */

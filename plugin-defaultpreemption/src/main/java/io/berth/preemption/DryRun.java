@@ -56,7 +56,7 @@ final class DryRun {
 
   Found candidates(CycleState state, Attempt attempt, NodeToStatus statuses) {
     List<NodeInfo> potential = statuses.nodesForStatusCode(Code.UNSCHEDULABLE);
-    KnownTrials.OfPod earlier = attempt.isUpstream() ? known.of(state, attempt.preemptor) : null;
+    KnownTrials.OfPod earlier = known.of(state, attempt);
     List<Candidate> violating = new ArrayList<>();
     List<NodeInfo> others = new ArrayList<>();
     List<Status> reasons = new ArrayList<>();
@@ -74,7 +74,7 @@ final class DryRun {
         NodeTrial trial = new NodeTrial(handle.runner(), attempt, budgets, state.copy(), node);
         result = trial.run();
         if (earlier != null && trial.isLasting()) {
-          earlier.put(node, result);
+          earlier.put(node, result, trial.ranFilter());
         }
       }
       if (result instanceof NodeTrial.Result.Fits fits) {

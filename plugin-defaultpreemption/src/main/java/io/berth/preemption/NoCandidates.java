@@ -3,6 +3,7 @@ package io.berth.preemption;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,7 +19,9 @@ final class NoCandidates {
   static String message(PodInfo pod, int clusterSize, Collection<Status> tried) {
     int nodes = pod.resizeDeferred() ? 1 : clusterSize;
     Map<String, Integer> counts = new TreeMap<>();
-    tried.forEach(status -> status.reasons().forEach(reason -> counts.merge(reason, 1, Integer::sum)));
+    Map<Status, int[]> byStatus = new IdentityHashMap<>(4);
+    tried.forEach(status -> byStatus.computeIfAbsent(status, first -> new int[1])[0]++);
+    byStatus.forEach((status, count) -> status.reasons().forEach(reason -> counts.merge(reason, count[0], Integer::sum)));
     if (tried.size() < nodes) {
       String notTried = "Preemption is not helpful for " + (pod.resizeDeferred() ? "pod resize" : "scheduling");
       counts.merge(notTried, nodes - tried.size(), Integer::sum);

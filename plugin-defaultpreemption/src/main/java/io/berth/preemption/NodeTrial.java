@@ -34,6 +34,7 @@ final class NodeTrial {
   private final List<PodInfo> victims = new ArrayList<>();
   private Status failure = Status.SUCCESS;
   private boolean lasting = true;
+  private boolean ranFilter;
 
   /**
    * Prepares the dry run.
@@ -60,11 +61,19 @@ final class NodeTrial {
 
   Result run() {
     Set<String> vetoes = new LinkedHashSet<>(0);
+    Result result = run(vetoes);
+    // A pod without a candidate waits for the plugins that refused, and the rules note only those that they have asked.
+    lasting &= vetoes.isEmpty() || result instanceof Result.Fits;
+    return result;
+  }
+
+  private Result run(Set<String> vetoes) {
     List<Attempt.Unit> potential = attempt.units(node, vetoes);
     lasting = !attempt.sawGroups();
     if (potential.isEmpty()) {
       return new Result.Not(because(preemptor.resizeDeferred() ? NO_VICTIMS_FOR_RESIZE : NO_VICTIMS, vetoes));
     }
+    ranFilter = true;
     for (Attempt.Unit unit : potential) {
       if (!remove(unit)) {
         return new Result.Not(failure);
@@ -85,6 +94,11 @@ final class NodeTrial {
     return lasting;
   }
 
+  /** Returns whether the result depends on Filter plugins. */
+  boolean ranFilter() {
+    return ranFilter;
+  }
+
   private static Status because(Status status, Set<String> vetoes) {
     Status told = status;
     for (String veto : vetoes) {
@@ -97,7 +111,11 @@ final class NodeTrial {
     DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
     Set<PodInfo> protectedPods = new HashSet<>(0);
     for (Attempt.Unit unit : potential) {
-      unit.pods().stream().filter(pod -> account.take(pod) != null).forEach(protectedPods::add);
+      for (PodInfo pod : unit.pods()) {
+        if (account.take(pod) != null) {
+          protectedPods.add(pod);
+        }
+      }
     }
     if (!protectedPods.isEmpty()) {
       potential.sort(Comparator.comparing(unit -> Collections.disjoint(unit.pods(), protectedPods)));
@@ -112,7 +130,8 @@ final class NodeTrial {
       return new Result.Not(NO_VICTIMS);
     }
     victims.sort(attempt::compareImportance);
-    var candidate = new Candidate(node.name(), victims, (int) victims.stream().filter(protectedPods::contains).count());
+    int violations = protectedPods.isEmpty() ? 0 : (int) victims.stream().filter(protectedPods::contains).count();
+    var candidate = new Candidate(node.name(), victims, violations);
     return new Result.Fits(candidate, PreemptionCost.of(candidate, attempt.rules));
   }
 
@@ -168,7 +187,7 @@ final class NodeTrial {
   }
 
   private boolean isHere(PodInfo pod) {
-    return node.pod(pod.uid()) != null;
+    return !attempt.sawGroups() || node.pod(pod.uid()) != null;
   }
 
   /** A group's members on other nodes count for spread and affinity too. */

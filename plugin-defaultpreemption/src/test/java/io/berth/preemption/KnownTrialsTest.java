@@ -10,10 +10,13 @@ import io.berth.framework.FilterPlugin;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
+import io.berth.framework.VictimEligibility;
 import io.berth.framework.VictimOrder;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.PodFixture;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -167,6 +170,34 @@ class KnownTrialsTest {
     var order = bench(PreemptionRules.UPSTREAM.orderedBy(VictimOrder.UPSTREAM));
     tried(order, preemptor());
     assertThat(tried(order, preemptor())).hasSize(2);
+  }
+
+  @Test
+  void aVictimRuleWithASignatureKeepsDryRunsForPreemptorsWithEqualKeys() {
+    VictimEligibility rule = VictimEligibility.cachedBy(pod -> pod.labels().getOrDefault("team", ""), (preemptor, victim, node) ->
+        preemptor.labels().containsKey("team") && node.name().equals("n2")
+            ? PreemptionEligibility.notEligible("protected")
+            : PreemptionEligibility.ELIGIBLE);
+    var bench = bench(PreemptionRules.UPSTREAM.andVictim(rule));
+    assertThat(tried(bench, preemptor())).hasSize(2);
+    assertThat(tried(bench, preemptor())).isEmpty();
+    assertThat(tried(bench, preemptor().label("team", "a"))).containsExactly("n1");
+    assertThat(tried(bench, preemptor().label("team", "a"))).isEmpty();
+
+    var mixed = bench(PreemptionRules.UPSTREAM.andVictim(rule).andVictim((preemptor, victim, node) -> PreemptionEligibility.ELIGIBLE));
+    tried(mixed, preemptor());
+    assertThat(tried(mixed, preemptor())).as("one rule has no signature").hasSize(2);
+  }
+
+  @Test
+  void aRuleThatLeavesANodeNoVictimIsAskedAgain() {
+    List<String> asked = new ArrayList<>();
+    var bench = bench(PreemptionRules.UPSTREAM.andVictim(VictimEligibility.cachedBy(pod -> "", (preemptor, victim, node) -> {
+      asked.add(victim.name());
+      return PreemptionEligibility.notEligible("protected");
+    })));
+    assertThat(bench.cycle(preemptor()).status()).isEqualTo(bench.cycle(preemptor()).status());
+    assertThat(asked).as("so that each pod waits for the plugin that refuses").hasSize(6);
   }
 
   @Test

@@ -39,9 +39,8 @@ final class NodeRanker {
       return List.of();
     }
     Set<String> only = preFilter.nodes();
-    var filter = profile.nodeFilter(state, pod);
     cache.use(snapshot);
-    filter.cacheIn(cache);
+    var filter = profile.nodeFilter(state, pod, cache);
     var fitting = new FeasibleNodes(snapshot, cache, snapshot.nodes().size());
     for (int index = 0; index < snapshot.nodes().size(); index++) {
       NodeInfo node = snapshot.nodes().get(index);

@@ -71,6 +71,19 @@ class KnownRejectionsScenarioTest {
     }
   }
 
+  /** Has no signature, which must not affect the plugin before it. */
+  private static final class Plain implements FilterPlugin {
+    @Override
+    public String name() {
+      return "Plain";
+    }
+
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      return Status.SUCCESS;
+    }
+  }
+
   private final SchedulerHarness harness =
       new SchedulerHarness(
           profile("default-scheduler")
@@ -78,6 +91,7 @@ class KnownRejectionsScenarioTest {
                 changes = handle.nodeChanges();
                 return new Cpu();
               })
+              .enable("Plain", handle -> new Plain())
               .enable("Nominator", handle -> postFilter("Nominator", (pod, cancellation) -> now(
                   nominateTo.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.nominate(nominateTo))))
               .build());

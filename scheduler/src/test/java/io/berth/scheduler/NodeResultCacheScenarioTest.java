@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.NodeChanges;
+import io.berth.framework.NodeOnly;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.Status;
@@ -18,10 +19,12 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.scheduler.fake.SchedulerHarness;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +35,7 @@ class NodeResultCacheScenarioTest {
     final List<String> scored = new ArrayList<>();
     final Set<String> closed = new HashSet<>();
     private final boolean pure;
+    boolean signs = true;
     NodeChanges changes;
 
     FreeCpu(boolean pure) {
@@ -50,8 +54,8 @@ class NodeResultCacheScenarioTest {
     }
 
     @Override
-    public Object filterSignature(CycleState state, PodInfo pod) {
-      return pod.resources().incoming();
+    public @Nullable Object filterSignature(CycleState state, PodInfo pod) {
+      return signs ? pod.resources().incoming() : null;
     }
 
     @Override
@@ -75,11 +79,13 @@ class NodeResultCacheScenarioTest {
     }
   }
 
-  private static SchedulerHarness scheduler(FreeCpu... plugins) {
+  private static SchedulerHarness scheduler(FilterPlugin... plugins) {
     var profile = profile("default-scheduler");
-    for (FreeCpu plugin : plugins) {
+    for (FilterPlugin plugin : plugins) {
       profile.enable(plugin.name(), handle -> {
-        plugin.changes = handle.nodeChanges();
+        if (plugin instanceof FreeCpu freeCpu) {
+          freeCpu.changes = handle.nodeChanges();
+        }
         return plugin;
       });
     }
@@ -150,15 +156,15 @@ class NodeResultCacheScenarioTest {
       FreeCpu cached = new FreeCpu(true);
       FreeCpu uncached = new FreeCpu(false);
 
-      assertThat(placements(cached, seed)).as("seed %d", seed).isEqualTo(placements(uncached, seed));
+      assertThat(placements(scheduler(cached), cached, seed)).as("seed %d", seed)
+          .isEqualTo(placements(scheduler(uncached), uncached, seed));
       assertThat(cached.filtered).hasSizeLessThan(uncached.filtered.size());
     }
   }
 
   /** Nodes come, change, close and go. Pods have a few common sizes and many rare ones; some are nominated. */
-  private static List<String> placements(FreeCpu plugin, int seed) {
+  private static List<String> placements(SchedulerHarness harness, FreeCpu plugin, int seed) {
     Random random = new Random(seed);
-    SchedulerHarness harness = scheduler(plugin);
     List<String> placements = new ArrayList<>();
     for (int step = 0; step < 200; step++) {
       String name = "n" + random.nextInt(8);
@@ -181,5 +187,75 @@ class NodeResultCacheScenarioTest {
       }
     }
     return placements;
+  }
+
+  @Test
+  void aPluginWithoutASignatureLeavesTheRejectionsOfOthersCached() {
+    for (boolean pure : List.of(true, false)) {
+      FreeCpu signed = new FreeCpu(pure);
+      Plain before = new Plain("Before");
+      Plain after = new Plain("After");
+      scheduler(before, signed, after).given(pod("a").cpu("20").obj()).given(pod("b").cpu("20").obj()).given(pod("c").cpu("20").obj());
+      assertThat(before.calls).filteredOn(call -> call.contains("n0")).hasSizeGreaterThanOrEqualTo(3);
+      assertThat(after.calls).isEmpty();
+      assertThat(Collections.frequency(signed.filtered, "n0") == 1).as("only pure results are cached behind such a plugin").isEqualTo(pure);
+    }
+  }
+
+  @Test
+  void pluginsWithoutASignatureGetTheSameCallsAsWithoutTheCache() {
+    for (int seed = 0; seed < 10; seed++) {
+      List<List<String>> runs = new ArrayList<>();
+      for (int mode = 0; mode < 3; mode++) {
+        FreeCpu signed = new FreeCpu(mode == 0);
+        signed.signs = mode < 2;
+        Plain before = new Plain("Before");
+        Plain after = new Plain("After");
+        SchedulerHarness harness = seed % 2 == 0 ? scheduler(before, signed, after) : scheduler(signed, after);
+        List<String> placements = placements(harness, signed, seed);
+        runs.add(Stream.of(placements, before.calls, after.calls).flatMap(List::stream).toList());
+      }
+      assertThat(runs).as("seed %d", seed).containsOnly(runs.get(2));
+    }
+  }
+
+  @Test
+  void aNodeOnlyPluginIsCalledOnlyOnChangedNodesWhateverThePod() {
+    List<String> calls = new ArrayList<>();
+    class Labelled implements FilterPlugin, ScorePlugin, NodeOnly {
+      @Override
+      public String name() {
+        return "Labelled";
+      }
+
+      @Override
+      public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+        calls.add("filter " + node.name());
+        return node.name().equals("n0") ? Status.unresolvable("closed") : Status.SUCCESS;
+      }
+
+      @Override
+      public long score(CycleState state, PodInfo pod, NodeInfo node) {
+        calls.add("score " + node.name());
+        return node.name().equals("n1") ? 1 : 0;
+      }
+    }
+    SchedulerHarness harness = scheduler(new Labelled()).given(pod("a").cpu("1").obj());
+    calls.clear();
+    assertThat(harness.given(pod("b").cpu("2").obj()).nodeOf("b")).isEqualTo("n1");
+    assertThat(calls).containsExactly("filter n1", "score n1");
+  }
+
+  /** Has no signature, and rejects every fifth call. */
+  private record Plain(String name, List<String> calls) implements FilterPlugin {
+    Plain(String name) {
+      this(name, new ArrayList<>());
+    }
+
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      calls.add(pod.name() + " on " + node);
+      return calls.size() % 5 == 0 ? Status.unschedulable("not now") : Status.SUCCESS;
+    }
   }
 }

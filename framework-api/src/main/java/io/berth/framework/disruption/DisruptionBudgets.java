@@ -87,7 +87,7 @@ public final class DisruptionBudgets implements ResourceEventHandler<PodDisrupti
 
   /** Returns the budgets that cover the pod, sorted by name. They are the same for both purposes. */
   public List<Budget> covering(PodInfo pod, Purpose purpose) {
-    Map<String, Budget> budgets = byNamespace.get(pod.namespace());
+    Map<String, Budget> budgets = byNamespace.isEmpty() ? null : byNamespace.get(pod.namespace());
     if (budgets == null) {
       return List.of();
     }

@@ -2,8 +2,10 @@ package io.berth.framework.disruption;
 
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.VictimEligibility;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,11 @@ public interface VictimRules {
 
   /** Returns whether {@link #mayEvict} allows every pod, so that a search may cache its results. */
   boolean allowsAll();
+
+  /** Returns a cache key for the answers of {@link #mayEvict}, or {@code null}; see {@link VictimEligibility#victimSignature}. */
+  default @Nullable Object signature() {
+    return allowsAll() ? List.of() : null;
+  }
 
   /** Returns the plugins that have refused something so far. Their events may change the answer. */
   Set<String> refusedBy();

@@ -17,12 +17,19 @@ final class Labels extends AbstractMap<String, String> {
 
   static final Labels EMPTY = new Labels(new int[0], new String[0]);
 
+  /** A Bloom filter of the keys, so that most absent keys are found absent without reading the arrays. */
+  private final long keyBits;
   private final int[] hashes;
 
   /** Keys and values in turn. */
   private final String[] entries;
 
   private Labels(int[] hashes, String[] entries) {
+    long bits = 0;
+    for (int hash : hashes) {
+      bits |= 1L << hash;
+    }
+    this.keyBits = bits;
     this.hashes = hashes;
     this.entries = entries;
   }
@@ -45,6 +52,9 @@ final class Labels extends AbstractMap<String, String> {
 
   private int indexOf(Object key) {
     int hash = key.hashCode();
+    if ((keyBits & (1L << hash)) == 0) {
+      return -1;
+    }
     for (int i = 0; i < hashes.length; i++) {
       if (hashes[i] == hash && entries[2 * i].equals(key)) {
         return i;

@@ -26,6 +26,17 @@ public final class NodeInfo {
   private static final AtomicLong GENERATIONS = new AtomicLong();
 
   private final NodeFacts facts;
+  // Copies of what Filter and Score read on each node. A search through thousands of nodes waits for memory at each further reference.
+  private final Map<String, String> labels;
+  private final List<NodeTaint> taints;
+  private final boolean unschedulable;
+  private final int allowedPodNumber;
+  private final long allocatableMilliCpu;
+  private final long allocatableMemory;
+  private long requestedMilliCpu;
+  private long requestedMemory;
+  private int podCount;
+
   private PodArray pods;
   private PodArray withAffinity;
   private PodArray withRequiredAntiAffinity;
@@ -37,6 +48,12 @@ public final class NodeInfo {
 
   private NodeInfo(NodeFacts facts) {
     this.facts = facts;
+    this.labels = facts.labels();
+    this.taints = facts.taints();
+    this.unschedulable = facts.unschedulable();
+    this.allowedPodNumber = (int) Math.min(Integer.MAX_VALUE, facts.allocatable().get(ResourceName.PODS));
+    this.allocatableMilliCpu = facts.allocatable().get(ResourceName.CPU);
+    this.allocatableMemory = facts.allocatable().get(ResourceName.MEMORY);
     this.pods = PodArray.EMPTY;
     this.withAffinity = PodArray.EMPTY;
     this.withRequiredAntiAffinity = PodArray.EMPTY;
@@ -46,15 +63,14 @@ public final class NodeInfo {
   }
 
   private NodeInfo(NodeFacts facts, NodeInfo other) {
-    this.facts = facts;
+    this(facts);
     this.pods = other.pods;
     this.withAffinity = other.withAffinity;
     this.withRequiredAntiAffinity = other.withRequiredAntiAffinity;
     this.usedPorts = other.usedPorts;
-    this.requested = other.requested;
+    setRequested(other.requested);
     this.nonZeroMilliCpu = other.nonZeroMilliCpu;
     this.nonZeroMemory = other.nonZeroMemory;
-    this.generation = GENERATIONS.incrementAndGet();
   }
 
   /**
@@ -98,7 +114,7 @@ public final class NodeInfo {
    * @throws IllegalArgumentException if no pod has this {@link PodInfo#uid}
    */
   public NodeInfo withoutPod(String uid) {
-    int index = indexOf(uid);
+    int index = found(pods.indexOf(uid), uid);
     PodInfo pod = pods.get(index);
     NodeInfo copy = new NodeInfo(facts, this);
     copy.pods = pods.without(index);
@@ -114,8 +130,7 @@ public final class NodeInfo {
     return new Edit(this);
   }
 
-  private int indexOf(String uid) {
-    int index = pods.indexOf(uid);
+  private int found(int index, String uid) {
     if (index < 0) {
       throw new IllegalArgumentException("no corresponding pod " + uid + " in pods of node " + facts.name());
     }
@@ -124,7 +139,7 @@ public final class NodeInfo {
 
   private void account(PodInfo pod) {
     PodResources resources = pod.resources();
-    requested = requested.plus(resources.onNode());
+    setRequested(requested.plus(resources.onNode()));
     nonZeroMilliCpu += resources.nonZeroMilliCpu();
     nonZeroMemory += resources.nonZeroMemory();
     usedPorts = usedPorts.with(pod.hostPorts());
@@ -132,10 +147,18 @@ public final class NodeInfo {
 
   private void discount(PodInfo pod) {
     PodResources resources = pod.resources();
-    requested = requested.minus(resources.onNode());
+    setRequested(requested.minus(resources.onNode()));
     nonZeroMilliCpu -= resources.nonZeroMilliCpu();
     nonZeroMemory -= resources.nonZeroMemory();
     usedPorts = usedPorts.without(pod.hostPorts());
+  }
+
+  /** Sets the sums of the pods, which must be in place. */
+  private void setRequested(Resources sums) {
+    requested = sums;
+    requestedMilliCpu = sums.get(ResourceName.CPU);
+    requestedMemory = sums.get(ResourceName.MEMORY);
+    podCount = pods.size();
   }
 
   /** Lets go of arrays that an edit may still change. */
@@ -171,17 +194,17 @@ public final class NodeInfo {
 
   /** The labels, by key. Read-only. */
   public Map<String, String> labels() {
-    return facts.labels();
+    return labels;
   }
 
   /** The taints, in their order. */
   public List<NodeTaint> taints() {
-    return facts.taints();
+    return taints;
   }
 
   /** Whether it is marked as unschedulable. */
   public boolean unschedulable() {
-    return facts.unschedulable();
+    return unschedulable;
   }
 
   /** What it has for pods. */
@@ -189,9 +212,22 @@ public final class NodeInfo {
     return facts.allocatable();
   }
 
+  /** Returns what it has of a resource. */
+  public long allocatable(ResourceName name) {
+    if (name == ResourceName.CPU) {
+      return allocatableMilliCpu;
+    }
+    return name == ResourceName.MEMORY ? allocatableMemory : facts.allocatable().get(name);
+  }
+
+  /** Returns the size of {@link #pods}. */
+  public int podCount() {
+    return podCount;
+  }
+
   /** How many pods it takes. */
   public int allowedPodNumber() {
-    return (int) Math.min(Integer.MAX_VALUE, facts.allocatable().get(ResourceName.PODS));
+    return allowedPodNumber;
   }
 
   /** The size of an image on it, by the name that the node reports; 0 if it is not there. */
@@ -252,7 +288,10 @@ public final class NodeInfo {
 
   /** What its pods take of a resource. */
   public long requested(ResourceName name) {
-    return requested.get(name);
+    if (name == ResourceName.CPU) {
+      return requestedMilliCpu;
+    }
+    return name == ResourceName.MEMORY ? requestedMemory : requested.get(name);
   }
 
   /** What its pods take of CPU, with an assumption for containers that request none; in thousandths. */
@@ -331,11 +370,11 @@ public final class NodeInfo {
      * @throws IllegalArgumentException if it is not on the node
      */
     public void remove(PodInfo pod) {
-      int at = view.indexOf(pod.uid());
+      int at = view.found(view.pods.indexOfPod(pod), pod.uid());
       own();
       PodInfo found = view.pods.get(at);
-      int atAffinity = found.hasAffinity() ? view.withAffinity.indexOf(found.uid()) : -1;
-      int atAntiAffinity = found.hasRequiredAntiAffinity() ? view.withRequiredAntiAffinity.indexOf(found.uid()) : -1;
+      int atAffinity = found.hasAffinity() ? view.withAffinity.indexOfPod(found) : -1;
+      int atAntiAffinity = found.hasRequiredAntiAffinity() ? view.withRequiredAntiAffinity.indexOfPod(found) : -1;
       steps.add(step(found, at, atAffinity, atAntiAffinity));
       view.pods.removeAt(at);
       if (atAffinity >= 0) {
@@ -377,7 +416,7 @@ public final class NodeInfo {
         }
       }
       view.usedPorts = step.ports();
-      view.requested = step.requested();
+      view.setRequested(step.requested());
       view.nonZeroMilliCpu = step.milliCpu();
       view.nonZeroMemory = step.memory();
       view.generation = step.generation();

@@ -48,6 +48,17 @@ final class PodArray extends AbstractList<PodInfo> implements RandomAccess {
     return -1;
   }
 
+  /** Returns the index of the pod with the same UID, or -1. Most callers have the very object, which is found without reading any pod. */
+  @SuppressWarnings("ReferenceEquality") // a shortcut before the comparison by UID
+  int indexOfPod(PodInfo pod) {
+    for (int i = 0; i < size; i++) {
+      if (pods[i] == pod) {
+        return i;
+      }
+    }
+    return indexOf(pod.uid());
+  }
+
   PodArray with(PodInfo pod) {
     PodInfo[] copy = Arrays.copyOf(pods, size + 1);
     copy[size] = pod;

@@ -42,6 +42,7 @@ public final class PodInfo {
   private static final int RESIZE_DEFERRED = 8;
 
   private final Pod pod;
+  private final String namespace;
   private final String key;
   private final String uid;
   private final String nodeName;
@@ -66,12 +67,13 @@ public final class PodInfo {
     PodSpec spec = pod.getSpec() == null ? new PodSpec() : pod.getSpec();
     PodStatus status = pod.getStatus() == null ? new PodStatus() : pod.getStatus();
     this.pod = pod;
-    this.key = orEmpty(meta.getNamespace()) + "/" + orEmpty(meta.getName());
+    this.namespace = orEmpty(meta.getNamespace());
+    this.key = namespace + "/" + orEmpty(meta.getName());
     this.uid = meta.getUid() == null || meta.getUid().isEmpty() ? key : meta.getUid();
     this.nodeName = orEmpty(spec.getNodeName());
     this.labels = Labels.of(meta.getLabels());
     this.resources = resources;
-    this.affinity = AffinityTerms.of(orEmpty(meta.getNamespace()), spec.getAffinity());
+    this.affinity = AffinityTerms.of(namespace, spec.getAffinity());
     this.hostPorts = HostPort.of(spec);
     this.schedulingGates = gates(spec);
     this.tolerations = TolerationSet.of(spec.getTolerations());
@@ -85,6 +87,7 @@ public final class PodInfo {
 
   private PodInfo(PodInfo other, String nodeName) {
     this.pod = other.pod;
+    this.namespace = other.namespace;
     this.key = other.key;
     this.uid = other.uid;
     this.nodeName = nodeName;
@@ -125,7 +128,7 @@ public final class PodInfo {
 
   /** The namespace; empty if there is none. */
   public String namespace() {
-    return pod.getMetadata() == null ? "" : orEmpty(pod.getMetadata().getNamespace());
+    return namespace;
   }
 
   /** The name; empty if there is none. */

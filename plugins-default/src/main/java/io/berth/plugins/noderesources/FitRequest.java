@@ -5,6 +5,7 @@ import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +14,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/noderesources/fit.go (fitsRequest), v1.38.0-rc.0.
  */
 final class FitRequest implements StateData<FitRequest> {
+  /** Amounts of no more bits are exact and not negative. */
+  private static final int PLAIN_BITS = 62;
+
   private final Resources amounts;
   private final InsufficientStatuses statuses;
   private final ResourceName[] names;
+  private final long[] amountOfName;
 
   /** Which of the names a device class stands for; {@code null} when that is none. */
   private final boolean @Nullable [] byDevices;
@@ -32,11 +37,28 @@ final class FitRequest implements StateData<FitRequest> {
     this.statuses = statuses;
     this.names = statuses.names();
     this.byDevices = byDevices;
+    this.amountOfName = new long[names.length];
+    Arrays.setAll(amountOfName, i -> amounts.get(names[i]));
   }
 
   /** Whether the node has room for all of it; success, or a status that names what is short. */
   Status check(NodeInfo node) {
-    return check(node.pods().size() + 1 > node.allowedPodNumber(), node.allocatable(), node.requested());
+    boolean tooManyPods = node.podCount() >= node.allowedPodNumber();
+    if (byDevices != null || names.length > InsufficientStatuses.MAX_KEPT) {
+      return check(tooManyPods, node.allocatable(), node.requested());
+    }
+    int missing = 0;
+    boolean beyondNode = false;
+    for (int i = 0; i < names.length; i++) {
+      long allocatable = node.allocatable(names[i]);
+      long requested = node.requested(names[i]);
+      if ((amountOfName[i] | allocatable | requested) >>> PLAIN_BITS != 0) {
+        return check(tooManyPods, node.allocatable(), node.requested());
+      }
+      missing |= amountOfName[i] > allocatable - requested ? 1 << i : 0;
+      beyondNode |= amountOfName[i] > allocatable;
+    }
+    return missing == 0 && !tooManyPods ? Status.SUCCESS : statuses.of(tooManyPods, missing, beyondNode);
   }
 
   Status check(boolean tooManyPods, Resources allocatable, Resources requested) {

@@ -128,7 +128,7 @@ final class ScoredRequest implements StateData<ScoredRequest> {
 
   /** What the node has; a resource of which it has none is left out of the score. */
   long allocatable(int i, NodeInfo node) {
-    long own = node.allocatable().get(names[i]);
+    long own = node.allocatable(names[i]);
     DeviceClass deviceClass = own == 0 && devices != null ? devices.classes[i] : null;
     return deviceClass == null ? own : devices.totals.capacity(deviceClass, node);
   }
@@ -142,8 +142,8 @@ final class ScoredRequest implements StateData<ScoredRequest> {
     if (!useRequested && name == ResourceName.MEMORY) {
       return node.nonZeroRequestedMemory();
     }
-    DeviceClass deviceClass = devices == null || node.allocatable().get(name) != 0 ? null : devices.classes[i];
-    return deviceClass == null ? node.requested().get(name) : devices.totals.allocated(deviceClass, node);
+    DeviceClass deviceClass = devices == null || node.allocatable(name) != 0 ? null : devices.classes[i];
+    return deviceClass == null ? node.requested(name) : devices.totals.allocated(deviceClass, node);
   }
 
   /**
@@ -153,7 +153,7 @@ final class ScoredRequest implements StateData<ScoredRequest> {
    * @param inUse what would be in use
    */
   boolean isLarge(int i, NodeInfo node, long capacity, long inUse) {
-    return (capacity | inUse | node.requested().get(names[i])) >>> PLAIN_BITS != 0;
+    return (capacity | inUse | node.requested(names[i])) >>> PLAIN_BITS != 0;
   }
 
   /**

@@ -108,6 +108,19 @@ final class PluginRules implements VictimRules {
   }
 
   @Override
+  public @Nullable Object signature() {
+    List<Object> parts = new ArrayList<>(rules.size());
+    for (Rule rule : rules) {
+      Object part = rule.victims.victimSignature(preemptor);
+      if (part == null) {
+        return null;
+      }
+      parts.add(List.of(rule.plugin.name(), rule.victims.getClass(), part));
+    }
+    return cause.isPreemption() ? parts : null;
+  }
+
+  @Override
   public Set<String> refusedBy() {
     return Collections.unmodifiableSet(refusedBy);
   }

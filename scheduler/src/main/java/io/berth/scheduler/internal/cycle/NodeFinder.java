@@ -111,7 +111,7 @@ final class NodeFinder {
     /** Looks at the node that the pod is nominated to, which most likely is the only one that fits. */
     private boolean fits(int index) {
       long start = profile.startFilter();
-      Status status = profile.nodeFilter(state, pod).test(snapshot.nodes().get(index));
+      Status status = profile.filterNode(state, pod, snapshot.nodes().get(index));
       profile.filtered(status.isError() ? Code.ERROR : Code.SUCCESS, start);
       if (status.isRejected()) {
         diagnosis.nodes().set(index, status);
@@ -144,11 +144,10 @@ final class NodeFinder {
     /** Looks at all nodes, or at those with the given places in the snapshot; an error ends it early, as enough nodes do. */
     private Status filter(int @Nullable [] only, int count, int wanted, FeasibleNodes feasible) {
       long start = profile.startFilter();
-      boolean hasFilters = profile.hasFilterPlugins();
-      NodeFilter filter = profile.nodeFilter(state, pod);
+      NodeFilter filter = null;
       if (cache != null) {
         cache.use(snapshot);
-        filter.cacheIn(cache);
+        filter = profile.nodeFilter(state, pod, cache);
       }
       Status result = Status.SUCCESS;
       int at = count == 0 ? 0 : nextStartNodeIndex % count;
@@ -159,7 +158,7 @@ final class NodeFinder {
         if (cache != null) {
           cache.observe(index, node);
         }
-        Status status = hasFilters ? filter.test(index, node) : Status.SUCCESS;
+        Status status = filter == null ? profile.filterNode(state, pod, node) : filter.test(index, node);
         if (status.isSuccess()) {
           feasible.found(index);
         } else if (status.isError()) {
@@ -169,8 +168,8 @@ final class NodeFinder {
           diagnosis.nodes().set(index, status);
         }
       }
-      if (only == null && feasible.isEmpty() && result.isSuccess()) {
-        filter.rememberRejections(snapshot.nodes(), index -> diagnosis.nodes().table()[index]);
+      if (filter != null && only == null && feasible.isEmpty() && result.isSuccess()) {
+        filter.rememberRejections(index -> diagnosis.nodes().table()[index]);
       }
       profile.filtered(result.code(), start);
       return result;

@@ -8,13 +8,10 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs Filter on one node, with and without the pods that are nominated to it.
@@ -22,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * <p>Source: pkg/scheduler/framework/runtime/framework.go (RunFilterPlugins, RunFilterPluginsWithNominatedPods), v1.38.0-rc.0.
  */
 final class FilterRunner {
-  private static final Logger LOG = LoggerFactory.getLogger(FilterRunner.class);
   private static final String POINT = ExtensionPoint.FILTER.toString();
 
   private final String[] names;
@@ -43,16 +39,21 @@ final class FilterRunner {
     this.evaluations = new long[names.length];
   }
 
-  boolean hasPlugins() {
-    return names.length > 0;
-  }
-
   boolean hasNominatedPods(NodeInfo node) {
     return !nominator.isEmpty() && !nominator.nominatedPodsForNode(node.name()).isEmpty();
   }
 
-  boolean isNominatedTo(PodInfo pod, NodeInfo node) {
-    return !nominator.isEmpty() && node.name().equals(nominator.nominatedNode(pod.uid()));
+  @Nullable String nominatedNode(PodInfo pod) {
+    return nominator.nominatedNode(pod.uid());
+  }
+
+  boolean isAnyRoomHeld() {
+    return room.isActive();
+  }
+
+  /** Returns how often the plugin at a position has been called since the last report, or 0 beyond the last position. */
+  long calls(Active.Selection<FilterPlugin> selection, int position) {
+    return position < selection.plugins().length ? evaluations[selection.indexes()[position]] : 0;
   }
 
   /** Returns the result of a run that does not count as evaluations. */
@@ -70,7 +71,7 @@ final class FilterRunner {
 
   /** Returns whether a reclaim or a plan holds the node, or one of its domains, against the pod. */
   boolean isHeld(CycleState state, PodInfo pod, NodeInfo node) {
-    return room.isActive() && (room.domainHold(state, pod, node) != null || !room.beyond(List.of(), pod, node).isEmpty());
+    return room.domainHold(state, pod, node) != null || !room.beyond(List.of(), pod, node).isEmpty();
   }
 
   /** The plugins that this state does not skip. */
@@ -80,35 +81,29 @@ final class FilterRunner {
 
   /** Runs the plugins up to the first that objects. */
   Status run(Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node) {
-    FilterPlugin[] plugins = selection.plugins();
-    int i = 0;
-    try {
-      for (; i < plugins.length; i++) {
-        evaluations[selection.indexes()[i]]++;
-        Status status = plugins[i].filter(state, pod, node);
-        if (status != Status.SUCCESS && (status == null || !status.isSuccess())) {
-          return objection(names[selection.indexes()[i]], PluginFailure.answer(status));
-        }
-      }
-      return Status.SUCCESS;
-    } catch (Exception e) {
-      return objection(names[selection.indexes()[i]], PluginFailure.of(e));
-    }
+    return run(selection, state, pod, node, false);
   }
 
-  /** As {@link #run}, with every call measured. */
-  Status runMeasured(Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node) {
+  private Status run(Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
     for (int i = 0; i < selection.plugins().length; i++) {
-      String name = names[selection.indexes()[i]];
-      long start = meter.start();
-      evaluations[selection.indexes()[i]]++;
-      Status status = guarded(selection.plugins()[i], state, pod, node);
-      meter.plugin(name, POINT, status.code(), start);
+      Status status = call(selection, i, state, pod, node, measured);
       if (!status.isSuccess()) {
-        return objection(name, status);
+        return status;
       }
     }
     return Status.SUCCESS;
+  }
+
+  /** Calls the plugin at a position of the selection. */
+  Status call(Active.Selection<FilterPlugin> selection, int position, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
+    int index = selection.indexes()[position];
+    long start = measured ? meter.start() : 0;
+    evaluations[index]++;
+    Status status = guarded(selection.plugins()[position], state, pod, node);
+    if (measured) {
+      meter.plugin(names[index], POINT, status.code(), start);
+    }
+    return status.isSuccess() ? Status.SUCCESS : objection(names[index], status);
   }
 
   private static Status guarded(FilterPlugin plugin, CycleState state, PodInfo pod, NodeInfo node) {
@@ -141,7 +136,7 @@ final class FilterRunner {
       return unheld.isSuccess() ? room.roomRejection(holds, pod, status) : unheld;
     }
     if (status.isSuccess()) {
-      status = measured ? runMeasured(selection, state, pod, node) : run(selection, state, pod, node);
+      status = run(selection, state, pod, node, measured);
     }
     HeldRoom.Hold domain = status.isSuccess() ? room.domainHold(state, pod, node) : null;
     return domain == null ? status : room.domainRejection(domain, pod);
@@ -179,27 +174,14 @@ final class FilterRunner {
 
   /** What the plugins' answers depend on beside the node; {@code null} if one of them does not say, or fails to. */
   @Nullable Object signature(CycleState state, PodInfo pod) {
-    if (room.isActive() || !extensions.areOf(names)) {
-      return null;
-    }
     Active.Selection<FilterPlugin> selection = select(state);
-    FilterPlugin[] plugins = selection.plugins();
-    List<Object> parts = new ArrayList<>(plugins.length + 1);
-    parts.add(selection.skipped());
-    int i = 0;
-    try {
-      for (; i < plugins.length; i++) {
-        Object part = plugins[i].filterSignature(state, pod);
-        if (part == null) {
-          return null;
-        }
-        parts.add(part);
-      }
-      return List.copyOf(parts);
-    } catch (Exception e) {
-      LOG.error("plugin {} failed to say what its answers depend on; nothing is remembered", plugins[i].name(), e);
-      return null;
-    }
+    var signatures = new CycleSignatures(selection, state, pod);
+    return signatures.firstUnsigned() < selection.plugins().length ? null : leadingSignature(signatures, state);
+  }
+
+  /** Returns the same for the plugins before the first without a signature; {@code null} if others have a part in their answers. */
+  @Nullable Object leadingSignature(CycleSignatures signatures, CycleState state) {
+    return room.isActive() || !extensions.belongTo(signatures::isLeading, state) ? null : signatures.ofLeading();
   }
 
   /** Tells the metrics how often each plugin was called since the last time. */

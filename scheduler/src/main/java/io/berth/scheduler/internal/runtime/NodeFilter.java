@@ -5,131 +5,151 @@ import io.berth.framework.FilterPlugin;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import java.util.List;
+import java.util.BitSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The Filter plugins of one cycle of one pod, ready to be asked about node after node. */
+/**
+ * The Filter plugins of one cycle of one pod, ready to be asked about node after node.
+ *
+ * <p>A cached result replaces only calls of plugins that have a signature. Every other plugin is called exactly as without a cache: in
+ * its turn, on each node that the plugins before it accept.
+ */
 public final class NodeFilter {
   private final FilterRunner runner;
   private final Active.Selection<FilterPlugin> selection;
   private final CycleState state;
   private final PodInfo pod;
-  private int measured;
-  private @Nullable NodeResultCache cache;
-  /** The results of the pure plugins. */
-  private NodeResultCache.@Nullable Table cached;
-  /** The rejections by any plugin, with nominated pods, for pods of this priority. Looked up when it is first needed. */
+  private final NodeResultCache cache;
+  private final CycleSignatures signatures;
+  private final int count;
+  private final boolean anyHeld;
+  private final int nominatedNode;
+  /**
+   * The results on nodes without nominated pods. The score is a position before which all pure plugins accept the node. The status is
+   * success if that is the end, or the rejection by a pure plugin at that position, or else {@code null}.
+   */
+  private final NodeResultCache.@Nullable Table pure;
+  /** Other rejections that no plugin without a signature had a part in, for pods of this priority. Looked up on first use. */
   private NodeResultCache.@Nullable Table rejections;
+  private @Nullable RejectionKey rejectionKey;
   private boolean rejectionsLookedUp;
-  private Active.Selection<FilterPlugin> cacheable;
-  private Active.Selection<FilterPlugin> uncached;
-  private List<String> last = List.of();
+  /** The nodes whose rejections belong into that table while it does not exist. */
+  private final BitSet toRemember = new BitSet(0);
+  private int measured;
 
   private record RejectionKey(int priority, Object signature) {}
 
-  NodeFilter(FilterRunner runner, CycleState state, PodInfo pod) {
+  NodeFilter(FilterRunner runner, CycleState state, PodInfo pod, NodeResultCache cache) {
     this.runner = runner;
     this.selection = runner.select(state);
-    this.cacheable = selection;
-    this.uncached = selection;
     this.state = state;
     this.pod = pod;
+    this.cache = cache;
+    this.signatures = new CycleSignatures(selection, state, pod);
+    this.count = selection.plugins().length;
+    this.anyHeld = runner.isAnyRoomHeld();
+    this.nominatedNode = cache.indexOf(runner.nominatedNode(pod));
+    Object key = signatures.ofPure();
+    this.pure = key == null ? null : cache.table(runner, key);
     this.measured = state.recordPluginMetrics() ? Meter.MEASURED_NODES : 0;
   }
 
-  /** Whether the node can take the pod, with and without the pods that are nominated to it. */
-  public Status test(NodeInfo node) {
-    return runner.runWithNominatedPods(selection, state, pod, node, measured-- > 0);
+  /** Returns whether the node can take the pod, with and without the pods that are nominated to it. The cache has observed the node. */
+  public Status test(int index, NodeInfo node) {
+    if (anyHeld && runner.isHeld(state, pod, node)) {
+      return runner.runWithNominatedPods(selection, state, pod, node, measured-- > 0);
+    }
+    boolean cached = pure != null && pure.contains(index);
+    Status known = null;
+    int passed = 0;
+    if (pure != null && cached) {
+      known = pure.status(index);
+      passed = (int) pure.score(index);
+      if (cache.verifiesHits()) {
+        verify(known == null ? Status.SUCCESS : known, signatures.pureBefore(known == null ? passed : Math.min(count, passed + 1)), node);
+      }
+      if (known != null && passed <= signatures.firstImpure()) {
+        return known;
+      }
+    }
+    boolean nominated = !cached && runner.hasNominatedPods(node);
+    return nominated || signatures.firstImpure() < signatures.firstUnsigned()
+        ? testWithRejections(index, node, nominated, passed, known)
+        : run(index, node, passed, known);
   }
 
-  /** Same as {@link #test(NodeInfo)}, but uses and fills the cache, which has observed the node at this index. */
-  public Status test(int index, NodeInfo node) {
-    if (cache == null || runner.isHeld(state, pod, node)) {
-      return test(node);
+  /** Calls the plugins in order, except the pure ones whose results are known, and caches what the other pure ones return. */
+  private Status run(int index, NodeInfo node, int passed, @Nullable Status known) {
+    boolean measure = measured > 0;
+    measured -= measure ? 1 : 0;
+    for (int i = Math.min(passed, signatures.firstImpure()); i < count; i++) {
+      if (i == passed && known != null) {
+        return known;
+      }
+      Status status = i < passed && signatures.isPure(i) ? Status.SUCCESS : runner.call(selection, i, state, pod, node, measure);
+      if (!status.isSuccess()) {
+        if (pure != null && i >= passed) {
+          pure.put(index, i, signatures.isPure(i) && status.isRejected() ? status : null);
+        }
+        return status;
+      }
     }
-    Status known = cached == null ? null : cached.status(index);
-    if (known != null) {
-      verify(cache, known, cacheable, node);
+    if (pure != null && known == null) {
+      pure.put(index, count, Status.SUCCESS);
     }
-    if (cached != null && uncached.plugins().length == 0 && (known != null || !runner.hasNominatedPods(node))) {
-      return known != null ? known : testAndCache(index, node);
-    }
+    return Status.SUCCESS;
+  }
+
+  private Status testWithRejections(int index, NodeInfo node, boolean nominated, int passed, @Nullable Status known) {
     // A pod is not tried beside itself, so the result for its nominated node is its own.
-    NodeResultCache.Table rejected = runner.isNominatedTo(pod, node) ? null : rejections(cache);
-    Status status = rejected == null ? null : rejected.status(index);
+    boolean cacheable = index != nominatedNode && lookUpRejections();
+    Status status = cacheable && rejections != null ? rejections.status(index) : null;
     if (status != null) {
-      verify(cache, status, selection, node);
+      if (cache.verifiesHits()) {
+        verify(status, signatures.leading(), node);
+      }
       return status;
     }
-    status = known != null && known.isSuccess()
-        ? runner.runWithNominatedPods(uncached, state, pod, node, measured-- > 0)
-        : testAndCache(index, node);
-    if (rejected != null && status.isRejected()) {
-      rejected.put(index, status);
+    long unsignedCalls = runner.calls(selection, signatures.firstUnsigned());
+    status = nominated ? runner.runWithNominatedPods(selection, state, pod, node, measured-- > 0) : run(index, node, passed, known);
+    if (cacheable && status.isRejected() && unsignedCalls == runner.calls(selection, signatures.firstUnsigned())) {
+      if (rejections == null) {
+        toRemember.set(index);
+      } else {
+        rejections.put(index, 0, status);
+      }
     }
     return status;
   }
 
-  private NodeResultCache.@Nullable Table rejections(NodeResultCache results) {
+  /** Returns whether this cycle's rejections can be cached. */
+  private boolean lookUpRejections() {
     if (!rejectionsLookedUp) {
       rejectionsLookedUp = true;
-      RejectionKey key = rejectionKey();
-      rejections = key != null && results.hasTable(runner, key) ? results.table(runner, key) : null;
+      Object signature = runner.leadingSignature(signatures, state);
+      rejectionKey = signature == null ? null : new RejectionKey(pod.priority(), signature);
+      rejections = rejectionKey != null && cache.hasTable(runner, rejectionKey) ? cache.table(runner, rejectionKey) : null;
     }
-    return rejections;
-  }
-
-  private @Nullable RejectionKey rejectionKey() {
-    Object signature = runner.signature(state, pod);
-    return signature == null ? null : new RejectionKey(pod.priority(), signature);
+    return rejectionKey != null;
   }
 
   /**
    * Starts to cache rejections for pods like this one, after a search that every node has rejected. Only such pods visit all nodes again
    * and again.
    */
-  public void rememberRejections(List<NodeInfo> nodes, IntFunction<@Nullable Status> statuses) {
-    RejectionKey key = cache == null || rejections != null || !rejectionsLookedUp ? null : rejectionKey();
-    if (cache != null && key != null) {
-      NodeResultCache.Table table = cache.table(runner, key);
-      for (int index = 0; index < nodes.size(); index++) {
-        Status status = statuses.apply(index);
-        if (status != null && !runner.isNominatedTo(pod, nodes.get(index))) {
-          table.put(index, status);
-        }
-      }
+  public void rememberRejections(IntFunction<@Nullable Status> statuses) {
+    if (rejectionKey != null && !toRemember.isEmpty()) {
+      NodeResultCache.Table table = cache.table(runner, rejectionKey);
+      toRemember.stream().forEach(index -> table.put(index, 0, statuses.apply(index)));
     }
   }
 
   /** Runs the plugins on a copy of the state, so that the cycle continues as it would after an unchecked hit. */
-  private void verify(NodeResultCache results, Status hit, Active.Selection<FilterPlugin> plugins, NodeInfo node) {
-    if (results.verifiesHits()) {
-      Status fresh = runner.uncounted(() -> runner.runWithNominatedPods(plugins, state.copy(), pod, node, false));
-      if (!fresh.isError() && !fresh.equals(hit)) {
-        results.reportStale(runner.firstToDiffer(hit, fresh), "filter", pod, node, hit, fresh);
-      }
+  private void verify(Status hit, Active.Selection<FilterPlugin> plugins, NodeInfo node) {
+    Status fresh = runner.uncounted(() -> runner.runWithNominatedPods(plugins, state.copy(), pod, node, false));
+    if (!fresh.isError() && !fresh.equals(hit)) {
+      cache.reportStale(runner.firstToDiffer(hit, fresh), "filter", pod, node, hit, fresh);
     }
-  }
-
-  private Status testAndCache(int index, NodeInfo node) {
-    boolean allCached = uncached.plugins().length == 0;
-    Status status = test(node);
-    boolean passedCacheable = status.isSuccess() || (status.isRejected() && last.contains(status.plugin()));
-    // Which nominated pods count depends on the pod's priority and UID, which are not in the signature.
-    if (cached != null && (passedCacheable || (allCached && status.isRejected())) && !runner.hasNominatedPods(node)) {
-      cached.put(index, passedCacheable ? Status.SUCCESS : status);
-    }
-    return status;
-  }
-
-  /** Lets {@link #test(int, NodeInfo)} cache the results of pure plugins, and rejections if all plugins have a signature. */
-  public void cacheIn(NodeResultCache cache) {
-    this.cache = cache;
-    PureFilters pure = PureFilters.of(selection, state, pod);
-    cached = pure.signature().isEmpty() ? null : cache.table(runner, pure.signature());
-    cacheable = cache.verifiesHits() ? pure.cacheable(selection) : selection;
-    uncached = pure.others();
-    last = pure.last();
   }
 }

@@ -92,6 +92,11 @@ public final class NodeResultCache implements NodeChanges.Listener {
     allChangedAt = ++clock;
   }
 
+  /** Returns the index of a node, or -1. */
+  int indexOf(@Nullable String node) {
+    return node == null ? -1 : snapshot.indexOf(node);
+  }
+
   boolean hasTable(Object owner, Object signature) {
     return tables.containsKey(new Key(owner, signature));
   }
@@ -125,7 +130,7 @@ public final class NodeResultCache implements NodeChanges.Listener {
   final class Table {
     private long[] storedAt = new long[0];
     private long[] scores = new long[0];
-    private Status[] statuses = new Status[0];
+    private @Nullable Status[] statuses = new Status[0];
     private long validFrom;
 
     private void ensureCapacity(int nodes) {
@@ -155,9 +160,9 @@ public final class NodeResultCache implements NodeChanges.Listener {
       storedAt[index] = clock;
     }
 
-    void put(int index, Status status) {
+    void put(int index, long score, @Nullable Status status) {
       statuses[index] = status;
-      storedAt[index] = clock;
+      put(index, score);
     }
   }
 }

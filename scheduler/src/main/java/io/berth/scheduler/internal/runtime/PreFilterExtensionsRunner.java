@@ -8,7 +8,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Runs the addPod and removePod of PreFilterExtensions.
@@ -29,9 +29,9 @@ final class PreFilterExtensionsRunner {
     this.meter = meter;
   }
 
-  /** Whether all of them belong to plugins of these names. */
-  boolean areOf(String[] plugins) {
-    return Set.of(plugins).containsAll(Arrays.asList(names));
+  /** Returns whether all extensions that the state does not skip belong to plugins with the accepted names. */
+  boolean belongTo(Predicate<String> plugins, CycleState state) {
+    return Arrays.stream(active.without(state.skipFilterPlugins()).indexes()).allMatch(index -> plugins.test(names[index]));
   }
 
   Status addPod(CycleState state, PodInfo podToSchedule, PodInfo added, NodeInfo node) {

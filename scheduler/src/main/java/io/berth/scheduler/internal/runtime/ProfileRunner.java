@@ -94,11 +94,6 @@ public final class ProfileRunner implements PluginsRunner {
     return resize.enabled;
   }
 
-  /** Whether there is a Filter plugin. */
-  public boolean hasFilterPlugins() {
-    return filter.hasPlugins();
-  }
-
   /** Whether there is a PostFilter plugin. */
   public boolean hasPostFilterPlugins() {
     return postFilter.hasPlugins();
@@ -114,9 +109,14 @@ public final class ProfileRunner implements PluginsRunner {
     return pod.resizeDeferred() ? resize.preFilter(state, pod, snapshot) : preFilter.run(state, pod, snapshot);
   }
 
-  /** The Filter plugins, prepared for one pod. */
-  public NodeFilter nodeFilter(CycleState state, PodInfo pod) {
-    return new NodeFilter(filter, state, pod);
+  /** Returns the Filter plugins, prepared for one pod and the snapshot that the cache uses. */
+  public NodeFilter nodeFilter(CycleState state, PodInfo pod, NodeResultCache cache) {
+    return new NodeFilter(filter, state, pod, cache);
+  }
+
+  /** Runs Filter on a node of a cycle's search, without the cache. */
+  public Status filterNode(CycleState state, PodInfo pod, NodeInfo node) {
+    return filter.runWithNominatedPods(filter.select(state), state, pod, node, state.recordPluginMetrics());
   }
 
   @Override
