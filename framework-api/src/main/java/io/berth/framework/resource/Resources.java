@@ -3,6 +3,7 @@ package io.berth.framework.resource;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
@@ -19,16 +20,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Resources {
 
+  /** CPU, memory, ephemeral storage and pods have the columns of their indexes. */
+  static final int FIXED = 4;
+  static final int[] NO_SCALARS = {};
+
   /** Nothing of anything. */
-  public static final Resources EMPTY = new Resources(new long[0], null);
+  public static final Resources EMPTY = new Resources(new long[0], NO_SCALARS, null);
 
   private final long[] columns;
-
+  /** The indexes of the resources in the further columns, ascending. A cluster may have thousands of names, and a node has few. */
+  private final int[] scalars;
   /** The true amounts of those columns that do not fit; as long as {@link #columns}. */
   private final @Nullable BigInteger @Nullable [] beyond;
 
-  Resources(long[] columns, @Nullable BigInteger @Nullable [] beyond) {
+  Resources(long[] columns, int[] scalars, @Nullable BigInteger @Nullable [] beyond) {
     this.columns = columns;
+    this.scalars = scalars;
     this.beyond = beyond;
   }
 
@@ -68,15 +75,15 @@ public final class Resources {
 
   /** The amount; {@link Long#MAX_VALUE} or {@link Long#MIN_VALUE} if it does not fit into 64 bits. */
   public long get(ResourceName name) {
-    int index = name.index();
-    return index < columns.length ? columns[index] : 0;
+    int column = columnOf(name.index(), scalars);
+    return column >= 0 && column < columns.length ? columns[column] : 0;
   }
 
   /** The amount, whatever its size. */
   public BigInteger getExact(ResourceName name) {
-    int index = name.index();
-    if (beyond != null && index < columns.length) {
-      BigInteger exact = beyond[index];
+    int column = columnOf(name.index(), scalars);
+    if (beyond != null && column >= 0 && column < columns.length) {
+      BigInteger exact = beyond[column];
       if (exact != null) {
         return exact;
       }
@@ -105,7 +112,7 @@ public final class Resources {
   /** Whether this request fits into what is left, for every resource of which it requests any. */
   public boolean fits(Resources allocatable, Resources requested) {
     for (int i = 0; i < columns.length; i++) {
-      if (columns[i] != 0 && !fits(ResourceName.at(i), allocatable, requested)) {
+      if (columns[i] != 0 && !fits(nameOf(i), allocatable, requested)) {
         return false;
       }
     }
@@ -114,47 +121,12 @@ public final class Resources {
 
   /** The sum. */
   public Resources plus(Resources other) {
-    if (other.columns.length == 0) {
-      return this;
-    }
-    if (columns.length == 0) {
-      return other;
-    }
-    if (beyond != null || other.beyond != null) {
-      return combined(other, 1);
-    }
-    long[] sums = copyOfLength(Math.max(columns.length, other.columns.length));
-    for (int i = 0; i < other.columns.length; i++) {
-      long a = sums[i];
-      long b = other.columns[i];
-      long sum = a + b;
-      if (((a ^ sum) & (b ^ sum)) < 0) {
-        return combined(other, 1);
-      }
-      sums[i] = sum;
-    }
-    return new Resources(sums, null);
+    return columns.length == 0 && other.columns.length > 0 ? other : combined(other, 1);
   }
 
   /** The difference; it may be negative. */
   public Resources minus(Resources other) {
-    if (other.columns.length == 0) {
-      return this;
-    }
-    if (beyond != null || other.beyond != null) {
-      return combined(other, -1);
-    }
-    long[] differences = copyOfLength(Math.max(columns.length, other.columns.length));
-    for (int i = 0; i < other.columns.length; i++) {
-      long a = differences[i];
-      long b = other.columns[i];
-      long difference = a - b;
-      if (((a ^ b) & (a ^ difference)) < 0) {
-        return combined(other, -1);
-      }
-      differences[i] = difference;
-    }
-    return new Resources(differences, null);
+    return combined(other, -1);
   }
 
   /** The resources that are not zero, by name. */
@@ -162,7 +134,7 @@ public final class Resources {
     List<ResourceName> names = new ArrayList<>(columns.length);
     for (int i = 0; i < columns.length; i++) {
       if (columns[i] != 0) {
-        names.add(ResourceName.at(i));
+        names.add(nameOf(i));
       }
     }
     names.sort(null);
@@ -176,46 +148,69 @@ public final class Resources {
     }
   }
 
+  /** Returns the column of the resource with this index, or a negative number if the scalars lack it. */
+  static int columnOf(int index, int[] scalars) {
+    if (index < FIXED) {
+      return index;
+    }
+    int at = Arrays.binarySearch(scalars, index);
+    return at < 0 ? at : FIXED + at;
+  }
+
+  private int indexOf(int column) {
+    return column < FIXED ? column : scalars[column - FIXED];
+  }
+
+  private ResourceName nameOf(int column) {
+    return ResourceName.at(indexOf(column));
+  }
+
   private Resources combined(Resources other, int sign) {
-    int length = Math.max(columns.length, other.columns.length);
-    ResourcesBuilder builder = builder();
-    for (int i = 0; i < length; i++) {
-      ResourceName name = ResourceName.at(i);
-      builder.add(name, getExact(name));
-      builder.add(name, sign > 0 ? other.getExact(name) : other.getExact(name).negate());
+    if (other.columns.length == 0) {
+      return this;
+    }
+    if (beyond != null || other.beyond != null) {
+      return combinedExactly(other, sign);
+    }
+    long[] results = Arrays.copyOf(columns, Math.max(columns.length, Math.min(FIXED, other.columns.length)));
+    for (int i = 0; i < other.columns.length; i++) {
+      int column = columnOf(other.indexOf(i), scalars);
+      if (column < 0) {
+        return combinedExactly(other, sign);
+      }
+      long a = results[column];
+      long b = other.columns[i];
+      long result = a + sign * b;
+      if (((a ^ result) & (b ^ (sign > 0 ? result : a))) < 0) {
+        return combinedExactly(other, sign);
+      }
+      results[column] = result;
+    }
+    return new Resources(results, scalars, null);
+  }
+
+  /** Combines amounts of any size, and with new names. */
+  private Resources combinedExactly(Resources other, int sign) {
+    ResourcesBuilder builder = new ResourcesBuilder(columns, scalars, beyond);
+    for (int i = 0; i < other.columns.length; i++) {
+      if (other.columns[i] != 0) {
+        BigInteger amount = other.getExact(other.nameOf(i));
+        builder.add(other.nameOf(i), sign > 0 ? amount : amount.negate());
+      }
     }
     return builder.build();
   }
 
-  private long[] copyOfLength(int length) {
-    long[] copy = new long[length];
-    System.arraycopy(columns, 0, copy, 0, columns.length);
-    return copy;
-  }
-
   @Override
   public boolean equals(@Nullable Object other) {
-    if (this == other) {
-      return true;
-    }
-    if (!(other instanceof Resources that)) {
-      return false;
-    }
-    int length = Math.max(columns.length, that.columns.length);
-    for (int i = 0; i < length; i++) {
-      long mine = i < columns.length ? columns[i] : 0;
-      long theirs = i < that.columns.length ? that.columns[i] : 0;
-      if (mine != theirs) {
-        return false;
-      }
-    }
-    return beyond == null && that.beyond == null || sameBeyond(that, length);
+    return this == other || (other instanceof Resources that && isMatchedBy(that) && that.isMatchedBy(this));
   }
 
-  private boolean sameBeyond(Resources that, int length) {
-    for (int i = 0; i < length; i++) {
-      ResourceName name = ResourceName.at(i);
-      if (!getExact(name).equals(that.getExact(name))) {
+  /** Returns whether the other vector has the same amounts of the resources that this one has columns for. */
+  private boolean isMatchedBy(Resources that) {
+    for (int i = 0; i < columns.length; i++) {
+      ResourceName name = nameOf(i);
+      if (columns[i] != that.get(name) || (beyond != null && !getExact(name).equals(that.getExact(name)))) {
         return false;
       }
     }
@@ -227,7 +222,7 @@ public final class Resources {
     int hash = 0;
     for (int i = 0; i < columns.length; i++) {
       if (columns[i] != 0) {
-        hash += Long.hashCode(columns[i]) * 31 ^ ResourceName.at(i).name().hashCode();
+        hash += Long.hashCode(columns[i]) * 31 ^ nameOf(i).name().hashCode();
       }
     }
     return hash;

@@ -9,9 +9,16 @@ public final class ResourcesBuilder {
 
   private long[] columns = new long[0];
   private @Nullable BigInteger @Nullable [] beyond;
-  private int length;
+  private int[] scalars = Resources.NO_SCALARS;
 
   ResourcesBuilder() {}
+
+  /** Starts with a copy of a vector's columns. */
+  ResourcesBuilder(long[] columns, int[] scalars, @Nullable BigInteger @Nullable [] beyond) {
+    this.columns = columns.clone();
+    this.scalars = scalars;
+    this.beyond = beyond == null ? null : beyond.clone();
+  }
 
   /** Adds an amount: thousandths of a core for CPU, else whole units. */
   public ResourcesBuilder add(ResourceName name, long amount) {
@@ -55,27 +62,45 @@ public final class ResourcesBuilder {
 
   /** The vector. */
   public Resources build() {
-    int used = length;
+    int used = columns.length;
     while (used > 0 && columns[used - 1] == 0) {
       used--;
     }
     if (used == 0) {
       return Resources.EMPTY;
     }
-    return new Resources(used == columns.length ? columns : Arrays.copyOf(columns, used), anyBeyond() ? beyond : null);
+    int[] named = used > Resources.FIXED ? Arrays.copyOf(scalars, used - Resources.FIXED) : Resources.NO_SCALARS;
+    return new Resources(used == columns.length ? columns : Arrays.copyOf(columns, used), named, anyBeyond() ? beyond : null);
   }
 
+  /** Returns the resource's column, which is made if it is missing. */
   private int grow(ResourceName name) {
-    int index = name.index();
-    if (index >= columns.length) {
-      int capacity = index < 2 ? 2 : index + 1;
-      columns = Arrays.copyOf(columns, capacity);
-      if (beyond != null) {
-        beyond = Arrays.copyOf(beyond, capacity);
-      }
+    int column = Resources.columnOf(name.index(), scalars);
+    if (column >= 0) {
+      widen(Math.max(2, column + 1));
+      return column;
     }
-    length = Math.max(length, index + 1);
-    return index;
+    int at = -column - 1;
+    int behind = scalars.length - at;
+    column = Resources.FIXED + at;
+    scalars = Arrays.copyOf(scalars, scalars.length + 1);
+    widen(Resources.FIXED + scalars.length);
+    System.arraycopy(scalars, at, scalars, at + 1, behind);
+    scalars[at] = name.index();
+    System.arraycopy(columns, column, columns, column + 1, behind);
+    columns[column] = 0;
+    if (beyond != null) {
+      System.arraycopy(beyond, column, beyond, column + 1, behind);
+      beyond[column] = null;
+    }
+    return column;
+  }
+
+  private void widen(int length) {
+    if (length > columns.length) {
+      columns = Arrays.copyOf(columns, length);
+      beyond = beyond == null ? null : Arrays.copyOf(beyond, length);
+    }
   }
 
   private BigInteger current(int index) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -96,12 +97,12 @@ class ResourcesTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2})
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void sumsTakeBackToWhereTheyCameFrom(long seed) {
     Random random = new Random(seed);
-    ResourceName[] names = {ResourceName.CPU, ResourceName.MEMORY, GPU};
+    ResourceName[] names = {ResourceName.CPU, ResourceName.MEMORY, GPU, ResourceName.of("b.com/b"), ResourceName.of("a.com/a")};
     Resources sum = Resources.EMPTY;
-    BigInteger[] exact = {BigInteger.ZERO, BigInteger.ZERO, BigInteger.ZERO};
+    BigInteger[] exact = Collections.nCopies(names.length, BigInteger.ZERO).toArray(BigInteger[]::new);
     List<Resources> added = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       int which = random.nextInt(names.length);
