@@ -38,10 +38,19 @@ final class Attempt {
    * node. The elastic members go whenever their core does.
    *
    * @param pods the most important first
+   * @param level 0 for a pod, 1 for a core, 2 for the core of a composite group
    */
-  record Unit(List<PodInfo> pods, String group, boolean isCore) {
+  record Unit(List<PodInfo> pods, String group, int level) {
     static Unit of(PodInfo pod, String group) {
-      return new Unit(List.of(pod), group, false);
+      return new Unit(List.of(pod), group, 0);
+    }
+
+    static Unit core(List<PodInfo> pods, VictimGroup group) {
+      return new Unit(pods, group.name(), group.composite() ? 2 : 1);
+    }
+
+    boolean isCore() {
+      return level > 0;
     }
   }
 
@@ -114,7 +123,7 @@ final class Attempt {
     if (mayLeaveWhole.computeIfAbsent(group.name(), name -> group.members().stream().allMatch(this::isVictimOnItsNode))) {
       Set<String> apart = elastic.stream().map(PodInfo::uid).collect(Collectors.toSet());
       List<PodInfo> core = group.members().stream().filter(pod -> !apart.contains(pod.uid())).sorted(this::compareImportance).toList();
-      units.add(new Unit(core, group.name(), true));
+      units.add(Unit.core(core, group));
     } else {
       vetoes.add("a group cannot be evicted as a whole");
     }
@@ -136,7 +145,7 @@ final class Attempt {
   static void putCoresBeforeTheirMembers(List<Unit> units) {
     for (int i = 0; i < units.size(); i++) {
       Unit core = units.get(i);
-      if (core.isCore) {
+      if (core.isCore()) {
         int first = 0;
         while (!units.get(first).group.equals(core.group)) {
           first++;
@@ -146,7 +155,12 @@ final class Attempt {
     }
   }
 
+  /** Among equal ranks, a higher level and then more pods are more important. A user's order sees only the first pods. */
   int compareImportance(Unit a, Unit b) {
+    if ((a.isCore() || b.isCore()) && order.equals(VictimOrder.UPSTREAM) && rules.rankOf(a.pods.get(0)).equals(rules.rankOf(b.pods.get(0)))
+        && (a.level != b.level || a.pods.size() != b.pods.size())) {
+      return a.level != b.level ? b.level - a.level : b.pods.size() - a.pods.size();
+    }
     return compareImportance(a.pods.get(0), b.pods.get(0));
   }
 

@@ -25,25 +25,29 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.preemption.Attempt.Unit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes room for the core of a pod group. It searches nodes in a trial without all possible victims, and then reprieves as many of them as
- * it can. No pod is evicted unless the whole core then fits, and the room of all members is held as one reservation.
+ * Makes room for a pod group. It searches nodes in a trial without all possible victims, and then reprieves as many of them as it can. No
+ * pod is evicted unless the whole core then fits, and the room of all members is held as one reservation. A group that puts its core first
+ * gets room for the core alone, in the cheapest placement; any other group gets upstream's choice.
  *
  * <p>Source: pkg/scheduler/framework/preemption/podgrouppreemption.go, v1.38.0-rc.0.
  */
@@ -99,11 +103,12 @@ final class GangPreemption {
     private final List<PodInfo> members;
     private final Attempt attempt;
     private final Snapshot snapshot = handle.planning().currentSnapshot();
-    /** By UID, in the order of their reprieve. */
-    private final Map<String, PodInfo> removable = new LinkedHashMap<>();
+    /** The units that may be evicted, in the order of their reprieve, and then the pods that are leaving. */
+    private final List<Unit> removable = new ArrayList<>();
     private final Set<String> leaving = new HashSet<>();
     private final Set<String> overBudget = new HashSet<>();
     private List<PodInfo> placed = List.of();
+    private Map<String, List<PodInfo>> membersOn = Map.of();
 
     Search(PodGroupState group, List<PodInfo> members, Attempt attempt) {
       this.group = group;
@@ -113,9 +118,13 @@ final class GangPreemption {
 
     PostFilterResult run() {
       findRemovable();
-      Map<String, Long> costs = nodeCosts();
       PodGroupFit fit = removable.isEmpty() ? null : handle.planning().trial(trial -> {
-        removable.values().forEach(trial::remove);
+        pods(removable).forEach(trial::remove);
+        List<Unit> victims = removable.stream().filter(unit -> !leaving.contains(unit.pods().get(0).uid())).toList();
+        if (!group.root().putsCoreFirst()) {
+          return group.searchRanked(trial, members, new VictimRanking(victims, overBudget, attempt)::order);
+        }
+        Map<String, Long> costs = nodeCosts(pods(victims));
         return group.search(trial, members, node -> costs.getOrDefault(node, 0L));
       });
       if (fit != null && fit.status().isError()) {
@@ -125,6 +134,7 @@ final class GangPreemption {
         return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
       }
       placed = fit.placed();
+      membersOn = placed.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()));
       return open(reprieve());
     }
 
@@ -150,14 +160,30 @@ final class GangPreemption {
           return new HashSet<>(allowed.keySet().containsAll(uids) ? uids : uids.subList(uids.size() - others.surplus(), uids.size()));
         }).contains(pod.uid());
       });
-      victims.sort(Comparator.comparingInt((PodInfo pod) -> -attempt.rules.rankOf(pod).priority())
-          .thenComparingInt(pod -> -weight(pod)).thenComparing(attempt::compareImportance));
+      removable.addAll(units(victims));
+      removable.sort(Comparator.comparingInt((Unit unit) -> -attempt.rules.rankOf(unit.pods().get(0)).priority())
+          .thenComparingInt(unit -> -unit.level()).thenComparingInt(unit -> -weight(unit.pods().get(0)))
+          .thenComparing(attempt::compareImportance));
       DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
-      victims.stream().filter(pod -> account.take(pod) != null).forEach(pod -> overBudget.add(pod.uid()));
-      victims.sort(Comparator.comparing(pod -> !overBudget.contains(pod.uid())));
-      victims.forEach(pod -> removable.put(pod.uid(), pod));
-      going.forEach(pod -> removable.put(pod.uid(), pod));
+      pods(removable).stream().filter(pod -> account.take(pod) != null).forEach(pod -> overBudget.add(pod.uid()));
+      removable.sort(Comparator.comparing(unit -> unit.pods().stream().noneMatch(pod -> overBudget.contains(pod.uid()))));
+      going.forEach(pod -> removable.add(Unit.of(pod, "")));
       going.forEach(pod -> leaving.add(pod.uid()));
+    }
+
+    /** A group without a surplus is one unit. */
+    private List<Unit> units(List<PodInfo> victims) {
+      List<Unit> units = new ArrayList<>();
+      Set<String> seen = new HashSet<>();
+      for (PodInfo pod : victims) {
+        VictimGroup others = attempt.rules.groupOf(pod);
+        if (others == null || others.surplus() > 0) {
+          units.add(Unit.of(pod, others == null ? "" : others.name()));
+        } else if (seen.add(others.name())) {
+          units.add(Unit.core(others.members().stream().sorted(attempt::compareImportance).toList(), others));
+        }
+      }
+      return units;
     }
 
     /** A trial frees the devices of every pod. Without a hold on them, the gang could lose them and would evict again. */
@@ -175,8 +201,7 @@ final class GangPreemption {
       return others == null || (others.surplus() > 0 && !others.isLeader(pod)) ? 1 : others.members().size();
     }
 
-    private Map<String, Long> nodeCosts() {
-      List<PodInfo> victims = removable.values().stream().filter(pod -> !leaving.contains(pod.uid())).toList();
+    private Map<String, Long> nodeCosts(List<PodInfo> victims) {
       List<Integer> priorities = victims.stream().map(pod -> attempt.rules.rankOf(pod).priority()).distinct().sorted().toList();
       Map<String, Long> costs = new HashMap<>();
       victims.stream().collect(Collectors.groupingBy(PodInfo::nodeName)).forEach((node, pods) -> costs.put(node,
@@ -189,43 +214,56 @@ final class GangPreemption {
 
     /** Returns the pods that must leave. A group that falls below its minimum frees more, so the others get a second chance. */
     private List<PodInfo> reprieve() {
-      Set<String> nodes = placed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
-      List<PodInfo> near = removable.values().stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
-      List<PodInfo> needed = fewest(fitsWithout(near, placed) ? near : List.copyOf(removable.values()), List.of());
-      List<PodInfo> whole = needed.stream().filter(pod -> !leaving.contains(pod.uid()) && attempt.rules.groupOf(pod) != null)
+      List<Unit> near = removable.stream().filter(unit -> !memberNodes(unit).isEmpty()).toList();
+      List<Unit> needed = fewest(fitsWithout(pods(near), placed) ? near : removable, List.of());
+      List<PodInfo> whole = pods(needed.stream().filter(unit -> !unit.isCore() && !unit.group().isEmpty()).toList()).stream()
           .collect(Collectors.groupingBy(pod -> requireNonNull(attempt.rules.groupOf(pod)).name(), TreeMap::new, Collectors.toList()))
           .values().stream().flatMap(lost -> {
             VictimGroup others = requireNonNull(attempt.rules.groupOf(lost.get(0)));
             boolean breaks = lost.size() > others.surplus() || lost.stream().anyMatch(others::isLeader);
-            return breaks ? others.members().stream().map(pod -> requireNonNull(removable.get(pod.uid()))) : Stream.<PodInfo>empty();
+            return breaks ? others.members().stream() : Stream.<PodInfo>empty();
           }).toList();
-      Set<PodInfo> lost = new HashSet<>(whole);
-      return whole.isEmpty() ? needed : concat(whole, fewest(needed.stream().filter(pod -> !lost.contains(pod)).toList(), whole));
+      Set<String> lost = whole.stream().map(PodInfo::uid).collect(Collectors.toSet());
+      List<Unit> rest = needed.stream().filter(unit -> !lost.contains(unit.pods().get(0).uid())).toList();
+      return concat(whole, pods(whole.isEmpty() ? rest : fewest(rest, whole)));
     }
 
-    /** Tries each node by itself first. That is much cheaper, and right unless pods on other nodes matter. */
-    private List<PodInfo> fewest(List<PodInfo> pods, List<PodInfo> gone) {
-      Map<String, List<PodInfo>> membersOn = placed.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
-      Map<String, List<PodInfo>> goneFrom = gone.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
-      Set<PodInfo> needed = new HashSet<>();
-      pods.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList())).forEach(
-          (node, here) -> needed.addAll(spare(here, goneFrom.getOrDefault(node, List.of()), membersOn.getOrDefault(node, List.of()))));
-      List<PodInfo> byNode = pods.stream().filter(needed::contains).toList();
-      boolean local = placed.stream().allMatch(pod -> pod.requiredAffinityTerms().isEmpty() && pod.topologySpreadConstraints().isEmpty());
-      return local && fitsWithout(concat(byNode, gone), placed) ? byNode : spare(pods, gone, placed);
+    private List<String> memberNodes(Unit unit) {
+      return unit.pods().stream().map(PodInfo::nodeName).filter(membersOn::containsKey).distinct().toList();
     }
 
-    /** Returns those of the pods that cannot stay, sparing the first ones first. All of them and {@code gone} leaving is enough. */
-    private List<PodInfo> spare(List<PodInfo> pods, List<PodInfo> gone, List<PodInfo> arriving) {
-      if (pods.isEmpty() || arriving.isEmpty() || fitsWithout(gone, arriving)) {
+    /** Tests a unit only on its own nodes first. That is much cheaper, and right unless pods on other nodes matter. */
+    private List<Unit> fewest(List<Unit> units, List<PodInfo> gone) {
+      Map<String, List<PodInfo>> absent = concat(pods(units), gone).stream().collect(Collectors.groupingBy(PodInfo::nodeName));
+      if (placed.stream().allMatch(pod -> pod.requiredAffinityTerms().isEmpty() && pod.topologySpreadConstraints().isEmpty())
+          && membersOn.entrySet().stream().allMatch(on -> fitsWithout(absent.getOrDefault(on.getKey(), List.of()), on.getValue()))) {
+        boolean linked = units.stream().anyMatch(unit -> memberNodes(unit).size() > 1);
+        Set<Unit> needed = Collections.newSetFromMap(new IdentityHashMap<>());
+        units.stream()
+            .collect(Collectors.groupingBy(unit -> linked ? List.of() : memberNodes(unit), LinkedHashMap::new, Collectors.toList()))
+            .values().forEach(part -> needed.addAll(spare(part, gone, true)));
+        List<Unit> byNode = units.stream().filter(needed::contains).toList();
+        if (fitsWithout(concat(pods(byNode), gone), placed)) {
+          return byNode;
+        }
+      }
+      return spare(units, gone, false);
+    }
+
+    /** Returns those of the units that cannot stay, sparing the first ones first. All of them and {@code absent} leaving is enough. */
+    private List<Unit> spare(List<Unit> units, List<PodInfo> absent, boolean local) {
+      Set<String> nodes = units.stream().flatMap(unit -> memberNodes(unit).stream()).collect(Collectors.toCollection(TreeSet::new));
+      List<PodInfo> arriving = local ? nodes.stream().flatMap(node -> requireNonNull(membersOn.get(node)).stream()).toList() : placed;
+      List<PodInfo> gone = local ? absent.stream().filter(pod -> nodes.contains(pod.nodeName())).toList() : absent;
+      if (units.isEmpty() || arriving.isEmpty() || fitsWithout(gone, arriving)) {
         return List.of();
       }
-      if (pods.size() == 1) {
-        return pods;
+      if (units.size() == 1) {
+        return units;
       }
-      List<PodInfo> later = pods.subList(pods.size() / 2, pods.size());
-      List<PodInfo> first = spare(pods.subList(0, pods.size() / 2), concat(gone, later), arriving);
-      return concat(first, spare(later, concat(gone, first), arriving));
+      List<Unit> later = units.subList(units.size() / 2, units.size());
+      List<Unit> first = spare(units.subList(0, units.size() / 2), concat(gone, pods(later)), local);
+      return concat(first, spare(later, concat(gone, pods(first)), local));
     }
 
     private boolean fitsWithout(List<PodInfo> gone, List<PodInfo> arriving) {
@@ -282,7 +320,11 @@ final class GangPreemption {
     return !requireNonNullElse(pod.pod().getSpec().getResourceClaims(), List.of()).isEmpty();
   }
 
-  private static List<PodInfo> concat(List<PodInfo> first, List<PodInfo> second) {
+  private static List<PodInfo> pods(List<Unit> units) {
+    return units.stream().flatMap(unit -> unit.pods().stream()).toList();
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 }

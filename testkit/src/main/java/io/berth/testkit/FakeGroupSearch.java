@@ -14,7 +14,9 @@ import io.berth.framework.podgroup.internal.PodGroupIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -42,36 +44,56 @@ record FakeGroupSearch(List<Plugin> plugins) implements PodGroupIndex.Searcher {
   public PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost) {
     return placements(group, trial).stream()
         .map(placement -> fill(group, trial, placement, members, true,
-            pod -> placement.nodes().stream().sorted(Comparator.comparingLong(nodeCost))))
+            (pod, earlier) -> placement.nodes().stream().sorted(Comparator.comparingLong(nodeCost))))
         .min(Comparator.comparing((PodGroupFit fit) -> !fit.status().isSuccess()).thenComparingLong(fit -> fit.status().isSuccess()
             ? fit.placed().stream().map(PodInfo::nodeName).mapToLong(nodeCost).sum()
             : -fit.placed().size()))
-        .orElse(new PodGroupFit(Status.unschedulable("gang " + group.root().name() + " has no placement"), List.of(), ""));
+        .orElse(noPlacement(group));
+  }
+
+  @Override
+  public PodGroupFit searchRanked(
+      IndexedGroup group, Trial trial, List<PodInfo> members, Function<Set<String>, Comparator<String>> ranking) {
+    return placements(group, trial).stream()
+        .map(placement -> fill(group, trial, placement, members, false, (pod, earlier) -> placement.nodes().stream()
+            .sorted(ranking.apply(earlier.stream().map(PodInfo::nodeName).collect(Collectors.toSet())))))
+        .min(Comparator.comparing((PodGroupFit fit) -> !fit.status().isSuccess()).thenComparingInt(fit -> -fit.placed().size()))
+        .orElse(noPlacement(group));
+  }
+
+  private static PodGroupFit noPlacement(IndexedGroup group) {
+    return new PodGroupFit(Status.unschedulable("gang " + group.root().name() + " has no placement"), List.of(), "");
+  }
+
+  private static Status tooFew(IndexedGroup group, List<PodInfo> placed) {
+    return Status.unschedulable("only " + placed.size() + " members of gang " + group.root().name() + " fit");
   }
 
   @Override
   public Status fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
     return placements(group, trial).stream().filter(placement -> members.stream().allMatch(it -> placement.nodes().contains(it.nodeName())))
-        .map(placement -> fill(group, trial, placement, members, false, pod -> Stream.of(pod.nodeName())).status())
+        .map(placement -> fill(group, trial, placement, members, false, (pod, earlier) -> Stream.of(pod.nodeName())))
+        .map(fit -> fit.placed().size() == members.size() ? fit.status() : tooFew(group, fit.placed()))
         .min(Comparator.comparing(status -> !status.isSuccess()))
         .orElse(Status.unschedulable("the members of gang " + group.root().name() + " are not in one placement"));
   }
 
   private PodGroupFit fill(IndexedGroup group, Trial trial, Placement placement, List<PodInfo> members, boolean coreOnly,
-      Function<PodInfo, Stream<String>> nodes) {
+      BiFunction<PodInfo, List<PodInfo>, Stream<String>> nodes) {
     List<PodInfo> placed = new ArrayList<>();
     BooleanSupplier hasMinimum = () -> !placed.isEmpty()
         && group.root().hasMinimum(leaf -> group.placedIn(leaf) + group.byLeaf(placed).getOrDefault(leaf, List.of()).size());
     members.forEach(trial::remove);
     for (PodInfo pod : members.stream().sorted(Comparator.comparing(member -> !group.missingCore().contains(member))).toList()) {
       if (!coreOnly || !hasMinimum.getAsBoolean()) {
-        nodes.apply(pod).filter(node -> trial.place(pod, node).isSuccess()).findFirst().map(pod::withNodeName).ifPresent(placed::add);
+        nodes.apply(pod, placed).filter(node -> trial.place(pod, node).isSuccess()).findFirst()
+            .map(pod::withNodeName).ifPresent(placed::add);
       }
     }
-    Status status = hasMinimum.getAsBoolean() && (coreOnly || placed.size() == members.size())
+    Status status = hasMinimum.getAsBoolean()
         ? all(PlacementFeasiblePlugin.class).map(plugin -> plugin.placementFeasible(group.root(), placement, List.copyOf(placed)))
             .filter(answer -> !answer.isSuccess()).findFirst().orElse(Status.SUCCESS)
-        : Status.unschedulable("only " + placed.size() + " members of gang " + group.root().name() + " fit");
+        : tooFew(group, placed);
     placed.forEach(trial::remove);
     return new PodGroupFit(status, placed, placement.name());
   }

@@ -11,8 +11,14 @@ import java.util.function.Predicate;
  * @param members the members that have a node and are not leaving it, leaders first and then oldest first
  * @param minimum the number of members that the group needs
  * @param leaders the number of first members that the others cannot work without, so that they leave only with all
+ * @param composite whether the group consists of groups, which makes it the more important victim
  */
-public record VictimGroup(String name, List<PodInfo> members, int minimum, int leaders) {
+public record VictimGroup(String name, List<PodInfo> members, int minimum, int leaders, boolean composite) {
+  /** Creates a group that has no subgroups. */
+  public VictimGroup(String name, List<PodInfo> members, int minimum, int leaders) {
+    this(name, members, minimum, leaders, false);
+  }
+
   /** Copies the list. */
   public VictimGroup {
     members = List.copyOf(members);

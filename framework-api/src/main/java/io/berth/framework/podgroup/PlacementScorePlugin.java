@@ -6,8 +6,8 @@ import io.berth.framework.model.PodInfo;
 import java.util.List;
 
 /**
- * Ranks the feasible placements of a group or subgroup. The score is multiplied by the plugin's weight and added to the engine's two
- * scores, for the number of placed members and for how full the placement is.
+ * Ranks the feasible placements of a group or subgroup. The score is multiplied by the plugin's weight and added to the engine's score
+ * for the number of placed members. NodeResourcesFit prefers the fullest placement.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

@@ -92,6 +92,14 @@ public final class PodGroupInfo {
     return disruption;
   }
 
+  /**
+   * Returns whether this root has the rule {@link Disruption#CORE}. Such a group places all cores before any elastic member, and preempts
+   * for its core alone. Any other group is placed and preempts in upstream's order.
+   */
+  public boolean putsCoreFirst() {
+    return disruption == Disruption.CORE;
+  }
+
   /** Returns whether this node has a required or a preferred key. */
   public boolean hasTopology() {
     return !requiredKeys.isEmpty() || !preferredKeys.isEmpty();

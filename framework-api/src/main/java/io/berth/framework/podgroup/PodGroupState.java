@@ -3,7 +3,10 @@ package io.berth.framework.podgroup;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -45,6 +48,14 @@ public interface PodGroupState {
    *     group cycle found free comes first. The placement with the lowest sum wins
    */
   PodGroupFit search(Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost);
+
+  /**
+   * Searches nodes for as many of the members as fit, with the scores of the group cycle. Each member chooses among the first nodes of an
+   * order that fit it, as with upstream's RankNodes. The members are taken out of the trial again.
+   *
+   * @param ranking returns the order of node names, given the nodes that earlier members have taken
+   */
+  PodGroupFit searchRanked(Trial trial, List<PodInfo> members, Function<Set<String>, Comparator<String>> ranking);
 
   /**
    * Returns success if a group cycle would place exactly these pending members, each on the node that it names. The trial is left as it is.

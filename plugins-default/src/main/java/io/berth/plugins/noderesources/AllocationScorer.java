@@ -74,6 +74,29 @@ final class AllocationScorer {
     return resourceScore.of(inUse, capacity);
   }
 
+  /** Returns the score MostAllocated of several nodes as one. The pods are on them, and decide which scalar resources count. */
+  long mostAllocated(List<PodInfo> pods, List<NodeInfo> nodes) {
+    long sum = 0;
+    long weights = 0;
+    for (ResourceSpec resource : resources) {
+      ScoredRequest request = pods.stream().map(pod -> ScoredRequest.of(pod, List.of(resource), false)).filter(it -> it.size() > 0)
+          .findFirst().orElse(null);
+      double capacity = 0; // sums over many nodes may not fit a long
+      double inUse = 0;
+      for (NodeInfo node : nodes) {
+        if (request != null && request.allocatable(0, node) != 0) {
+          capacity += (double) request.allocatable(0, node);
+          inUse += (double) request.allocated(0, node);
+        }
+      }
+      if (capacity != 0) {
+        sum += (long) (Math.min(inUse, capacity) * ScorePlugin.MAX_NODE_SCORE / capacity) * resource.weight();
+        weights += resource.weight();
+      }
+    }
+    return weights == 0 ? 0 : sum / weights;
+  }
+
   /** The node's score, 0 to 100. */
   long score(ScoredRequest request, NodeInfo node) {
     long sum = 0;

@@ -20,10 +20,14 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.Placement;
+import io.berth.framework.podgroup.PlacementScorePlugin;
+import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +39,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/noderesources/fit.go, v1.38.0-rc.0.
  */
 public final class NodeResourcesFit
-    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, EnqueueExtensions, RelevancePlugin {
+    implements
+      PreFilterPlugin,
+      FilterPlugin,
+      PreScorePlugin,
+      ScorePlugin,
+      PlacementScorePlugin,
+      EnqueueExtensions,
+      RelevancePlugin {
   /** The plugin's name. */
   public static final String NAME = "NodeResourcesFit";
 
@@ -124,6 +135,12 @@ public final class NodeResourcesFit
   public @Nullable Object scoreSignature(CycleState state, PodInfo pod) {
     ScoredRequest request = state.find(PRE_SCORE);
     return request == null ? null : request.signature();
+  }
+
+  /** Prefers the fullest placement, whatever the strategy for nodes is. */
+  @Override
+  public long scorePlacement(PodGroupInfo group, Placement placement, List<PodInfo> placed, Snapshot snapshot) {
+    return scorer.mostAllocated(placed, placement.nodes().stream().flatMap(name -> Stream.ofNullable(snapshot.node(name))).toList());
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -186,8 +187,14 @@ public final class IndexedGroup implements PodGroupState {
     return !hasMinimum() && root.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0;
   }
 
-  /** Returns whether the pending member completes each minimum above it by itself, and may go to any node. */
+  /**
+   * Returns whether the pending member completes each minimum above it by itself, and may go to any node. In upstream's order, several
+   * pending members always share a cycle.
+   */
   boolean canGoAlone(PodInfo pod) {
+    if (!root.putsCoreFirst() && root.count(leaf -> count(leaf, Member.Phase.PENDING)) > 1) {
+      return false;
+    }
     List<PodGroupInfo> path = pathOf(pod);
     return path.stream().allMatch(
         node -> !node.hasTopology() && node.hasMinimum(leaf -> placedIn(leaf) + (leaf.equals(path.get(path.size() - 1)) ? 1 : 0)));
@@ -246,6 +253,11 @@ public final class IndexedGroup implements PodGroupState {
   @Override
   public PodGroupFit search(Trial trial, List<PodInfo> candidates, ToLongFunction<String> nodeCost) {
     return index.searcher().search(this, trial, candidates, nodeCost);
+  }
+
+  @Override
+  public PodGroupFit searchRanked(Trial trial, List<PodInfo> candidates, Function<Set<String>, Comparator<String>> ranking) {
+    return index.searcher().searchRanked(this, trial, candidates, ranking);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroups;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -49,6 +50,9 @@ public final class PodGroupIndex implements PodGroups {
   public interface Searcher {
     /** Searches nodes for the group's missing core. */
     PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost);
+
+    /** Searches nodes for all members, with ranks before scores. */
+    PodGroupFit searchRanked(IndexedGroup group, Trial trial, List<PodInfo> members, Function<Set<String>, Comparator<String>> ranking);
 
     /** Checks members on the nodes that they name. */
     Status fits(IndexedGroup group, Trial trial, List<PodInfo> members);

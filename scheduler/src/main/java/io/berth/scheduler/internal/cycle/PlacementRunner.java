@@ -14,6 +14,7 @@ import io.berth.framework.podgroup.PlacementGeneratePlugin;
 import io.berth.framework.podgroup.PlacementScorePlugin;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.resource.ResourceName;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.runtime.PluginFailure;
 import io.berth.scheduler.internal.runtime.ProfilePlugins;
@@ -24,8 +25,7 @@ import java.util.stream.Stream;
 /**
  * Runs the extension points for placements of one search, with the engine's own parts: topology keys, and two scores.
  *
- * <p>Source: pkg/scheduler/algorithm_podgroup.go and the plugins TopologyPlacementGenerator, PodGroupPodsCount and NodeResourcesFit,
- * v1.38.0-rc.0.
+ * <p>Source: pkg/scheduler/algorithm_podgroup.go and the plugins TopologyPlacementGenerator and PodGroupPodsCount, v1.38.0-rc.0.
  */
 final class PlacementRunner {
   static final long MAX_SCORE = 100;
@@ -83,7 +83,7 @@ final class PlacementRunner {
 
   /** Returns the score without the part for the number of members, which depends on the other placements. */
   long score(PodGroupInfo group, Domain domain, List<PodInfo> placed, ClusterSnapshot snapshot) {
-    long total = fullness(domain, placed, snapshot);
+    long total = group.putsCoreFirst() ? fullness(domain, placed, snapshot) : 0;
     for (PlacementScorePlugin plugin : scorers) {
       total += profile.weight(plugin) * call(plugin, () -> {
         long score = plugin.scorePlacement(group, domain.asPlacement(), placed, snapshot);
@@ -96,9 +96,10 @@ final class PlacementRunner {
     return total;
   }
 
-  /** MostAllocated over the whole placement, for the resources that the members request. */
+  /** MostAllocated over the whole placement for the members' extended resources, such as GPUs. NodeResourcesFit omits them by default. */
   private static long fullness(Domain domain, List<PodInfo> placed, ClusterSnapshot snapshot) {
-    return (long) placed.stream().flatMap(pod -> pod.resources().onNode().names().stream()).distinct().mapToDouble(name -> {
+    Stream<ResourceName> requests = placed.stream().flatMap(pod -> pod.resources().onNode().names().stream());
+    return (long) requests.filter(ResourceName::isScalar).distinct().mapToDouble(name -> {
       double requested = 0;
       double allocatable = 0;
       for (int index : domain.nodes) {

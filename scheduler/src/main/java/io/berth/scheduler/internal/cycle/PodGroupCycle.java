@@ -27,6 +27,7 @@ import io.berth.scheduler.internal.runtime.PermitOutcome;
 import io.berth.scheduler.internal.runtime.PluginFailure;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -212,10 +213,15 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   @Override
+  public PodGroupFit searchRanked(
+      IndexedGroup group, Trial trial, List<PodInfo> members, Function<Set<String>, Comparator<String>> ranking) {
+    SearchTrial own = own(trial);
+    var nodes = new NodeFinder(parts.percentageOfNodesToScore, null);
+    return new PodGroupSearch(own, group, members, settings(own, nodes, new Random(0), Map.of(), null)).rankedBy(ranking).run().asFit();
+  }
+
+  @Override
   public PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost) {
-    if (members.isEmpty()) {
-      throw new IllegalArgumentException("the search for a pod group needs at least one member");
-    }
     SearchTrial own = own(trial);
     Map<String, String> free = group.lastFit().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
     return new PodGroupSearch(own, group, members, settings(own, new NodeFinder(100, null), new Random(0), free, nodeCost)).run().asFit();

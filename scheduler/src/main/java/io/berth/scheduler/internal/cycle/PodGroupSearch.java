@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
@@ -24,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One search for the nodes of a pod group, in a trial. Each node of the tree chooses among its placements, from the narrowest preferred
- * level outwards. All cores are placed before any elastic member. Siblings choose their placements one after the other, without
- * backtracking. If the greedy pass fails for unequal members, a second pass backtracks within each placement.
+ * level outwards. Siblings choose their placements one after the other, without backtracking. There are up to three passes: upstream's, in
+ * which each child takes its elastic members along; one that places all cores before any elastic member; and, for unequal members, one that
+ * backtracks within each placement.
  *
  * <p>Source of the first pass: pkg/scheduler/algorithm_podgroup.go, v1.38.0-rc.0.
  */
@@ -37,6 +39,7 @@ final class PodGroupSearch {
   private final PlacementRunner placements;
   private final Seating seating;
   private final Set<String> placementPlugins = new TreeSet<>();
+  private boolean childByChild;
   private boolean careful;
   private String rootPlacement = "";
   private @Nullable Result bestFailure;
@@ -70,6 +73,9 @@ final class PodGroupSearch {
   private record Candidate(Domain domain, List<Seating.Seat> seats, long score) {}
 
   PodGroupSearch(SearchTrial trial, IndexedGroup group, List<PodInfo> members, Settings settings) {
+    if (members.isEmpty()) {
+      throw new IllegalArgumentException("the search for a pod group needs at least one member");
+    }
     this.trial = trial;
     this.root = group.root();
     this.members = members;
@@ -95,9 +101,20 @@ final class PodGroupSearch {
     }
   }
 
+  PodGroupSearch rankedBy(Function<Set<String>, Comparator<String>> ranking) {
+    seating.ranking = ranking;
+    return this;
+  }
+
   private Result search() {
     members.forEach(trial::remove); // the members must not keep each other out of the room that is held for them
+    childByChild = !root.putsCoreFirst() && !root.children().isEmpty() && settings.nodeCost == null;
     boolean found = reachMinimum(root, settings.cluster);
+    if (!found && childByChild) {
+      childByChild = false;
+      bestFailure = null;
+      found = reachMinimum(root, settings.cluster);
+    }
     if (!found && seating.hasUnequalMembers()) {
       careful = true;
       found = reachMinimum(root, settings.cluster);
@@ -169,8 +186,10 @@ final class PodGroupSearch {
         seating.rollBackTo(mark);
       }
     }
-    long most = feasible.stream().mapToLong(candidate -> candidate.seats.size()).max().orElse(0);
-    ToLongFunction<Candidate> total = it -> it.score + (byCost || most == 0 ? 0 : PlacementRunner.MAX_SCORE * it.seats.size() / most);
+    long before = node.count(seating::countIn);
+    long most = before + feasible.stream().mapToLong(candidate -> candidate.seats.size()).max().orElse(0);
+    ToLongFunction<Candidate> total =
+        it -> it.score + (byCost || most == 0 ? 0 : PlacementRunner.MAX_SCORE * (before + it.seats.size()) / most);
     return feasible.stream().sorted(Comparator.comparingLong(total).reversed())
         .anyMatch(best -> attempt(node, best.domain, domain -> seating.replay(best.seats)));
   }
@@ -185,12 +204,14 @@ final class PodGroupSearch {
     return true;
   }
 
-  /** Gives the node its minimum within the domain. The root goes on with elastic members. */
+  /** Gives the node its minimum within the domain. Elastic members follow at the root, or in upstream's pass at each leaf. */
   private boolean fill(PodGroupInfo node, Domain domain) {
     int mark = seating.size();
     seating.obstacle = null;
     if (careful && node.children().isEmpty()) {
       seating.placeCarefully(List.of(node), domain);
+    } else if (childByChild && !node.children().isEmpty()) {
+      node.children().stream().filter(this::hasWaiting).toList().forEach(child -> reachMinimum(child, domain));
     } else {
       fillChildren(node, domain);
       if (node.children().stream().filter(this::hasMinimum).count() >= node.minChildren()) {
@@ -200,11 +221,11 @@ final class PodGroupSearch {
     if (!hasMinimum(node)) {
       return failed(node, domain, shortage(node));
     }
-    if (node.equals(root)) {
+    if (childByChild ? node.children().isEmpty() : node.equals(root)) {
       grow(node, domain, false, () -> settings.nodeCost != null && seating.size() > 0);
-      if (seating.size() == 0) {
-        return failed(node, domain, "has its minimum, and no further member fits");
-      }
+    }
+    if (node.equals(root) && seating.size() == 0) {
+      return failed(node, domain, "has its minimum, and no further member fits");
     }
     Status status = placements.feasible(node, domain, pods(seating.since(mark)));
     if (!status.isSuccess()) {

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +48,7 @@ final class Seating {
   private final Map<PodGroupInfo, List<PodInfo>> running;
   private final Map<String, Integer> shapes = new HashMap<>();
   private final Map<Domain, int[]> cheapestFirst = new HashMap<>();
+  private final Map<Domain, List<String>> lastRanked = new HashMap<>();
   private final List<Seat> seats = new ArrayList<>();
   private final Set<String> seated = new HashSet<>();
   private final Map<PodGroupInfo, Integer> seatedByLeaf = new HashMap<>();
@@ -56,6 +58,8 @@ final class Seating {
 
   /** True if each member may have its preferred node only. */
   boolean pinned;
+  /** Returns the order of nodes that comes before their scores, given the nodes in use; or is {@code null}. */
+  @Nullable Function<Set<String>, Comparator<String>> ranking;
   /** The latest member that found no node, or {@code null}. */
   @Nullable Obstacle obstacle;
 
@@ -172,9 +176,7 @@ final class Seating {
         int missing = leaf.minPods() - countIn(leaf);
         // A user's plugin may tell equal pods apart, so they are tried as long as they can still complete the minimum.
         boolean hopeless = unfit.contains(shapeOf(pod)) && (missing <= 0 || missing > waiting.size() - i);
-        String preferred = preferredNodes.getOrDefault(pod.uid(), "");
-        if (!hopeless && !place(pod, leaf, core,
-            new NodeFinder.Scope(order(domain), domain.contains(preferred) ? preferred : "", nodeCost == null ? 0 : 1))) {
+        if (!hopeless && !place(pod, leaf, core, scopeOf(pod, domain))) {
           unfit.add(shapeOf(pod));
           first = first == null ? obstacle : first;
         }
@@ -239,7 +241,38 @@ final class Seating {
     return turn.later >= needed && backtrack(turns, at + 1, nodes, symmetric ? from : 0, missing);
   }
 
+  /** With a ranking, the member chooses among the nodes that rank equal with the first one that fits. */
+  private NodeFinder.Scope scopeOf(PodInfo pod, Domain domain) {
+    if (ranking == null) {
+      String preferred = preferredNodes.getOrDefault(pod.uid(), "");
+      return new NodeFinder.Scope(order(domain), domain.contains(preferred) ? preferred : "", nodeCost == null ? 0 : 1);
+    }
+    Comparator<String> ranks = ranks();
+    int[] nodes = ranked(domain, ranks);
+    List<NodeInfo> fit = find(pod, new CycleState(), new NodeFinder.Scope(nodes, "", 1)).feasible();
+    if (fit.isEmpty()) {
+      return new NodeFinder.Scope(nodes, "", 1);
+    }
+    String first = fit.get(0).name();
+    return new NodeFinder.Scope(requireNonNull(lastRanked.get(domain)).stream().dropWhile(node -> !node.equals(first))
+        .takeWhile(node -> ranks.compare(first, node) == 0).mapToInt(trial.snapshot()::indexOf).toArray(), "", 0);
+  }
+
+  private Comparator<String> ranks() {
+    return requireNonNull(ranking).apply(seats.stream().map(seat -> seat.pod.nodeName()).collect(Collectors.toSet()));
+  }
+
+  /** Sorts the domain's previous order, which is almost right. */
+  private int[] ranked(Domain domain, Comparator<String> ranks) {
+    List<String> nodes = lastRanked.computeIfAbsent(domain, unused -> new ArrayList<>(domain.asPlacement().nodes()));
+    nodes.sort(ranks);
+    return nodes.stream().mapToInt(trial.snapshot()::indexOf).toArray();
+  }
+
   private int[] order(Domain domain) {
+    if (ranking != null) {
+      return ranked(domain, ranks());
+    }
     ToLongFunction<String> cost = nodeCost;
     return cost == null ? domain.nodes : cheapestFirst.computeIfAbsent(domain, unused -> {
       List<NodeInfo> nodes = trial.snapshot().nodes();

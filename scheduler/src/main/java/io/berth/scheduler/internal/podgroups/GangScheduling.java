@@ -115,6 +115,8 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     int leaders = ordered.size();
     ordered.addAll(running);
     int minimum = whole ? running.size() : Math.max(leaders, needed.applyAsInt(unit));
-    return minimum > 1 || leaders > 0 ? new VictimGroup(group.sourceName() + " " + unit, List.copyOf(ordered), minimum, leaders) : null;
+    return minimum > (whole ? 0 : 1) || leaders > 0
+        ? new VictimGroup(group.sourceName() + " " + unit, List.copyOf(ordered), minimum, leaders, !unit.children().isEmpty())
+        : null;
   }
 }

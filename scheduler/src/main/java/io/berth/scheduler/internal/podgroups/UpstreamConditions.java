@@ -125,7 +125,8 @@ final class UpstreamConditions {
   private @Nullable List<Condition> with(HasMetadata object, List<Condition> conditions, Status status) {
     String type = object.getKind() + "InitiallyScheduled";
     String value = status.isSuccess() ? "True" : "False";
-    String failure = status.isError() ? "SchedulerError" : "Unschedulable";
+    boolean invalid = UpstreamPodGroups.NAME.equals(status.plugin());
+    String failure = invalid ? object.getKind() + "Error" : status.isError() ? "SchedulerError" : "Unschedulable";
     Condition old = conditions.stream().filter(condition -> type.equals(condition.getType())).findFirst().orElse(null);
     if (old != null && ("True".equals(old.getStatus()) || (!status.isSuccess() && status.message().equals(old.getMessage())))) {
       return null;

@@ -53,6 +53,8 @@ public final class UpstreamPodGroups implements PodGroupSource {
   private final Map<Ref, Spec> specs = new HashMap<>();
   private final Map<Ref, Set<Ref>> children = new HashMap<>();
   private final Map<Ref, PodGroupInfo> built = new HashMap<>();
+  /** By root, why its tree is invalid; empty if it is valid. */
+  private final Map<Ref, String> faults = new HashMap<>();
   private final UpstreamConditions conditions;
 
   /** The identity of an object of either kind. */
@@ -66,8 +68,11 @@ public final class UpstreamPodGroups implements PodGroupSource {
     }
   }
 
-  /** The fields that both kinds have. */
-  private record Spec(@Nullable Ref parent, int minimum, List<String> keys, boolean all, @Nullable Integer priority, String created) {}
+  /** The fields that both kinds have. The policy {@code basic} has no minimum. */
+  private record Spec(@Nullable Ref parent, @Nullable Integer minimum, List<String> keys, boolean all, Shared shared, String created) {}
+
+  /** The fields in which all objects of a tree must agree. Without admission, as in a simulation, they may be absent. */
+  private record Shared(@Nullable Integer priority, @Nullable String preemptionPolicy, @Nullable String workload) {}
 
   /** Creates the source of one profile. */
   public UpstreamPodGroups(Handle handle) {
@@ -121,7 +126,9 @@ public final class UpstreamPodGroups implements PodGroupSource {
     return spec(group, spec.map(it -> it.getParentCompositePodGroupName()),
         spec.map(it -> it.getSchedulingPolicy()).map(policy -> policy.getGang()).map(gang -> gang.getMinCount()),
         spec.map(it -> it.getSchedulingConstraints()).map(it -> it.getTopology()).stream().flatMap(List::stream).map(it -> it.getKey()),
-        spec.map(it -> it.getDisruptionMode()).map(mode -> mode.getAll()).isPresent(), spec.map(it -> it.getPriority()));
+        spec.map(it -> it.getDisruptionMode()).map(mode -> mode.getAll()).isPresent(),
+        spec.map(it -> new Shared(it.getPriority(), it.getPreemptionPolicy(),
+            it.getWorkloadRef() == null ? null : it.getWorkloadRef().getWorkloadName())));
   }
 
   private Spec read(CompositePodGroup group) {
@@ -129,14 +136,16 @@ public final class UpstreamPodGroups implements PodGroupSource {
     return spec(group, spec.map(it -> it.getParentCompositePodGroupName()),
         spec.map(it -> it.getSchedulingPolicy()).map(policy -> policy.getGang()).map(gang -> gang.getMinGroupCount()),
         spec.map(it -> it.getSchedulingConstraints()).map(it -> it.getTopology()).stream().flatMap(List::stream).map(it -> it.getKey()),
-        spec.map(it -> it.getDisruptionMode()).map(mode -> mode.getAll()).isPresent(), spec.map(it -> it.getPriority()));
+        spec.map(it -> it.getDisruptionMode()).map(mode -> mode.getAll()).isPresent(),
+        spec.map(it -> new Shared(it.getPriority(), it.getPreemptionPolicy(),
+            it.getWorkloadRef() == null ? null : it.getWorkloadRef().getWorkloadName())));
   }
 
   private Spec spec(HasMetadata object, Optional<String> parent, Optional<Integer> minimum, Stream<String> keys, boolean all,
-      Optional<Integer> priority) {
+      Optional<Shared> shared) {
     ObjectMeta meta = object.getMetadata();
     return new Spec(parent.filter(name -> composites != null).map(name -> new Ref(true, meta.getNamespace(), name)).orElse(null),
-        Math.max(1, minimum.orElse(1)), keys.filter(key -> topology && key != null).toList(), all, priority.orElse(null),
+        minimum.orElse(null), keys.filter(key -> topology && key != null).toList(), all, shared.orElse(new Shared(null, null, null)),
         requireNonNullElse(meta.getCreationTimestamp(), ""));
   }
 
@@ -165,6 +174,7 @@ public final class UpstreamPodGroups implements PodGroupSource {
       Ref node = next.remove();
       if (seen.add(node)) {
         built.remove(node);
+        faults.remove(node);
         next.addAll(children.getOrDefault(node, Set.of()));
         if (!node.composite) {
           handle.podGroups().changed(NAME, node.key());
@@ -208,11 +218,60 @@ public final class UpstreamPodGroups implements PodGroupSource {
       return new Resolution.Blocked("the ancestors of PodGroup " + path.get(0).key() + " form a circle or more than " + MAX_LEVELS
           + " levels; correct spec.parentCompositePodGroupName");
     }
-    if (root.priority != null && root.priority != pod.priority()) {
-      return new Resolution.Blocked("the pod's priority " + pod.priority() + " differs from the priority " + root.priority + " of "
+    String fault = faults.get(top);
+    if (fault == null) {
+      fault = validate(top);
+    }
+    if (!fault.isEmpty()) {
+      return new Resolution.Blocked(fault);
+    }
+    if (differ(root.shared.priority, pod.priority())) {
+      return new Resolution.Blocked("the pod's priority " + pod.priority() + " differs from the priority " + root.shared.priority + " of "
           + top.kind() + " " + top.key() + "; give both the same priorityClassName");
     }
+    if (differ(root.shared.preemptionPolicy, pod.neverPreempts() ? "Never" : "PreemptLowerPriority")) {
+      return new Resolution.Blocked("the pod's preemptionPolicy differs from " + root.shared.preemptionPolicy + ", that of " + top.kind()
+          + " " + top.key() + "; give both the same priorityClassName");
+    }
     return new Resolution.Member(build(top), build(path.get(0)));
+  }
+
+  private static boolean differ(@Nullable Object a, @Nullable Object b) {
+    return a != null && b != null && !a.equals(b);
+  }
+
+  private Stream<Ref> tree(Ref ref) {
+    return Stream.concat(Stream.of(ref), children.getOrDefault(ref, Set.of()).stream().flatMap(this::tree));
+  }
+
+  /** Returns the first fault of the tree, and writes it to the conditions of all its objects. */
+  private String validate(Ref root) {
+    String fault = tree(root).skip(1).map(this::faultOf).filter(text -> !text.isEmpty()).findFirst().orElse("");
+    faults.put(root, fault);
+    if (!fault.isEmpty()) {
+      tree(root).toList().forEach(ref -> conditions.set(ref, Status.unresolvable(fault).withPlugin(NAME)));
+    }
+    return fault;
+  }
+
+  private String faultOf(Ref ref) {
+    Spec child = requireNonNull(specs.get(ref));
+    Ref above = requireNonNull(child.parent);
+    Spec parent = requireNonNull(specs.get(above));
+    String fault;
+    if (differ(child.shared.workload, parent.shared.workload)) {
+      fault = "must have the same workloadRef.workloadName as";
+    } else if (differ(child.shared.priority, parent.shared.priority)
+        || differ(child.shared.preemptionPolicy, parent.shared.preemptionPolicy)) {
+      fault = "must have the same priority and preemptionPolicy as";
+    } else if (parent.minimum != null && child.minimum == null) {
+      fault = "must have the schedulingPolicy gang, like";
+    } else if (parent.all && !child.all) {
+      fault = "must have the disruptionMode all, like";
+    } else {
+      return "";
+    }
+    return ref.kind() + " " + ref.key() + " " + fault + " its parent " + above.name;
   }
 
   private PodGroupInfo build(Ref ref) {
@@ -223,9 +282,10 @@ public final class UpstreamPodGroups implements PodGroupSource {
           .disruption(spec.all ? PodGroupInfo.Disruption.ALL : PodGroupInfo.Disruption.SINGLE);
       var order = Comparator.comparing((Ref child) -> requireNonNull(specs.get(child)).created).thenComparing(Ref::name)
           .thenComparing(Ref::kind);
+      int minimum = Math.max(1, requireNonNullElse(spec.minimum, 1));
       known = ref.composite
-          ? node.children(children.getOrDefault(ref, Set.of()).stream().sorted(order).map(this::build).toList(), spec.minimum).build()
-          : node.minPods(spec.minimum).build();
+          ? node.children(children.getOrDefault(ref, Set.of()).stream().sorted(order).map(this::build).toList(), minimum).build()
+          : node.minPods(minimum).build();
       built.put(ref, known);
     }
     return known;
