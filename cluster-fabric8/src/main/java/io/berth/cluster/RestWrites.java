@@ -6,8 +6,9 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -62,16 +63,14 @@ final class RestWrites {
   }
 
   private static Pod bound(ObjectRef<Pod> pod, String nodeName) {
-    return new PodBuilder()
-        .withNewMetadata()
-        .withNamespace(pod.namespace())
-        .withName(pod.name())
-        .withUid(pod.uid().isEmpty() ? null : pod.uid())
-        .endMetadata()
-        .withNewSpec()
-        .withNodeName(nodeName)
-        .endSpec()
-        .build();
+    Pod bound = new Pod(); // a builder would copy each part several times
+    bound.setMetadata(new ObjectMeta());
+    bound.getMetadata().setNamespace(pod.namespace());
+    bound.getMetadata().setName(pod.name());
+    bound.getMetadata().setUid(pod.uid().isEmpty() ? null : pod.uid());
+    bound.setSpec(new PodSpec());
+    bound.getSpec().setNodeName(nodeName);
+    return bound;
   }
 
   CompletionStage<WriteOutcome<Pod>> patchPodStatus(ObjectRef<Pod> pod, PodStatusPatch patch) {

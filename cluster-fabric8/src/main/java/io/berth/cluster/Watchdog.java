@@ -1,8 +1,8 @@
 package io.berth.cluster;
 
-import io.fabric8.kubernetes.client.utils.Utils;
 import java.time.Duration;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class Watchdog {
   /** Runs a short task after a delay, on any thread. */
   interface Delays {
-    /** Real time, on the timer thread that all fabric8 clients share. */
-    Delays REAL = (delay, task) -> Utils.schedule(Runnable::run, task, delay.toMillis(), TimeUnit.MILLISECONDS);
+    /** Real time, on one daemon thread that ends when no task is pending. */
+    Delays REAL = realTime();
 
     Future<?> schedule(Duration delay, Runnable task);
   }
@@ -35,6 +35,19 @@ final class Watchdog {
   synchronized void stop() {
     stopped = true;
     cancelPending();
+  }
+
+  /** Each response and each watch event cancels a timer. fabric8's timer would fill in a stack trace every time. */
+  private static Delays realTime() {
+    var timer = new ScheduledThreadPoolExecutor(1, task -> {
+      var thread = new Thread(task, "berth-watchdog");
+      thread.setDaemon(true);
+      return thread;
+    });
+    timer.setRemoveOnCancelPolicy(true);
+    timer.setKeepAliveTime(30, TimeUnit.SECONDS);
+    timer.allowCoreThreadTimeOut(true);
+    return (delay, task) -> timer.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void cancelPending() {
