@@ -87,10 +87,10 @@ public final class Fabric8Cluster implements ClusterSession {
     this.transport = transport;
     this.probe = new ServerProbe(transport);
     int most = client.getConfiguration().getMaxConcurrentRequests();
-    this.writeCalls = new RestCalls(transport, answers, most, fence);
+    this.writeCalls = new RestCalls(transport, answers, waiting -> most, fence);
     this.writes = new RestWrites(writeCalls, client.getKubernetesSerialization());
     // Events have a way of their own, so that no write waits behind them.
-    this.eventCalls = new RestCalls(transport, answers, Math.max(1, most / EVENTS_SHARE), fence);
+    this.eventCalls = new RestCalls(transport, answers, waiting -> eventsAtOnce(waiting, most), fence);
     this.events = new RestEvents(eventCalls, transport, client.getKubernetesSerialization(), clock, instance);
   }
 
@@ -102,6 +102,14 @@ public final class Fabric8Cluster implements ClusterSession {
     var answers = new ThreadPoolExecutor(2, 2, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Fabric8Cluster::answerThread);
     answers.allowCoreThreadTimeOut(true);
     return new Fabric8Cluster(client, Clock.systemUTC(), answers, hostName());
+  }
+
+  /**
+   * An event costs the API server about as much as a binding. So during other writes, events leave one at a time, as client-go's always
+   * do. They catch up when the writes end, or before any would be dropped.
+   */
+  private int eventsAtOnce(int waiting, int most) {
+    return waiting < RestEvents.MAX_DEFERRED && writeCalls.isBusy() ? 1 : Math.max(1, most / EVENTS_SHARE);
   }
 
   private static Thread answerThread(Runnable task) {

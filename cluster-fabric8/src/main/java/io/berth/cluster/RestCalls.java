@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ final class RestCalls {
   private final Transport transport;
   private final SendGuard guard;
   private final Executor answers;
-  private final int most;
+  private final IntUnaryOperator most;
   private final Object lock = new Object();
   private final ArrayDeque<Call> waiting = new ArrayDeque<>(); // guarded by lock
   private final Map<Call, Watchdog> pausing = new HashMap<>(); // guarded by lock
@@ -41,10 +42,10 @@ final class RestCalls {
    * Shares the client's connections.
    *
    * @param answers runs what follows an answer, so that the client's own threads are free for the next one
-   * @param most how many calls may be under way at once
+   * @param most given the number of waiting calls, returns how many may be under way at once; asked when a call is added or ends
    * @param fence returns why no call may leave now, or {@code null}; asked before each attempt, and after any wait in the client
    */
-  RestCalls(Transport shared, Executor answers, int most, Supplier<@Nullable String> fence) {
+  RestCalls(Transport shared, Executor answers, IntUnaryOperator most, Supplier<@Nullable String> fence) {
     this.guard = shared.newGuard(() -> stopped ? CLOSED : fence.get());
     this.transport = shared.guardedBy(guard);
     this.answers = answers;
@@ -118,6 +119,12 @@ final class RestCalls {
     }
   }
 
+  boolean isBusy() {
+    synchronized (lock) {
+      return underWay > 0;
+    }
+  }
+
   boolean isStopped() {
     return stopped;
   }
@@ -171,7 +178,7 @@ final class RestCalls {
     while (true) {
       Call next;
       synchronized (lock) {
-        next = underWay < most ? waiting.poll() : null;
+        next = underWay < most.applyAsInt(waiting.size()) ? waiting.poll() : null;
         if (next == null) {
           sending = false;
           return;

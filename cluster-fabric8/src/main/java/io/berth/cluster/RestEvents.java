@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 final class RestEvents implements EventRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(RestEvents.class);
+  /** The number of events that may wait for other writes. */
+  static final int MAX_DEFERRED = 4000;
+
   private static final int MOST_UNDER_WAY = 5000;
   private static final int MAX_NAME = 253;
   private static final int MAX_WORD = 128;

@@ -20,7 +20,7 @@ final class RestCallsTest {
 
   @Test
   void sendsNoMoreAtOnceThanItMayAndTheRestInOrder() throws InterruptedException {
-    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, 1, () -> null);
+    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, waiting -> 1, () -> null);
     server.answer("GET /x", request -> PlayedApiServer.response(200, request.getPath()));
 
     List<CompletionStage<Answer>> answers =
@@ -34,7 +34,7 @@ final class RestCallsTest {
 
   @Test
   void thousandsOfCallsThatFailAtOnceAllEnd() {
-    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, 2, () -> null);
+    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, waiting -> 2, () -> null);
     server.client().close();
 
     List<CompletionStage<Answer>> answers = new ArrayList<>();
@@ -53,7 +53,7 @@ final class RestCallsTest {
             task -> {
               throw new RejectedExecutionException();
             },
-            2,
+            waiting -> 2,
             () -> null);
     server.answer("GET /x", request -> PlayedApiServer.response(200, "here"));
 

@@ -8,10 +8,17 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +93,34 @@ final class RestEventsTest {
 
     assertThat(body()).contains("\"one\"");
     assertThat(body()).contains("\"two\"");
+  }
+
+  @Test
+  void eventsLeaveTogetherWithoutOtherWrites() throws IOException {
+    assertThat(requestsInFlight(0, 100)).isEqualTo(16);
+  }
+
+  @Test
+  void eventsLeaveOneAtATimeDuringABindingUntilTooManyWait() throws IOException {
+    assertThat(requestsInFlight(1, RestEvents.MAX_DEFERRED)).isEqualTo(1 + 1);
+    assertThat(requestsInFlight(1, RestEvents.MAX_DEFERRED + 100)).isEqualTo(1 + 16);
+  }
+
+  /** Returns how many requests leave for a server that never answers. Each asks the fence once, on the caller's thread. */
+  private int requestsInFlight(int bindings, int events) throws IOException {
+    try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        var client = new KubernetesClientBuilder()
+            .withConfig(new ConfigBuilder(Config.empty()).withMasterUrl("http://127.0.0.1:" + silent.getLocalPort()).build()).build()) {
+      var sent = new AtomicInteger();
+      Fabric8Cluster session = new Fabric8Cluster(client, clock, Runnable::run, "host1", new ManualDelays()).fencedBy(() -> {
+        sent.incrementAndGet();
+        return null;
+      });
+      IntStream.range(0, bindings).forEach(i -> session.bind(new ObjectRef<>(ResourceKind.PODS, "default", "p" + i, ""), "n1"));
+      IntStream.range(0, events).forEach(i -> session.event(POD, null, EventNote.normal("Scheduled", "Binding", "note " + i, "berth")));
+      session.stopWrites();
+      return sent.get();
+    }
   }
 
   private String body() throws InterruptedException {
