@@ -201,6 +201,14 @@ class GangPlacementScenarioTest {
   }
 
   @Test
+  void theBasicGroupOfAJobGivesWayToAGangInAnotherFormat() {
+    Scenario scenario = kai(nodes(1, 1, 1, 1)).gate(FeatureGates.GENERIC_WORKLOAD, true);
+    List.of("a", "b").forEach(name -> scenario.with(kaiGroup(name, 4),
+        group(name, 1).edit().editSpec().withNewSchedulingPolicy().withNewBasic().endBasic().endSchedulingPolicy().endSpec().build()));
+    oneOfTwoInterleavedGangsRuns(scenario, (pod, group) -> pod.annotation(KaiPodGroup.ANNOTATION, group).podGroupName(group));
+  }
+
+  @Test
   void volcanoTasksKeepTheirMinimumsAndTheTotal() {
     BiFunction<String, String, PodFixture> task =
         (name, of) -> pod(name).cpu("1").annotation("scheduling.k8s.io/group-name", "g").annotation("volcano.sh/task-spec", of);

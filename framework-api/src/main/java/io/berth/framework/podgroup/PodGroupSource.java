@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plugin that assigns the pods of its profile to pod groups. With a source in a profile, the engine adds the plugin {@value #GATE}, which
- * holds members until enough of them exist. A pod that two sources claim is held. Called on the scheduler's thread; an exception holds
- * the pod with its message.
+ * holds members until enough of them exist. A pod that two sources claim is held, unless one group constrains nothing. Called on the
+ * scheduler's thread; an exception holds the pod with its message.
  */
 public interface PodGroupSource extends Plugin {
   /** The name of the engine's plugin that holds members, and applies the {@linkplain PodGroupInfo#disruption rules for evictions}. */

@@ -11,6 +11,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.Placement;
 import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroups;
 import java.util.ArrayList;
@@ -285,6 +286,9 @@ public final class PodGroupIndex implements PodGroups {
       sourcesOf(member.pod).forEach(source -> claims.put(source, ask(source, member.pod)));
     }
     claims.values().removeIf(PodGroupSource.Resolution.None.class::isInstance);
+    if (!claims.values().stream().allMatch(PodGroupIndex::constrainsNothing)) {
+      claims.values().removeIf(PodGroupIndex::constrainsNothing);
+    }
     if (claims.size() > 1) {
       member.blocked = "the pod is in pod groups of " + claims.keySet().stream().map(Plugin::name).collect(Collectors.joining(" and "))
           + "; remove it from all but one";
@@ -297,6 +301,12 @@ public final class PodGroupIndex implements PodGroups {
         member.blocked = blocked.reason().isEmpty() ? "plugin " + source.name() + " blocks the pod" : blocked.reason();
       }
     });
+  }
+
+  /** With the gate WorkloadWithJob, the Job controller puts each Job into such a group, also one that is a gang in another format. */
+  private static boolean constrainsNothing(PodGroupSource.Resolution claim) {
+    return claim instanceof PodGroupSource.Resolution.Member found && found.root().children().isEmpty() && found.root().minPods() <= 1
+        && !found.root().hasTopology() && found.root().disruption() == PodGroupInfo.Disruption.SINGLE;
   }
 
   private static PodGroupSource.Resolution ask(PodGroupSource source, PodInfo pod) {
