@@ -56,10 +56,9 @@ final class RestWrites {
   private CompletionStage<WriteOutcome<Pod>> lookUp(ObjectRef<Pod> pod, String nodeName, WriteOutcome<Pod> outcome) {
     return get(pod)
         .thenApply(
-            found ->
-                found instanceof WriteOutcome.Done<Pod> done && nodeName.equals(done.object().getSpec().getNodeName())
-                    ? found
-                    : outcome);
+            found -> found instanceof WriteOutcome.Done<Pod> done && nodeName.equals(done.object().getSpec().getNodeName())
+                ? found
+                : outcome);
   }
 
   private static Pod bound(ObjectRef<Pod> pod, String nodeName) {

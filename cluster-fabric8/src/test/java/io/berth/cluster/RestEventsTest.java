@@ -62,7 +62,8 @@ final class RestEventsTest {
     server.answer(EVENTS, request -> PlayedApiServer.response(201, "{}"));
 
     cluster.event(
-        new ObjectRef<>(ResourceKind.RESOURCE_SLICES, "", "s", "u3"), EventNote.warning("ResourcePoolIgnored", "Scheduling", "bad", "berth"));
+        new ObjectRef<>(ResourceKind.RESOURCE_SLICES, "", "s", "u3"),
+        EventNote.warning("ResourcePoolIgnored", "Scheduling", "bad", "berth"));
 
     Event event = server.client().getKubernetesSerialization().unmarshal(body(), Event.class);
     assertThat(event.getMetadata().getNamespace()).isEqualTo("default");
