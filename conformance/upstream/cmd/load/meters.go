@@ -1,0 +1,79 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// The unit of the times in /proc, on every Linux.
+const tickMillis = 10
+
+var requestSeries = regexp.MustCompile(
+	`(?m)^apiserver_request_total\{.*,resource="([^"]+)".*,subresource="([^"]*)",verb="(\w+)".*\} (\S+)$`)
+
+// cpuMillis is processor time, in user and kernel mode, of all threads.
+type cpuMillis struct{ scheduler, apiServer, etcd float64 }
+
+func (t cpuMillis) total() float64 { return t.scheduler + t.apiServer + t.etcd }
+
+func (c *cluster) cpu() cpuMillis {
+	return cpuMillis{c.cpuOf("scheduler"), c.cpuOf("apiserver"), c.cpuOf("etcd")}
+}
+
+func (c *cluster) cpuOf(process string) float64 {
+	pid := strings.TrimSpace(read(filepath.Join(c.dir, process+".pid")))
+	stat := read(filepath.Join("/proc", pid, "stat"))
+	afterName := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
+	return (number(afterName[11]) + number(afterName[12])) * tickMillis
+}
+
+// awaitIdle waits until nothing is written and the three processes use at most a tenth of a processor, and returns their times.
+func (c *cluster) awaitIdle() cpuMillis {
+	const windowMillis = 300
+	for start := time.Now(); time.Since(start) < 5*patience; {
+		revision, before := c.revision(), c.cpu()
+		time.Sleep(windowMillis * time.Millisecond)
+		if now := c.cpu(); now.total()-before.total() <= windowMillis/10 && c.revision() == revision {
+			return now
+		}
+	}
+	must(fmt.Errorf("the cluster of %s does not become idle; see the logs in %s", c.name, c.dir))
+	return cpuMillis{}
+}
+
+// revision returns etcd's count of writes, which is the version of any consistent list.
+func (c *cluster) revision() string {
+	list, err := c.client.CoreV1().PodTemplates(metav1.NamespaceDefault).List(ctx, metav1.ListOptions{})
+	must(err)
+	return list.ResourceVersion
+}
+
+// requests returns the API server's counts of finished requests, by verb and resource.
+func (c *cluster) requests() map[string]float64 {
+	metrics, err := c.client.RESTClient().Get().AbsPath("/metrics").SetHeader("Accept", "text/plain").DoRaw(ctx)
+	must(err)
+	counts := map[string]float64{}
+	for _, series := range requestSeries.FindAllStringSubmatch(string(metrics), -1) {
+		counts[series[3]+" "+strings.TrimSuffix(series[1]+"/"+series[2], "/")] += number(series[4])
+	}
+	return counts
+}
+
+func read(file string) string {
+	content, err := os.ReadFile(file)
+	must(err)
+	return string(content)
+}
+
+func number(text string) float64 {
+	value, err := strconv.ParseFloat(text, 64)
+	must(err)
+	return value
+}
