@@ -46,9 +46,11 @@ final class BerthProcess implements AutoCloseable {
     }
 
     /** Starts these controllers of upstream's kube-controller-manager, at most until this program ends. */
-    Process startControllers(Path adminKubeconfig, String names) throws IOException {
-      Process manager = new ProcessBuilder(System.getenv("BIN_DIR") + "/kube-controller-manager", "--kubeconfig=" + adminKubeconfig,
-              "--controllers=" + names, "--leader-elect=false", "--secure-port=0")
+    Process startControllers(Path adminKubeconfig, String names, String... flags) throws IOException {
+      List<String> command = new ArrayList<>(List.of(System.getenv("BIN_DIR") + "/kube-controller-manager",
+          "--kubeconfig=" + adminKubeconfig, "--controllers=" + names, "--leader-elect=false", "--secure-port=0"));
+      command.addAll(List.of(flags));
+      Process manager = new ProcessBuilder(command)
           .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("controller-manager.log").toFile()))
           .start();
       Runtime.getRuntime().addShutdownHook(new Thread(manager::destroyForcibly, "kill-controller-manager"));

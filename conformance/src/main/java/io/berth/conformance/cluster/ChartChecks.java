@@ -1,5 +1,6 @@
 package io.berth.conformance.cluster;
 
+import static io.berth.conformance.cluster.ChartRelease.ACCOUNT;
 import static io.berth.conformance.cluster.ChartRelease.NAMESPACE;
 import static io.berth.conformance.cluster.Checks.expect;
 import static io.berth.conformance.cluster.Checks.expectEquals;
@@ -25,7 +26,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** The command behind {@code conformance/cluster --chart}: installs, upgrades and uninstalls the chart with Helm. */
 public final class ChartChecks {
   private static final Pattern METRIC = Pattern.compile("([a-z]\\w+)\\{");
-  private static final String ACCOUNT = "system:serviceaccount:" + NAMESPACE + ":";
   private static final String MONITORING_CRD = """
       apiVersion: apiextensions.k8s.io/v1
       kind: CustomResourceDefinition
@@ -84,7 +84,8 @@ public final class ChartChecks {
       checks.check("promtool accepts the rules, and every metric of rules and dashboard is in a live scrape", this::metricsExist);
     }
     checks.check("the roles let berth dump read everything, and tenants write PodGroups but no Queues", this::rolesSuffice);
-    checks.check("no request of the service accounts was denied", this::nothingDenied);
+    checks.check("no request of the service accounts was denied",
+        () -> release.expectNothingDenied("berth-scheduler", "berth-webhook", "analyst"));
     checks.check("uninstall: the release's objects are gone, and the Queues are kept", this::uninstall);
   }
 
@@ -236,16 +237,6 @@ public final class ChartChecks {
     bind("owner", "berth-queue-admin");
     expect(allows("tenant", "create scheduling.run.ai/podgroups") && allows("tenant", "list scheduling.run.ai/queues"), "tenant's rights");
     expect(!allows("tenant", "update scheduling.run.ai/queues") && allows("owner", "update scheduling.run.ai/queues"), "rights on queues");
-  }
-
-  private void nothingDenied() throws IOException {
-    List<JsonNode> requests = Files.readAllLines(berth.folder().resolve("audit.log")).stream().map(JsonMapper.shared()::readTree).toList();
-    for (String account : List.of("berth-scheduler", "berth-webhook", "analyst")) {
-      expect(requests.stream().anyMatch(request -> request.at("/user/username").asString().equals(ACCOUNT + account)),
-          "the audit log has no request of " + account);
-    }
-    expectEquals(List.of(), requests.stream().filter(request -> request.at("/responseStatus/code").asInt(0) == 403)
-        .map(request -> request.at("/responseStatus/message").asString("")).distinct().toList(), "denials");
   }
 
   private void uninstall() throws IOException, InterruptedException {

@@ -9,13 +9,17 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A release of the chart: runs Helm, and does the work of the Deployment controller, the kubelets and the Service proxy. */
 final class ChartRelease implements AutoCloseable {
   static final String NAMESPACE = "berth-system";
+  static final String ACCOUNT = "system:serviceaccount:" + NAMESPACE + ":";
 
   private final KubernetesClient client;
   private final BerthProcess.Command berth;
@@ -79,6 +83,17 @@ final class ChartRelease implements AutoCloseable {
   void requireRoute() {
     Checks.expectEquals("ExternalName", client.services().inNamespace(NAMESPACE).withName("berth-webhook").require().getSpec().getType(),
         "the type of the webhook's Service");
+  }
+
+  /** Fails unless the audit log has requests of these service accounts, and no denial. */
+  void expectNothingDenied(String... accounts) throws IOException {
+    List<JsonNode> requests = Files.readAllLines(berth.folder().resolve("audit.log")).stream().map(JsonMapper.shared()::readTree).toList();
+    for (String account : accounts) {
+      Checks.expect(requests.stream().anyMatch(request -> request.at("/user/username").asString().equals(ACCOUNT + account)),
+          "the audit log has no request of " + account);
+    }
+    Checks.expectEquals(List.of(), requests.stream().filter(request -> request.at("/responseStatus/code").asInt(0) == 403)
+        .map(request -> request.at("/responseStatus/message").asString("")).distinct().toList(), "denials");
   }
 
   void stop(String component) throws InterruptedException {
