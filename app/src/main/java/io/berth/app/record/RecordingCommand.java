@@ -12,11 +12,13 @@ import io.berth.app.run.UnusableException;
 import io.berth.app.simulate.SimulationOptions;
 import io.berth.app.simulate.SimulationRun;
 import io.berth.app.timeline.TimeText;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.ClusterRecorder;
 import io.berth.simulator.record.PluginInputs;
+import io.berth.whatif.internal.rules.CustomWorkloads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -75,6 +77,16 @@ public final class RecordingCommand implements Callable<Integer> {
           "pod-group-name",
           "scheduling.k8s.io/group-name",
           "volcano.sh/task-spec",
+          "kai.scheduler/batch-min-member",
+          "kai.scheduler/topology",
+          "kai.scheduler/topology-required-placement",
+          "kai.scheduler/topology-preferred-placement",
+          Workloads.CUSTOM_SOURCE,
+          CustomWorkloads.MINIMUM,
+          CustomWorkloads.TOTAL_MINIMUM,
+          CustomWorkloads.FIRST_GANG,
+          CustomWorkloads.REQUIRED_KEY,
+          CustomWorkloads.PREFERRED_KEY,
           "gpu-fraction",
           "gpu-fraction-num-devices",
           "gpu-memory",

@@ -3,14 +3,20 @@ package io.berth.app.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -181,6 +187,14 @@ final class GangCommandsTest {
     assertThat(Ran.berth("simulate", racks[1], "--config", GANGS, "--opsche", "periodic").out()).contains("4 placed, 0 pending");
   }
 
+  @Test
+  void aRolloutWithOneSurgePodWaitsAndSaysWhy() {
+    String old = gang(2, 2, false).replace("replicas: 2,", "replicas: 2, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}},");
+    String next = old.replace("{name: g}", "{name: next}").replace("podGroupName: g", "podGroupName: next");
+    assertThat(simulate(node("n1", "a", 8) + old, GATES, "--apply", write(next)).get("pending").toString())
+        .contains("waiting for PodGroup default/next to meet its quorum: 1 of 2 members exists");
+  }
+
   private String write(String text) {
     try {
       return Files.writeString(folder.resolve("more.yaml"), text).toString();
@@ -194,6 +208,92 @@ final class GangCommandsTest {
     String recording = folder.resolve("gang.berth").toString();
     assertThat(Ran.withStdin(node("n1", "a", 2) + gang(3, 3, false), "record", "-", GATES, "--out", recording).status()).isZero();
     assertThat(Ran.berth("simulate", "--replay", recording, GATES).out()).contains("gang default/g needs 3 pods");
+  }
+
+  @Test
+  void anAnonymisedRecordingKeepsThePodGroupsOfKubernetes() {
+    String recording = folder.resolve("gang.berth").toString();
+    String input = node("n1", "a", 2) + node("n2", "b", 2) + gang(3, 3, true);
+    assertThat(Ran.withStdin(input, "record", "-", GATES, "--anonymise", "--out", recording).err()).doesNotContain("warning");
+    Ran replay = Ran.berth("simulate", "--replay", recording, GATES);
+    assertThat(replay.out()).contains("gang default/podgroup-00001 needs 3 pods, but only 2 fit in topology.kubernetes.io/zone=zone-0000");
+    assertThat(replay.err()).isEmpty();
+  }
+
+  @Test
+  void aRecordingKeepsTheMinimumsOfOwnersButNotTheirTemplates() throws IOException {
+    Path recording = folder.resolve("gang.berth");
+    String more = write(custom("kubeflow.org/v1", "PyTorchJob", "{pytorchReplicaSpecs: {Worker: {replicas: 33, template: POD}}}")
+        .replace("image: i", "image: i, env: [{name: TOKEN, value: hidden}]")
+        .replace("spec: {cont", "spec: {schedulerName: kai-scheduler, cont"));
+    assertThat(Ran.berth("record", "../examples/manifests/gangs", more, "--config", GANGS, "--out", recording.toString()).status())
+        .isZero();
+    assertThat(Ran.berth("simulate", "--replay", recording.toString(), "--config", GANGS).out())
+        .contains("gang default/resnet needs 3 pods", "needs 33 pods", "0 pending here only, 0 placed here only, 36 pending in both");
+    try (InputStream text = new GZIPInputStream(Files.newInputStream(recording))) {
+      assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8)).doesNotContain("TOKEN");
+    }
+  }
+
+  private static String custom(String api, String kind, String spec) {
+    return "{apiVersion: %s, kind: %s, metadata: {name: j}, spec: %s}".formatted(api, kind, spec)
+        .replace("POD", "{spec: {containers: [{name: node, image: i, resources: {requests: {cpu: 1}}}]}}");
+  }
+
+  private JsonNode withKai(String input, String... more) throws IOException {
+    return simulate(input,
+        Stream.concat(Stream.of("--config", config("default-scheduler", "QueueCapacity", "KaiPodGroups")), Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      0 | kubeflow.org/v1 | PyTorchJob | {pytorchReplicaSpecs: {Master: {template: POD}, Worker: {replicas: 5, template: POD}}}
+      5 | kubeflow.org/v1 | PyTorchJob | {elasticPolicy: {minReplicas: 5}, pytorchReplicaSpecs: {Worker: {replicas: 8, template: POD}}}
+      5 | kubeflow.org/v1 | PyTorchJob | {runPolicy: {schedulingPolicy: {minAvailable: 5}}, \
+      pytorchReplicaSpecs: {Master: {template: POD}, Worker: {replicas: 8, template: POD}}}
+      0 | kubeflow.org/v2beta1 | MPIJob | {mpiReplicaSpecs: {Launcher: {template: POD}, Worker: {replicas: 5, template: POD}}}
+      5 | kubeflow.org/v2beta1 | MPIJob | {launcherCreationPolicy: WaitForWorkersReady, \
+      mpiReplicaSpecs: {Launcher: {template: POD}, Worker: {replicas: 5, template: POD}}}
+      0 | jobset.x-k8s.io/v1alpha2 | JobSet | {replicatedJobs: [{name: a, replicas: 2, template: {spec: {parallelism: 3, template: POD}}}]}
+      5 | jobset.x-k8s.io/v1alpha2 | JobSet | {startupPolicy: {startupPolicyOrder: InOrder}, replicatedJobs: [\
+      {name: a, template: {spec: {parallelism: 3, template: POD}}}, {name: b, template: {spec: {parallelism: 3, template: POD}}}]}
+      0 | trainer.kubeflow.org/v1alpha1 | TrainJob | {runtimeRef: {name: r}, trainer: {numNodes: 6, resourcesPerNode: {requests: {cpu: 1}}}}
+      3 | leaderworkerset.x-k8s.io/v1 | LeaderWorkerSet | {replicas: 3, leaderWorkerTemplate: {size: 3, workerTemplate: POD}}
+      4 | leaderworkerset.x-k8s.io/v1 | LeaderWorkerSet | {replicas: 3, leaderWorkerTemplate: {size: 2, workerTemplate: POD}}
+      """)
+  void customWorkloadsHaveTheMinimumsOfKaisPodGrouper(int placedOnFiveCpus, String api, String kind, String spec) throws IOException {
+    String input = node("n1", "a", 5) + custom(api, kind, spec);
+    assertThat(placed(withKai(input))).isEqualTo(placedOnFiveCpus);
+    assertThat(placed(simulate(input))).isEqualTo(5);
+  }
+
+  @Test
+  void aCustomWorkloadStaysInTheDomainOfItsAnnotation() throws IOException {
+    String job = custom("kubeflow.org/v1", "PyTorchJob", "{pytorchReplicaSpecs: {Worker: {replicas: 3, template: POD}}}")
+        .replace("{name: j}", "{name: j, annotations: {kai.scheduler/topology-required-placement: topology.kubernetes.io/zone}}");
+    assertThat(withKai(node("a0", "a", 2) + node("b0", "b", 2) + job).get("pending").toString()).contains("only 2 fit in topology");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,3", "4,0"})
+  void headroomSeesTheMinimumOfAnOwnerAndOfARule(int minimum, int replicas) throws IOException {
+    String job = custom("batch/v1", "Job", "{parallelism: 9, template: POD}").replace("{containers", "{restartPolicy: Never, containers")
+        .replace("{name: j}", "{name: j, annotations: {kai.scheduler/batch-min-member: '" + minimum + "'}}");
+    String torch = custom("kubeflow.org/v1", "PyTorchJob", "{pytorchReplicaSpecs: {Worker: {replicas: " + minimum + ", template: POD}}}");
+    for (String workload : List.of(job, torch)) {
+      assertThat(withKai(node("n1", "a", 3), "--headroom", write(workload)).get("replicas").asInt(-1)).as(workload).isEqualTo(replicas);
+    }
+    assertThat(withKai(node("n1", "a", 3) + job, "--headroom", "job/j").get("replicas").asInt(-1)).isZero();
+  }
+
+  @Test
+  void headroomChargesTheQueueOfTheOwner() throws IOException {
+    String queue =
+        "{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q}, spec: {resources: {cpu: {quota: 2000, limit: 2000}}}}";
+    String job = custom("batch/v1", "Job", "{template: POD}").replace("{containers", "{restartPolicy: Never, containers")
+        .replace("{name: j}", "{name: j, labels: {kai.scheduler/queue: q}}");
+    assertThat(withKai(node("n1", "a", 8) + queue, "--headroom", write(job)).get("replicas").asInt(-1)).isEqualTo(2);
   }
 
   @Test

@@ -3,6 +3,10 @@ package io.berth.simulator.record;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,11 +16,16 @@ import java.util.Set;
  * Objects and annotations that plugins read and that a recording does not contain by default. Immutable.
  *
  * <p>These objects are recorded whole, because the recorder cannot know which fields matter. For the same reason it cannot anonymise them:
- * an anonymised recording contains no plugin inputs. Secrets are never recorded.
+ * an anonymised recording contains no plugin inputs, except the pod groups of Kubernetes. Secrets are never recorded.
  */
 public final class PluginInputs {
   /** No additional objects or annotations. */
   public static final PluginInputs NONE = new PluginInputs(List.of(), Set.of());
+
+  private static final List<ResourceKind<?>> OWNERS = List.of(
+      ResourceKind.of(CronJob.class), ResourceKind.of(Job.class), ResourceKind.of(Deployment.class), ResourceKind.of(DaemonSet.class));
+  /** Plugins for these APIs also read the labels and annotations of the owners of pods. */
+  private static final Set<String> APIS_WITH_OWNERS = Set.of("scheduling.run.ai", "scheduling.volcano.sh");
 
   private final List<WatchScope<?>> scopes;
   private final Set<String> annotations;
@@ -41,16 +50,29 @@ public final class PluginInputs {
     return scopes.stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
   }
 
+  /** Returns the further kinds whose objects are recorded as owners of pods, without their templates, unless anonymised. */
+  public List<ResourceKind<?>> ownerKinds() {
+    List<ResourceKind<?>> whole = kinds();
+    return whole.stream().anyMatch(kind -> APIS_WITH_OWNERS.contains(kind.group()))
+        ? OWNERS.stream().filter(kind -> !whole.contains(kind)).toList()
+        : List.of();
+  }
+
   /** Returns the additional kinds that a recording with these options leaves out for privacy. */
   public List<ResourceKind<?>> withheld(ClusterRecorder.Options options) {
-    return kinds().stream().filter(kind -> options.anonymise() || (kind.group().isEmpty() && kind.kind().equals("Secret"))).toList();
+    return kinds().stream()
+        .filter(kind -> options.anonymise() ? !PodGroupFields.describes(kind) : (kind.group().isEmpty() && kind.kind().equals("Secret")))
+        .toList();
   }
 
   /** Returns all kinds to record, in an order in which their objects can be created. */
   List<RecordedKind<?>> recorded(ClusterRecorder.Options options) {
     List<RecordedKind<?>> all = new ArrayList<>();
     List<ResourceKind<?>> withheld = withheld(options);
-    kinds().stream().filter(kind -> !withheld.contains(kind)).forEach(kind -> all.add(RecordedKind.whole(kind)));
+    kinds().stream().filter(kind -> !withheld.contains(kind))
+        .forEach(kind -> all.add(options.anonymise() ? PodGroupFields.of(kind) : RecordedKind.whole(kind)));
+    ownerKinds().stream().filter(kind -> !options.anonymise()).forEach(kind -> all.add(RecordedKind
+        .typed(kind, kind.type() == Deployment.class ? RecordedFields.DEPLOYMENT : RecordedFields.OWNER).withAnnotations(annotations)));
     RecordedKind.of(options.devices()).forEach(kind -> all.add(options.anonymise() ? kind : kind.withAnnotations(annotations)));
     return all;
   }

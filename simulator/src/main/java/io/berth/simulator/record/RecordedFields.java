@@ -175,6 +175,8 @@ final class RecordedFields {
   static final Field REPLICATION_CONTROLLER =
       object("metadata", metadata("replicationcontroller"), "spec", object("replicas", amount(), "selector", labels()));
   static final Field REPLICA_SET = workload("replicaset");
+  static final Field DEPLOYMENT = workload("deployment");
+  static final Field OWNER = object("metadata", metadata("owner"));
   static final Field STATEFUL_SET = workload("statefulset");
 
   static final Field POD_DISRUPTION_BUDGET =

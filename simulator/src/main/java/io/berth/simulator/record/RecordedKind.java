@@ -73,6 +73,17 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
     });
   }
 
+  /** Returns a kind whose objects are recorded with their type and these fields. */
+  static <T extends HasMetadata> RecordedKind<T> typed(ResourceKind<T> kind, Field fields) {
+    return new RecordedKind<>(kind, (value, names) -> {
+      Map<String, Object> tree = new LinkedHashMap<>();
+      tree.put("apiVersion", kind.apiVersion());
+      tree.put("kind", kind.kind());
+      tree.putAll(fieldsOf(fields.copy(value, names)));
+      return tree;
+    });
+  }
+
   /** Returns this kind with some annotations added to its recorded fields. */
   RecordedKind<T> withAnnotations(Set<String> keys) {
     return new RecordedKind<>(kind, (value, names) -> {

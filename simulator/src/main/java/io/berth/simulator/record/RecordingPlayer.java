@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +91,7 @@ public final class RecordingPlayer {
    * @throws IllegalArgumentException if a recorded object does not fit the class of its kind
    */
   public RecordingPlayer(Recording recording, InMemoryCluster cluster, Mode mode, Predicate<Pod> served, PluginInputs inputs) {
-    this.pluginKinds = inputs.kinds();
+    this.pluginKinds = Stream.concat(inputs.kinds().stream(), inputs.ownerKinds().stream()).toList();
     pluginKinds.forEach(cluster::register);
     this.cluster = cluster;
     this.mode = mode;

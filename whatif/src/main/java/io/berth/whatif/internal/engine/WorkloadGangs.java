@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Handle;
+import io.berth.framework.LifecycleExtensions;
+import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
@@ -12,16 +14,21 @@ import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.whatif.internal.rules.CustomWorkloads;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The source for the minimums of workload rules, which the Deployments that stand for a custom object carry as annotations. */
-final class WorkloadGangs implements PodGroupSource, ResourceEventHandler<Deployment> {
+final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventSink<Deployment> {
   static final String NAME = "WorkloadRules";
 
   /** A pod with one of these names a PodGroup, which then decides. */
@@ -31,10 +38,34 @@ final class WorkloadGangs implements PodGroupSource, ResourceEventHandler<Deploy
   private final Map<String, Deployment> byLink = new HashMap<>();
   /** The Deployments of each custom object, by their links. */
   private final Map<String, Map<String, Deployment>> byObject = new HashMap<>();
+  /** For objects with several gangs: the numbers of pods that each Deployment has in its gangs, by link. */
+  private final Map<String, List<Integer>> sizes = new HashMap<>();
+  private final Map<String, Seat> seatsByUid = new HashMap<>();
+  /** The links that were asked for before the Deployments were listed. */
+  private final Set<String> early = new TreeSet<>();
+  private boolean synced;
+
+  /** A pod's place in the list of {@link #sizes}. */
+  private record Seat(String link, int position) {}
 
   WorkloadGangs(Handle handle) {
     this.handle = handle;
-    handle.informer(ResourceKind.of(Deployment.class)).addHandler(this);
+    handle.informer(ResourceKind.PODS).addHandler(new ResourceEventHandler<>() {
+      @Override
+      public void onAdd(Pod pod) {}
+
+      @Override
+      public void onUpdate(Pod before, Pod after) {
+        if (after.isMarkedForDeletion()) {
+          leave(after);
+        }
+      }
+
+      @Override
+      public void onDelete(Pod pod, boolean finalStateUnknown) {
+        leave(pod);
+      }
+    });
   }
 
   @Override
@@ -42,22 +73,39 @@ final class WorkloadGangs implements PodGroupSource, ResourceEventHandler<Deploy
     return NAME;
   }
 
+  /** An informer would make a recording keep all Deployments whole. */
   @Override
-  public void onAdd(Deployment deployment) {
+  public void start() {
+    handle.watch(ResourceKind.of(Deployment.class).all(), this);
+  }
+
+  @Override
+  public void added(Deployment deployment) {
     set(deployment, true);
   }
 
   @Override
-  public void onUpdate(Deployment before, Deployment after) {
-    if (!before.getMetadata().getAnnotations().equals(after.getMetadata().getAnnotations())) {
+  public void updated(Deployment before, Deployment after) {
+    if (!before.getMetadata().getAnnotations().equals(after.getMetadata().getAnnotations())
+        || !Objects.equals(before.getSpec().getReplicas(), after.getSpec().getReplicas())) {
       set(after, true);
     }
   }
 
   @Override
-  public void onDelete(Deployment deployment, boolean finalStateUnknown) {
+  public void deleted(Deployment deployment, boolean finalStateUnknown) {
     set(deployment, false);
   }
+
+  @Override
+  public void synced() {
+    synced = true;
+    early.forEach(link -> handle.podGroups().changed(NAME, link));
+    early.clear();
+  }
+
+  @Override
+  public void stopped(@Nullable Throwable cause) {}
 
   private void set(Deployment deployment, boolean exists) {
     if (deployment.getMetadata().getAnnotations().containsKey(Workloads.CUSTOM_SOURCE)) {
@@ -88,23 +136,72 @@ final class WorkloadGangs implements PodGroupSource, ResourceEventHandler<Deploy
 
   @Override
   public Resolution resolve(PodInfo pod) {
+    if (!synced) {
+      early.add(requireNonNull(linkOf(pod)));
+      return new Resolution.Blocked("waiting for the pod's workload");
+    }
     Deployment own = byLink.get(linkOf(pod));
     if (own == null) {
       return Resolution.NONE;
     }
-    List<PodGroupInfo> leaves = requireNonNull(byObject.get(objectOf(own))).values().stream().map(WorkloadGangs::leaf)
-        .sorted(Comparator.comparing(PodGroupInfo::name)).toList();
-    int total = Integer.parseInt(annotation(own, CustomWorkloads.TOTAL_MINIMUM, "0"));
+    int first = number(own, CustomWorkloads.FIRST_GANG, -1);
+    if (first >= 0 && (minimum(own) == 0 || pod.terminating())) {
+      return Resolution.NONE;
+    }
+    int gang = first < 0 ? -1 : first + seatOf(pod, minimum(own));
+    List<PodGroupInfo> leaves =
+        requireNonNull(byObject.get(objectOf(own))).values().stream().filter(part -> part.equals(own) || isIn(part, gang))
+            .map(WorkloadGangs::leaf)
+            .sorted(Comparator.comparing(PodGroupInfo::name)).toList();
+    int total = number(own, CustomWorkloads.TOTAL_MINIMUM, 0);
     String[] object = objectOf(own).split("/", 2);
-    PodGroupInfo root = PodGroupInfo.builder(object[0], object[1]).minPods(total).children(leaves, leaves.size())
+    PodGroupInfo root = PodGroupInfo.builder(object[0], object[1] + (gang < 0 ? "" : "-" + gang)).minPods(total)
+        .children(leaves, leaves.size())
         .topology(keys(own, CustomWorkloads.REQUIRED_KEY), keys(own, CustomWorkloads.PREFERRED_KEY)).build();
     boolean isGang = Math.max(total, root.count(PodGroupInfo::minPods)) > 1 || root.hasTopology();
     return isGang ? new Resolution.Member(root, leaf(own)) : Resolution.NONE;
   }
 
+  /** Returns the pod's position among the gangs of its Deployment. A new pod joins the first that lacks a member. */
+  private int seatOf(PodInfo pod, int size) {
+    return seatsByUid.computeIfAbsent(pod.uid(), uid -> {
+      String link = requireNonNull(linkOf(pod));
+      List<Integer> taken = sizes.computeIfAbsent(link, key -> new ArrayList<>());
+      int position = (int) taken.stream().takeWhile(count -> count >= size).count();
+      if (position == taken.size()) {
+        taken.add(0);
+      }
+      taken.set(position, taken.get(position) + 1);
+      return new Seat(link, position);
+    }).position;
+  }
+
+  private void leave(Pod pod) {
+    Seat seat = seatsByUid.remove(pod.getMetadata().getUid());
+    if (seat != null) {
+      List<Integer> taken = requireNonNull(sizes.get(seat.link));
+      taken.set(seat.position, taken.get(seat.position) - 1);
+    }
+  }
+
+  /** Returns whether the Deployment has pods for the gang of this number, which is negative for an object's only gang. */
+  private static boolean isIn(Deployment part, int gang) {
+    int first = number(part, CustomWorkloads.FIRST_GANG, -1);
+    return first < 0 || gang < 0
+        ? first == gang
+        : gang >= first && (gang - first + 1L) * minimum(part) <= requireNonNullElse(part.getSpec().getReplicas(), 1);
+  }
+
+  private static int minimum(Deployment deployment) {
+    return number(deployment, CustomWorkloads.MINIMUM, 0);
+  }
+
+  private static int number(Deployment deployment, String key, int absent) {
+    return Integer.parseInt(annotation(deployment, key, Integer.toString(absent)));
+  }
+
   private static PodGroupInfo leaf(Deployment deployment) {
-    return PodGroupInfo.builder("part", deployment.getMetadata().getName())
-        .minPods(Integer.parseInt(annotation(deployment, CustomWorkloads.MINIMUM, "0"))).build();
+    return PodGroupInfo.builder("part", deployment.getMetadata().getName()).minPods(minimum(deployment)).build();
   }
 
   private static List<String> keys(Deployment deployment, String annotation) {

@@ -25,6 +25,7 @@ import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.berth.whatif.result.Headroom;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -32,6 +33,7 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -41,6 +43,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * How many more replicas of a pod or workload fit. As cluster-capacity does, it adds copies until one is pending or refused. No pod is
@@ -77,6 +81,7 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       giveOwnClaims(model, set);
     }
     refuseOtherScheduler(model, simulation.world(), inquiry);
+    giveOwner(model, subject, file.isEmpty(), cluster);
     List<Pod> copies = new ArrayList<>();
     Optional<String> refusal = fill(simulation, model, copies);
     List<Pod> results = copies.stream().flatMap(copy -> Stream.ofNullable(cluster.get(copy))).toList();
@@ -153,6 +158,32 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
         .build();
   }
 
+  /**
+   * Queues and gangs depend on the labels and annotations of a pod's owner. A workload from a file is created for that, without pods. The
+   * reference is not that of a controller, which would delete the copies.
+   */
+  private static void giveOwner(Pod model, HasMetadata subject, boolean exists, InMemoryCluster cluster) {
+    if (subject instanceof Pod) {
+      return;
+    }
+    try {
+      HasMetadata owner = exists ? subject : cluster.create(withoutPods(subject, cluster));
+      model.getMetadata().getOwnerReferences().add(new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion())
+          .withKind(owner.getKind()).withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).build());
+    } catch (RefusedException e) {
+      // The copies show whether pods are refused as well.
+    }
+  }
+
+  private static HasMetadata withoutPods(HasMetadata workload, InMemoryCluster cluster) {
+    ObjectNode tree = JsonMapper.shared().valueToTree(workload);
+    tree.remove("status");
+    tree.withObjectProperty("spec").put(workload instanceof Job ? "parallelism" : "replicas", 0);
+    ObjectNode metadata = tree.withObjectProperty("metadata").remove(List.of("uid", "resourceVersion", "ownerReferences"));
+    metadata.put("name", workload.getMetadata().getName() + (cluster.get(workload) == null ? "" : "-new"));
+    return JsonMapper.shared().treeToValue(tree, workload.getClass());
+  }
+
   /** Each replica of a StatefulSet has its own claims. As ephemeral volumes, the set's templates give each copy its own too. */
   private static void giveOwnClaims(Pod model, StatefulSet set) {
     for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
@@ -177,8 +208,8 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       } finally {
         simulation.settle();
       }
-      if (copies.subList(first, copies.size()).stream().map(cluster::get).anyMatch(pod -> pod == null || !PodStates.isBound(pod))
-          && !lacksQuorum(simulation, copies)) {
+      if (copies.subList(first, copies.size()).stream().map(cluster::get)
+          .anyMatch(pod -> pod == null || (!PodStates.isBound(pod) && !lacksQuorum(simulation, pod)))) {
         break;
       }
     }
@@ -186,9 +217,9 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
   }
 
   /** The copies of a gang's member wait until there are enough of them. */
-  private static boolean lacksQuorum(Simulation simulation, List<Pod> copies) {
-    return simulation.world().gangs().of(copies.get(0)).filter(gang -> !gang.hasMinimum() && gang.missingCore().isEmpty())
-        .filter(gang -> copies.size() < gang.root().tree().mapToLong(PodGroupInfo::minPods).sum()).isPresent();
+  private static boolean lacksQuorum(Simulation simulation, Pod copy) {
+    return simulation.world().gangs().of(copy).filter(gang -> !gang.hasMinimum() && gang.missingCore().isEmpty())
+        .filter(gang -> gang.pending().size() < gang.root().tree().mapToLong(PodGroupInfo::minPods).sum()).isPresent();
   }
 
   private static Headroom describe(Inquiry inquiry, String subject, List<Pod> copies, String limit) {

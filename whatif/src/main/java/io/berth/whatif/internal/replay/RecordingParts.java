@@ -3,6 +3,7 @@ package io.berth.whatif.internal.replay;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingReader;
 import io.berth.simulator.record.UnreadableRecordingException;
@@ -24,11 +25,13 @@ final class RecordingParts implements AutoCloseable {
   private final InputStream in;
   private final RecordingReader reader;
   private final List<ResourceKind<?>> pluginKinds;
+  private final List<ResourceKind<?>> ownerKinds;
   private final Set<String> unreadKinds = new LinkedHashSet<>();
   private boolean anonymised;
 
-  RecordingParts(Path file, List<ResourceKind<?>> pluginKinds) throws IOException {
-    this.pluginKinds = pluginKinds;
+  RecordingParts(Path file, PluginInputs inputs) throws IOException {
+    pluginKinds = inputs.kinds();
+    ownerKinds = inputs.ownerKinds();
     in = Files.newInputStream(file);
     reader = RecordingReader.inParts(in);
   }
@@ -52,6 +55,7 @@ final class RecordingParts implements AutoCloseable {
     anonymised = part.anonymised();
     Stream.concat(part.initial().stream(), part.changes().stream().map(Recording.Change::object))
         .filter(object -> object instanceof GenericKubernetesResource && pluginKinds.stream().noneMatch(kind -> kind.describes(object)))
+        .filter(object -> ownerKinds.stream().noneMatch(kind -> kind.describes(object)))
         .forEach(object -> unreadKinds.add(object.getApiVersion() + " " + object.getKind()));
     return part;
   }

@@ -58,7 +58,7 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
       return null;
     }
     var replay = new RecordingReplay(mode, world, progress);
-    try (var parts = new RecordingParts(file, world.pluginInputs().kinds())) {
+    try (var parts = new RecordingParts(file, world.pluginInputs())) {
       if (!RecordingParts.isIntact(file)) {
         while (parts.hasNext()) { // fails where the damage is, without the wait for a replay
           parts.next();

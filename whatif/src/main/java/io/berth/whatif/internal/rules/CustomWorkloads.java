@@ -48,6 +48,8 @@ public final class CustomWorkloads {
   /** The annotation with the number of pods that the gang needs from all Deployments of the custom object. */
   public static final String TOTAL_MINIMUM = "berth.io/total-minimum";
 
+  /** The annotation with the number of the gang that a Deployment's first pods join, if its custom object has several gangs. */
+  public static final String FIRST_GANG = "berth.io/first-gang";
   /** The annotation with the node label whose value the gang must share. */
   public static final String REQUIRED_KEY = "berth.io/required-topology-key";
 

@@ -91,6 +91,9 @@ final class GroupDeployments {
         CustomWorkloads.REQUIRED_KEY, pods.gang().requiredKey(),
         CustomWorkloads.PREFERRED_KEY, pods.gang().preferredKey()));
     annotations.values().removeAll(Set.of("", "0"));
+    if (group.firstGang() >= 0) {
+      annotations.put(CustomWorkloads.FIRST_GANG, Long.toString(Math.min(group.firstGang(), Integer.MAX_VALUE)));
+    }
     return deployment.edit().editMetadata().addToAnnotations(annotations).endMetadata().build();
   }
 

@@ -9,19 +9,21 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** One entry of a rule's {@code pods}: the expressions that find a group of equal pods, or one group for each item of a list. */
-record PodRule(Expression forEach, Expression name, Expression replicas, Expression minimum, Expression labels, List<Expression> layers,
-    Expression strategy, Expression autoscaled) {
+record PodRule(Expression forEach, Expression name, Expression replicas, Expression minimum, Expression firstGang, Expression labels,
+    List<Expression> layers, Expression strategy, Expression autoscaled) {
   /**
    * The equal pods that an object asks for.
    *
    * @param minimum the number of these pods that the gang needs
+   * @param firstGang the number of the gang that the first {@code minimum} pods join; negative if the object is one gang
    * @param labels the labels by which the operator marks these pods; empty if the rule names none
    * @param strategy the way in which changed pods are replaced, as in a Deployment
    * @param autoscaled whether the replicas are only a minimum
    */
-  record Group(String name, long replicas, long minimum, Map<?, ?> labels, Map<?, ?> template, Map<?, ?> strategy, boolean autoscaled) {
+  record Group(String name, long replicas, long minimum, long firstGang, Map<?, ?> labels, Map<?, ?> template, Map<?, ?> strategy,
+      boolean autoscaled) {
     Group withoutPods() {
-      return new Group(name, 0, 0, labels, template, strategy, false);
+      return new Group(name, 0, 0, firstGang, labels, template, strategy, false);
     }
   }
 
@@ -31,7 +33,7 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
     }
     Stream<Expression> overlays = entry.strings("overlays").stream().map(text -> new Expression(entry.path("overlays"), text));
     return new PodRule(field(entry, "forEach", "[{}]"), field(entry, "name", "''"), field(entry, "replicas", "1"),
-        field(entry, "minimum", "0"), field(entry, "labels", "{}"),
+        field(entry, "minimum", "0"), field(entry, "firstGang", "-1"), field(entry, "labels", "{}"),
         Stream.concat(Stream.of(field(entry, "template", "{}")), overlays).toList(),
         field(entry, "strategy", "{}"), field(entry, "autoscaled", "false"));
   }
@@ -41,7 +43,7 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
   }
 
   Stream<Expression> expressions() {
-    return Stream.concat(Stream.of(forEach, name, replicas, minimum, labels, strategy, autoscaled), layers.stream());
+    return Stream.concat(Stream.of(forEach, name, replicas, minimum, firstGang, labels, strategy, autoscaled), layers.stream());
   }
 
   /** Evaluates the expressions with an object's variables; throws an {@link IllegalArgumentException} if one fails. */
@@ -62,6 +64,7 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
       groups.add(new Group(name.evaluate(variables, budget, String.class, "text"),
           replicas.evaluate(variables, budget, Long.class, "a whole number"),
           minimum.evaluate(variables, budget, Long.class, "a whole number"),
+          firstGang.evaluate(variables, budget, Long.class, "a whole number"),
           labels.evaluate(variables, budget, Map.class, "an object"), template,
           strategy.evaluate(variables, budget, Map.class, "an object"),
           autoscaled.evaluate(variables, budget, Boolean.class, "true or false")));

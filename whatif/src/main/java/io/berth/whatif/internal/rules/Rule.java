@@ -34,7 +34,13 @@ record Rule(String file, Expression ref, Expression vars, Expression inactive, L
   static Rule read(String file, ArgsReader entry) {
     return new Rule(file, PodRule.field(entry, "ref", "{}"), PodRule.field(entry, "vars", "{}"), PodRule.field(entry, "inactive", "''"),
         entry.objects("pods").stream().map(PodRule::read).toList(), PodRule.field(entry, "minimum", "0"),
-        PodRule.field(entry, "requiredTopologyKey", "''"), PodRule.field(entry, "preferredTopologyKey", "''"));
+        PodRule.field(entry, "requiredTopologyKey", kaiLevel("required")),
+        PodRule.field(entry, "preferredTopologyKey", kaiLevel("preferred")));
+  }
+
+  /** KAI's pod-grouper reads these annotations on an owner of any kind. A level is named by its node label. */
+  private static String kaiLevel(String strength) {
+    return "metadata.?annotations['kai.scheduler/topology-" + strength + "-placement'].orValue('')";
   }
 
   Stream<Expression> expressions() {

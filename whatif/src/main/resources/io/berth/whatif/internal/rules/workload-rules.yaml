@@ -74,6 +74,11 @@ rules:
     forEach: vars.roles.map(role, role)
     name: item
     replicas: "vars.roles[item].?replicas.orValue(item == 'Worker' ? vars.workers : 1)"
+    # A smaller minimum spares workers only. A launcher that waits for the workers is no part of the gang.
+    minimum: |
+      cel.bind(least, spec.?runPolicy.schedulingPolicy.minAvailable.or(spec.?elasticPolicy.minReplicas),
+      cel.bind(others, vars.roles.filter(role, role != 'Worker' && spec.?launcherCreationPolicy.orValue('') != 'WaitForWorkersReady'),
+        item != 'Worker' ? (item in others ? 2147483647 : 0) : least.optMap(total, total - size(others)).orValue(2147483647)))
     labels: "{'training.kubeflow.org/job-name': metadata.name, 'training.kubeflow.org/' + vars.label: item.lowerAscii()}"
     strategy: &recreate "{'type': 'Recreate'}"
     autoscaled: item == 'Worker' && size(spec.?elasticPolicy.metrics.orValue([])) > 0
@@ -109,6 +114,10 @@ rules:
         .flatten()
     name: item.name
     replicas: item.jobs * math.least(item.job.template.spec.?parallelism.orValue(1), item.job.template.spec.?completions.orValue(2147483647))
+    # Jobs that wait until others are ready are no part of the gang.
+    minimum: &job-minimum |
+      item.job.?dependsOn.orValue([]).exists(d, d.status == 'Ready')
+        || spec.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder' && item.job.name != vars.jobs[0].name ? 0 : 2147483647
     labels: |
       {'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name,
         ?'jobset.sigs.k8s.io/job-index': item.?index}
@@ -143,6 +152,7 @@ rules:
       vars.mpi && item.job.name == 'node' && spec.?trainer.numNodes.hasValue()
         ? (vars.launcherIsNode ? math.greatest(vars.nodes - 1, 1) : vars.nodes)
         : item.trainer && !vars.mpi ? vars.nodes : item.job.?replicas.orValue(1) * item.job.template.spec.?parallelism.orValue(1)
+    minimum: *job-minimum
     labels: "{'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name}"
     strategy: *recreate
     template: item.job.template.spec.template
@@ -176,6 +186,8 @@ rules:
         .map(i, vars.roles.map(role, {'role': role.role, 'size': role.size, 'index': string(i)})).flatten()
     name: "has(item.index) ? item.index + '-' + item.role : item.role"
     replicas: "has(item.index) ? item.size : item.size * vars.replicas"
+    minimum: "item.role == 'leader' && spec.?startupPolicy.orValue('') == 'LeaderReady' ? 0 : item.size"
+    firstGang: int(item.?index.orValue('0'))
     labels: |
       {'leaderworkerset.sigs.k8s.io/name': metadata.name, ?'leaderworkerset.sigs.k8s.io/group-index': item.?index,
         ?'leaderworkerset.sigs.k8s.io/worker-index': item.role == 'leader' ? optional.of('0') : optional.none()}
