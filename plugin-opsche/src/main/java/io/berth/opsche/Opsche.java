@@ -182,6 +182,7 @@ public final class Opsche
 
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    members.stream().filter(handle.podGroups()::canBePlacedAlone).forEach(enforcer::unfit);
     return members.stream().filter(pod -> !Pods.isProtected(pod)).findFirst().map(parts.trigger()::gangFailed)
         .orElseGet(PostFilterResult::unschedulable);
   }

@@ -161,7 +161,7 @@ final class Engine {
     }
     parts.podGroups().addProfile(profile.schedulerName(), sources, plugins.all().stream().anyMatch(plugin ->
         plugin instanceof PlacementGeneratePlugin || plugin instanceof PlacementFeasiblePlugin));
-    return plugins.with(profile, new GangScheduling(handleOf.apply(PodGroupSource.GATE), parts.podGroups()));
+    return plugins.with(profile, new GangScheduling(handleOf.apply(PodGroupSource.GANG_SCHEDULING), parts.podGroups()));
   }
 
   private PodGroupCycle newGroupCycle() {

@@ -56,7 +56,7 @@ final class FinishedPodsScenarioTest {
     }
 
     @Override
-    public String linkOf(PodInfo pod) {
+    public String groupKeyOf(PodInfo pod) {
       return group.name();
     }
 

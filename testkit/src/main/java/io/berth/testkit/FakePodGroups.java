@@ -99,13 +99,13 @@ final class FakePodGroups implements PodGroupSource, ResourceEventHandler<Pod> {
   }
 
   @Override
-  public @Nullable String linkOf(PodInfo pod) {
+  public @Nullable String groupKeyOf(PodInfo pod) {
     var group = pod.pod().getSpec().getSchedulingGroup();
     return group == null || group.getPodGroupName() == null ? null : pod.namespace() + "/" + group.getPodGroupName();
   }
 
   @Override
   public Resolution resolve(PodInfo pod) {
-    return leaves.getOrDefault(linkOf(pod), Resolution.NONE);
+    return leaves.getOrDefault(groupKeyOf(pod), Resolution.NONE);
   }
 }

@@ -51,6 +51,6 @@ public final class PodGroupFixture {
     List<String> keys = Stream.ofNullable(spec.getSchedulingConstraints()).map(it -> it.getTopology().get(0).getKey()).toList();
     return PodGroupInfo.builder("PodGroup", object.getMetadata().getNamespace() + "/" + object.getMetadata().getName())
         .minPods(spec.getSchedulingPolicy().getGang().getMinCount()).topology(keys, List.of())
-        .disruption(spec.getDisruptionMode() == null ? PodGroupInfo.Disruption.SINGLE : PodGroupInfo.Disruption.ALL).build();
+        .disruptionMode(spec.getDisruptionMode() == null ? PodGroupInfo.DisruptionMode.SINGLE : PodGroupInfo.DisruptionMode.ALL).build();
   }
 }

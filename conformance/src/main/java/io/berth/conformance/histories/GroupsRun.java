@@ -156,7 +156,7 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   /** The engine activates members in tasks of its own, when their group or its members have changed. */
   @Override
   public boolean mayWake(String plugin, PodInfo pod, KnownCluster.@Nullable Told told) {
-    return (told == null || plugin.equals(PodGroupSource.GATE)) && known().isLinked(pod.pod());
+    return (told == null || plugin.equals(PodGroupSource.GANG_SCHEDULING)) && known().isLinked(pod.pod());
   }
 
   void count(String name) {

@@ -242,7 +242,7 @@ class GangPlacementScenarioTest {
       }
 
       @Override
-      public @Nullable String linkOf(PodInfo pod) {
+      public @Nullable String groupKeyOf(PodInfo pod) {
         return pod.labels().get("size");
       }
 

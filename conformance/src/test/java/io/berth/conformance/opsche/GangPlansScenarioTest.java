@@ -135,6 +135,14 @@ class GangPlansScenarioTest {
   }
 
   @Test
+  void onePlanPlacesAllMembersThatNeedNoOther() {
+    fragmented();
+    gang(group("g", 1), 2, pod("train").cpu("4")).settle();
+    assertThat(installed()).singleElement().satisfies(plan -> assertThat(plan.placements()).hasSize(2));
+    assertThat(world.nodesOf("train")).doesNotContain("");
+  }
+
+  @Test
   void membersWithASpreadConstraintArriveInOneTurn() {
     fragmented();
     gang(group("g", 2), 2, pod("train").cpu("4").spreadConstraint(1, "rack", "DoNotSchedule", matching("app", "train"))).settle();

@@ -11,6 +11,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.simulator.controllers.ResourceClaimController;
+import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -124,5 +125,21 @@ class PlannedClaimsScenarioTest {
         .create(claiming("two", 2, "10").podGroupName("g")).settle();
     assertThat(List.of("one", "two", "small")).flatMap(w::nodesOf).containsExactly("n1", "n1", "n2");
     assertThat(w.states()).containsOnlyOnce(EVICTING).contains(PlanState.DONE);
+  }
+
+  @Test
+  void aGangTakesTheDomainWhoseDevicesNeedTheFewestMoves() {
+    w.gates = w.gates.with(FeatureGates.GENERIC_WORKLOAD, true).with(FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING, true);
+    startEmpty(true);
+    w.world.cluster().create(node("n3").hostname().obj());
+    publish("n1", "a", "b");
+    w.workload(claiming("pair", 1, "10"), "", "").after(5);
+    publish("n2", "a", "b");
+    w.workload(claiming("single", 1, "10"), "").after(5);
+    w.world.cluster().create(node("n4").hostname().obj());
+    publish("n3", "a");
+    publish("n4", "a");
+    w.world.cluster().create(Fixtures.podGroup("g", 1).topologyKey("kubernetes.io/hostname").obj());
+    assertThat(w.create(claiming("big", 2, "10").podGroupName("g")).settle().nodesOf("big")).containsExactly("n2");
   }
 }

@@ -35,7 +35,7 @@ public final class TrainingRuns implements PodGroupSource, PlacementScorePlugin 
   }
 
   @Override
-  public @Nullable String linkOf(PodInfo pod) {
+  public @Nullable String groupKeyOf(PodInfo pod) {
     return pod.labels().containsKey("run") ? pod.namespace() + "/" + pod.labels().get("run") : null;
   }
 

@@ -20,10 +20,10 @@ public final class PodGroupInfo {
   private final List<PodGroupInfo> children;
   private final List<String> requiredKeys;
   private final List<String> preferredKeys;
-  private final Disruption disruption;
+  private final DisruptionMode disruptionMode;
 
   /** The rule for evicting the running members of a group. */
-  public enum Disruption {
+  public enum DisruptionMode {
     /** Each member may be evicted alone, also below the minimum. */
     SINGLE,
     /** Elastic members may be evicted alone, and the rest only together. */
@@ -41,12 +41,12 @@ public final class PodGroupInfo {
     children = builder.children;
     requiredKeys = builder.requiredKeys;
     preferredKeys = builder.preferredKeys;
-    disruption = builder.disruption;
+    disruptionMode = builder.disruptionMode;
   }
 
   /**
-   * Starts a leaf without a minimum, with the rule {@link Disruption#CORE}. Kind and name appear in messages. They identify a root within
-   * its source, and any other node within its tree.
+   * Starts a leaf without a minimum, with the rule {@link DisruptionMode#CORE}. Kind and name appear in messages. They identify a root
+   * within its source, and any other node within its tree.
    */
   public static Builder builder(String kind, String name) {
     return new Builder(kind, name);
@@ -88,16 +88,16 @@ public final class PodGroupInfo {
   }
 
   /** Returns the rule for evictions. That of the highest node which is not {@code SINGLE} applies to all pods below it. */
-  public Disruption disruption() {
-    return disruption;
+  public DisruptionMode disruptionMode() {
+    return disruptionMode;
   }
 
   /**
-   * Returns whether this root has the rule {@link Disruption#CORE}. Such a group places all cores before any elastic member, and preempts
-   * for its core alone. Any other group is placed and preempts in upstream's order.
+   * Returns whether this root has the rule {@link DisruptionMode#CORE}. Such a group places all cores before any elastic member, and
+   * preempts for its core alone. Any other group is placed and preempts in upstream's order.
    */
   public boolean putsCoreFirst() {
-    return disruption == Disruption.CORE;
+    return disruptionMode == DisruptionMode.CORE;
   }
 
   /** Returns whether this node has a required or a preferred key. */
@@ -124,7 +124,7 @@ public final class PodGroupInfo {
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other || (other instanceof PodGroupInfo that && name.equals(that.name) && kind.equals(that.kind)
-        && minPods == that.minPods && minChildren == that.minChildren && disruption == that.disruption
+        && minPods == that.minPods && minChildren == that.minChildren && disruptionMode == that.disruptionMode
         && requiredKeys.equals(that.requiredKeys) && preferredKeys.equals(that.preferredKeys) && children.equals(that.children));
   }
 
@@ -148,7 +148,7 @@ public final class PodGroupInfo {
     private List<PodGroupInfo> children = List.of();
     private List<String> requiredKeys = List.of();
     private List<String> preferredKeys = List.of();
-    private Disruption disruption = Disruption.CORE;
+    private DisruptionMode disruptionMode = DisruptionMode.CORE;
 
     private Builder(String kind, String name) {
       this.kind = requireNonNull(kind, "kind");
@@ -175,9 +175,9 @@ public final class PodGroupInfo {
       return this;
     }
 
-    /** Sets {@link PodGroupInfo#disruption}. */
-    public Builder disruption(Disruption rule) {
-      disruption = requireNonNull(rule, "rule");
+    /** Sets {@link PodGroupInfo#disruptionMode}. */
+    public Builder disruptionMode(DisruptionMode rule) {
+      disruptionMode = requireNonNull(rule, "rule");
       return this;
     }
 

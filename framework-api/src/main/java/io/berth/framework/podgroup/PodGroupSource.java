@@ -6,13 +6,13 @@ import io.berth.framework.model.PodInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plugin that assigns the pods of its profile to pod groups. With a source in a profile, the engine adds the plugin {@value #GATE}, which
- * holds members until enough of them exist. A pod that two sources claim is held, unless one group constrains nothing. Called on the
+ * A plugin that assigns the pods of its profile to pod groups. With a source in a profile, the engine adds the plugin
+ * {@value #GANG_SCHEDULING}, which holds members until enough of them exist. A pod that two sources claim is held. Called on the
  * scheduler's thread; an exception holds the pod with its message.
  */
 public interface PodGroupSource extends Plugin {
-  /** The name of the engine's plugin that holds members, and applies the {@linkplain PodGroupInfo#disruption rules for evictions}. */
-  String GATE = "GangScheduling";
+  /** The name of the engine's plugin that holds members, and applies the {@linkplain PodGroupInfo#disruptionMode rules for evictions}. */
+  String GANG_SCHEDULING = "GangScheduling";
 
   /** A source's answer for one pod. */
   sealed interface Resolution {
@@ -33,9 +33,9 @@ public interface PodGroupSource extends Plugin {
    * Returns a key for the objects that decide the pod's group, such as the {@code namespace/name} of the PodGroup that it names; or
    * {@code null} if the pod cannot be a member. Must depend on the pod alone. Report changes of those objects to {@link PodGroups#changed}.
    */
-  @Nullable String linkOf(PodInfo pod);
+  @Nullable String groupKeyOf(PodInfo pod);
 
-  /** Returns the group of a pod that has a link. Called for each version of the pod, and after its link is reported as changed. */
+  /** Returns the group of a pod that has a group key. Called for each version of the pod, and after its key is reported as changed. */
   Resolution resolve(PodInfo pod);
 
   /**

@@ -13,16 +13,21 @@ public interface PodGroups {
     }
 
     @Override
-    public void changed(String source, String link) {}
+    public void changed(String source, String groupKey) {}
   };
 
   /** Returns the pod's group, or {@code null} if it is in none or is blocked. */
   @Nullable PodGroupState of(PodInfo pod);
 
-  /** Has the source with this name resolve the pods with this {@linkplain PodGroupSource#linkOf link} again. */
-  void changed(String source, String link);
+  /** Has the source with this name resolve the pods with this {@linkplain PodGroupSource#groupKeyOf group key} again. */
+  void changed(String source, String groupKey);
 
-  /** Returns whether the pod is in a group, and cannot be placed without other pending members or outside of a placement. */
+  /** Returns whether the pod may get any node by itself: it is in no group, or needs neither other pending members nor a placement. */
+  default boolean canBePlacedAlone(PodInfo pod) {
+    return true;
+  }
+
+  /** Returns whether the pod is tried together with its group. In upstream's order, that includes members which could be placed alone. */
   default boolean needsGroupCycle(PodInfo pod) {
     return false;
   }

@@ -100,7 +100,7 @@ public final class SnapshotReader {
 
   /** The gate of a gang holds the other members of those that this plugin holds. */
   private static boolean isHeldByOthers(PodWait wait) {
-    return wait.isHeld() && !(wait.isHeldBy(PLUGIN) && Set.of(PLUGIN, PodGroupSource.GATE).containsAll(wait.holds().keySet()));
+    return wait.isHeld() && !(wait.isHeldBy(PLUGIN) && Set.of(PLUGIN, PodGroupSource.GANG_SCHEDULING).containsAll(wait.holds().keySet()));
   }
 
   /** A preemptor that is rejected although its room is free has lost that room, so a plan may help it. */
@@ -141,7 +141,7 @@ public final class SnapshotReader {
     owners.retain(placed);
     facts.retain(placed);
     List<SnapshotPod> pending = waiting.stream()
-        .filter(pod -> !placed.contains(pod.uid()) && !handle.podGroups().needsGroupCycle(pod))
+        .filter(pod -> !placed.contains(pod.uid()) && handle.podGroups().canBePlacedAlone(pod))
         .map(pod -> new SnapshotPod(pod, null, devices.devices(pod)))
         .sorted(BY_KEY)
         .toList();
@@ -157,7 +157,7 @@ public final class SnapshotReader {
   /** Leaves out a gang for which room is being made already. */
   private List<List<SnapshotPod>> gangs(List<PodInfo> waiting, Set<String> holders) {
     Map<PodGroupState, List<SnapshotPod>> members = new LinkedHashMap<>();
-    waiting.stream().filter(handle.podGroups()::needsGroupCycle).sorted(OLDEST_FIRST).forEach(pod -> {
+    waiting.stream().filter(pod -> !handle.podGroups().canBePlacedAlone(pod)).sorted(OLDEST_FIRST).forEach(pod -> {
       PodGroupState group = Objects.requireNonNull(handle.podGroups().of(pod));
       members.computeIfAbsent(group, key -> new ArrayList<>()).add(SnapshotPod.member(pod, devices.devices(pod), group.root()));
     });

@@ -279,15 +279,15 @@ final class Model {
     return row;
   }
 
-  private static long leastShares(SnapshotPod pod) {
+  static long leastShares(SnapshotPod pod) {
     return pod.devices().demands().stream().mapToLong(Demand::leastTotal).sum();
   }
 
-  private static long availableShares(SnapshotNode node) {
+  static long availableShares(SnapshotNode node) {
     return sum(node.devices()) + node.pods().stream().mapToLong(pod -> sum(pod.devices().held())).sum();
   }
 
-  private static long sum(Map<Integer, Integer> shares) {
+  static long sum(Map<Integer, Integer> shares) {
     return shares.isEmpty() ? 0 : shares.values().stream().mapToLong(Integer::longValue).sum();
   }
 

@@ -54,7 +54,7 @@ public final class KaiPodGroups implements PodGroupSource {
     queues.accounting().placeGangsWhole();
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
     groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, KaiPodGroup::getSpec, this::build);
-    queues.onJobChange(pod -> Optional.ofNullable(linkOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
+    queues.onJobChange(pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
     GroupObjects.onChange(topologies, SpecObject::getSpec, topology -> {
       groups.rebuildAll();
       ownersWithTopology.forEach(link -> handle.podGroups().changed(NAME, link));
@@ -96,7 +96,7 @@ public final class KaiPodGroups implements PodGroupSource {
   }
 
   @Override
-  public @Nullable String linkOf(PodInfo pod) {
+  public @Nullable String groupKeyOf(PodInfo pod) {
     String group = GroupObjects.annotation(pod, KaiPodGroup.ANNOTATION);
     List<OwnerReference> owners = requireNonNullElse(pod.pod().getMetadata().getOwnerReferences(), List.of());
     if (group.isEmpty()) {
@@ -134,7 +134,7 @@ public final class KaiPodGroups implements PodGroupSource {
     Map<String, String> annotations = job.gangAnnotations();
     String topology = annotations.getOrDefault("kai.scheduler/topology", "");
     if (!topology.isEmpty()) {
-      ownersWithTopology.add(requireNonNull(linkOf(pod)));
+      ownersWithTopology.add(requireNonNull(groupKeyOf(pod)));
     }
     try {
       PodGroupInfo.Builder root = PodGroupInfo.builder(owner.kind(), pod.namespace() + "/" + owner.name())

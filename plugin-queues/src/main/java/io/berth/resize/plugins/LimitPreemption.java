@@ -138,7 +138,7 @@ final class LimitPreemption {
     }
     Object shape = List.of(queue, queues.priority(pod), queues.accounting().demand(counted, ""), PodShape.of(pod.pod()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
-    if (refused.contains(shape) || handle.podGroups().needsGroupCycle(pod)
+    if (refused.contains(shape) || !handle.podGroups().canBePlacedAlone(pod)
         || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return;
     }

@@ -34,7 +34,7 @@ public final class SchedulerPluginsPodGroups implements PodGroupSource {
   }
 
   @Override
-  public @Nullable String linkOf(PodInfo pod) {
+  public @Nullable String groupKeyOf(PodInfo pod) {
     String group = pod.labels().getOrDefault(LABEL, "");
     return group.isEmpty() ? null : pod.namespace() + "/" + group;
   }

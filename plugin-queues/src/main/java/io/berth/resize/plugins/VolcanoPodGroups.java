@@ -41,7 +41,7 @@ public final class VolcanoPodGroups implements PodGroupSource {
   }
 
   @Override
-  public @Nullable String linkOf(PodInfo pod) {
+  public @Nullable String groupKeyOf(PodInfo pod) {
     String group = GroupObjects.annotation(pod, ANNOTATION);
     return group.isEmpty() ? null : pod.namespace() + "/" + group;
   }

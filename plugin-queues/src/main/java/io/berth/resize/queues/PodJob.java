@@ -111,11 +111,12 @@ public final class PodJob {
   /** Returns the values with their origins by the words queue, priority, preemptibility, group and role, in this order. */
   public Map<String, String> describe() {
     Map<String, String> lines = new LinkedHashMap<>();
+    OwnerRef gang = gangOwner();
     lines.put("queue", (membership.queue().isEmpty() ? "none" : membership.queue()) + " (" + sources.queue + ")");
     lines.put("priority", priority + " (" + sources.priority + ")");
     lines.put("preemptibility", (membership.preemptible() ? "preemptible" : "non-preemptible") + " (" + sources.preemptibility + ")");
     lines.put("group", membership.podGroup().isEmpty()
-        ? "none"
+        ? (gang == null ? "none" : gang + " (its annotation " + KaiPodGroup.MIN_MEMBER + ")")
         : "PodGroup " + membership.podGroup() + " (annotation " + KaiPodGroup.ANNOTATION + " of the pod)");
     lines.put("role", role.name().toLowerCase(Locale.ROOT) + " (" + sources.role + ")");
     return lines;

@@ -47,11 +47,12 @@ public abstract class PodGroupSourceContract<P extends PodGroupSource> extends P
   }
 
   @Test
-  void theLinkDependsOnThePodAlone() {
+  void theGroupKeyDependsOnThePodAlone() {
     onEachCase(bench -> {
       P withoutObjects = create(new FakeHandle());
-      pods(bench).forEach(pod -> assertThat(bench.plugin().linkOf(pod)).as("linkOf must not depend on other objects; read them in resolve")
-          .isEqualTo(withoutObjects.linkOf(pod)));
+      pods(bench)
+          .forEach(pod -> assertThat(bench.plugin().groupKeyOf(pod)).as("groupKeyOf must not depend on other objects; read them in resolve")
+              .isEqualTo(withoutObjects.groupKeyOf(pod)));
     });
   }
 
@@ -77,12 +78,12 @@ public abstract class PodGroupSourceContract<P extends PodGroupSource> extends P
     Object expected = answer instanceof Resolution.Member member ? member.root() : answer;
     String held = index.whyHeld(pod);
     assertThat(known != null ? known.root() : held != null ? new Resolution.Blocked(held) : Resolution.NONE)
-        .as("the scheduler keeps the old group of pod %s; call handle.podGroups().changed(name(), link) when an object changes", pod.key())
+        .as("the scheduler keeps the old group of pod %s; call handle.podGroups().changed(name(), key) when an object changes", pod.key())
         .isEqualTo(expected);
   }
 
   private static Resolution resolve(PodGroupSource source, PodInfo pod) {
-    Resolution answer = source.linkOf(pod) == null ? Resolution.NONE : source.resolve(pod);
+    Resolution answer = source.groupKeyOf(pod) == null ? Resolution.NONE : source.resolve(pod);
     assertThat(answer).withFailMessage("resolve returned null; return Resolution.NONE for a pod without a group").isNotNull();
     return answer;
   }

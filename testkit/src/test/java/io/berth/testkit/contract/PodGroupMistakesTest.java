@@ -82,7 +82,7 @@ final class PodGroupMistakesTest {
     }
 
     @Override
-    public @Nullable String linkOf(PodInfo pod) {
+    public @Nullable String groupKeyOf(PodInfo pod) {
       return mistake == Mistake.LINK_READS_OBJECTS && namespaces.get("", pod.namespace()) == null ? null : pod.namespace();
     }
 

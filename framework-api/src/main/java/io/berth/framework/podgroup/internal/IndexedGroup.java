@@ -187,14 +187,13 @@ public final class IndexedGroup implements PodGroupState {
     return !hasMinimum() && root.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0;
   }
 
-  /**
-   * Returns whether the pending member completes each minimum above it by itself, and may go to any node. In upstream's order, several
-   * pending members always share a cycle.
-   */
+  /** Returns whether several members are pending in upstream's order, in which they always share a cycle. */
+  boolean sharesCycle() {
+    return !root.putsCoreFirst() && root.count(leaf -> count(leaf, Member.Phase.PENDING)) > 1;
+  }
+
+  /** Returns whether the pending member completes each minimum above it by itself, and may go to any node. */
   boolean canGoAlone(PodInfo pod) {
-    if (!root.putsCoreFirst() && root.count(leaf -> count(leaf, Member.Phase.PENDING)) > 1) {
-      return false;
-    }
     List<PodGroupInfo> path = pathOf(pod);
     return path.stream().allMatch(
         node -> !node.hasTopology() && node.hasMinimum(leaf -> placedIn(leaf) + (leaf.equals(path.get(path.size() - 1)) ? 1 : 0)));

@@ -155,10 +155,16 @@ public final class PodGroupIndex implements PodGroups {
   }
 
   @Override
+  public boolean canBePlacedAlone(PodInfo pod) {
+    IndexedGroup group = isPending(pod) ? of(pod) : null;
+    return group == null || (group.canGoAlone(pod) && !hasPlacementPlugins(pod));
+  }
+
+  @Override
   public boolean needsGroupCycle(PodInfo pod) {
     Member member = member(pod);
     return member != null && member.phase == Member.Phase.PENDING && member.group != null
-        && (!member.group.canGoAlone(pod) || hasPlacementPlugins(pod));
+        && (member.group.sharesCycle() || !canBePlacedAlone(pod));
   }
 
   /** Returns whether plugins of the pod's profile generate or reject placements. */
@@ -258,7 +264,7 @@ public final class PodGroupIndex implements PodGroups {
     List<Member.Link> links = new ArrayList<>(0);
     for (PodGroupSource source : sourcesOf(pod)) {
       try {
-        String link = source.linkOf(pod);
+        String link = source.groupKeyOf(pod);
         if (link != null) {
           links.add(new Member.Link(source.name(), link));
         }
@@ -306,12 +312,12 @@ public final class PodGroupIndex implements PodGroups {
   /** With the gate WorkloadWithJob, the Job controller puts each Job into such a group, also one that is a gang in another format. */
   private static boolean constrainsNothing(PodGroupSource.Resolution claim) {
     return claim instanceof PodGroupSource.Resolution.Member found && found.root().children().isEmpty() && found.root().minPods() <= 1
-        && !found.root().hasTopology() && found.root().disruption() == PodGroupInfo.Disruption.SINGLE;
+        && !found.root().hasTopology() && found.root().disruptionMode() == PodGroupInfo.DisruptionMode.SINGLE;
   }
 
   private static PodGroupSource.Resolution ask(PodGroupSource source, PodInfo pod) {
     try {
-      return source.linkOf(pod) == null ? PodGroupSource.Resolution.NONE : requireNonNull(source.resolve(pod), "it returned null");
+      return source.groupKeyOf(pod) == null ? PodGroupSource.Resolution.NONE : requireNonNull(source.resolve(pod), "it returned null");
     } catch (RuntimeException e) {
       return new PodGroupSource.Resolution.Blocked("plugin " + source.name() + " failed: " + Status.error(e).message());
     }

@@ -138,7 +138,7 @@ final class BindingCycle implements BindingCall.Progress {
     atBarrier = true;
     barrier.arrived(this);
     if (atBarrier) {
-      hold(PodWait.Stage.PRE_BIND, List.of(PodGroupSource.GATE), plugin -> "waiting for the other members of its gang");
+      hold(PodWait.Stage.PRE_BIND, List.of(PodGroupSource.GANG_SCHEDULING), plugin -> "waiting for the other members of its gang");
       entry.cancellation().onCancel(() -> context.thread().execute(() -> {
         if (atBarrier) {
           proceed();

@@ -45,7 +45,8 @@ final class PlacementRunner {
 
   /** Returns the plugins whose events may bring a new placement. */
   List<String> generatorsOf(PodGroupInfo group) {
-    return Stream.concat(generators.stream().map(Plugin::name), group.hasTopology() ? Stream.of(PodGroupSource.GATE) : Stream.empty())
+    return Stream
+        .concat(generators.stream().map(Plugin::name), group.hasTopology() ? Stream.of(PodGroupSource.GANG_SCHEDULING) : Stream.empty())
         .toList();
   }
 

@@ -354,7 +354,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     barrier.startClock();
     // Elastic members without a node get a cycle of their own at once, in which they may preempt.
     var leftOver = new CycleFailure(
-        true, "gang " + group.root().name() + " is placed without this elastic member", Rejection.by(PodGroupSource.GATE), null);
+        true, "gang " + group.root().name() + " is placed without this elastic member", Rejection.by(PodGroupSource.GANG_SCHEDULING), null);
     attempts.values().forEach(attempt -> bindings.failures.failed(attempt, leftOver, NominatingInfo.NOOP));
     context.queue().activate(attempts.values().stream().map(Attempt::pod).toList());
   }
@@ -369,7 +369,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
 
   private boolean isGated(PodInfo pod) {
     PodWait wait = context.holds().find(pod.uid());
-    return wait != null && wait.isHeldBy(PodGroupSource.GATE);
+    return wait != null && wait.isHeldBy(PodGroupSource.GANG_SCHEDULING);
   }
 
   /** Cancels the time limits of the barriers. */

@@ -127,7 +127,7 @@ final class PodGroupSearch {
     Rejection rejection = failure.rejection();
     if (rejection.isEmpty()) {
       placementPlugins.addAll(seating.rejectors());
-      rejection = Rejection.by(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GATE) : placementPlugins);
+      rejection = Rejection.by(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GANG_SCHEDULING) : placementPlugins);
     }
     return new Result(best.seats, best.placement, new CycleFailure(true, failure.message(), rejection, null));
   }

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions {
   private static final PreemptionEligibility SIBLING = PreemptionEligibility.notEligible("pods belong to the same gang");
   private static final PreemptionEligibility.NotEligible NEEDED =
-      new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group", PodGroupSource.GATE);
+      new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group", PodGroupSource.GANG_SCHEDULING);
   private static final PreemptionEligibility.NotEligible IN_DOMAIN =
-      new PreemptionEligibility.NotEligible("pods belong to a group with a topology constraint", PodGroupSource.GATE);
+      new PreemptionEligibility.NotEligible("pods belong to a group with a topology constraint", PodGroupSource.GANG_SCHEDULING);
 
   private final Handle handle;
   private final PodGroupIndex index;
@@ -49,7 +49,7 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
 
   @Override
   public String name() {
-    return PodGroupSource.GATE;
+    return PodGroupSource.GANG_SCHEDULING;
   }
 
   @Override
@@ -95,11 +95,11 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
   public @Nullable VictimGroup groupOf(PodInfo pod) {
     IndexedGroup group = index.of(pod);
     PodGroupInfo unit = group == null ? null : unitOf(group, pod);
-    return group == null || unit == null ? null : victimGroup(group, unit, unit.disruption() == PodGroupInfo.Disruption.ALL);
+    return group == null || unit == null ? null : victimGroup(group, unit, unit.disruptionMode() == PodGroupInfo.DisruptionMode.ALL);
   }
 
   private static @Nullable PodGroupInfo unitOf(IndexedGroup group, PodInfo pod) {
-    return group.pathOf(pod).stream().filter(node -> node.disruption() != PodGroupInfo.Disruption.SINGLE).findFirst().orElse(null);
+    return group.pathOf(pod).stream().filter(node -> node.disruptionMode() != PodGroupInfo.DisruptionMode.SINGLE).findFirst().orElse(null);
   }
 
   /** In a tree the oldest members of each leaf are the leaders, so that only the surplus of a leaf can leave alone. */

@@ -195,7 +195,7 @@ public final class UpstreamPodGroups implements PodGroupSource {
   }
 
   @Override
-  public @Nullable String linkOf(PodInfo pod) {
+  public @Nullable String groupKeyOf(PodInfo pod) {
     String name = groupName(pod);
     return name == null ? null : pod.namespace() + "/" + name;
   }
@@ -279,7 +279,7 @@ public final class UpstreamPodGroups implements PodGroupSource {
     if (known == null) {
       Spec spec = requireNonNull(specs.get(ref));
       PodGroupInfo.Builder node = PodGroupInfo.builder(ref.kind(), ref.key()).topology(spec.keys, List.of())
-          .disruption(spec.all ? PodGroupInfo.Disruption.ALL : PodGroupInfo.Disruption.SINGLE);
+          .disruptionMode(spec.all ? PodGroupInfo.DisruptionMode.ALL : PodGroupInfo.DisruptionMode.SINGLE);
       var order = Comparator.comparing((Ref child) -> requireNonNull(specs.get(child)).created).thenComparing(Ref::name)
           .thenComparing(Ref::kind);
       int minimum = Math.max(1, requireNonNullElse(spec.minimum, 1));

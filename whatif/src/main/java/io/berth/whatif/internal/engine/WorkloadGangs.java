@@ -128,7 +128,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   }
 
   @Override
-  public @Nullable String linkOf(PodInfo pod) {
+  public @Nullable String groupKeyOf(PodInfo pod) {
     String id = pod.labels().get(CustomWorkloads.SELECTOR_LABEL);
     Map<String, String> annotations = requireNonNullElse(pod.pod().getMetadata().getAnnotations(), Map.of());
     return id == null || OWN_GROUPS.stream().anyMatch(annotations::containsKey) ? null : pod.namespace() + "/" + id;
@@ -137,10 +137,10 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   @Override
   public Resolution resolve(PodInfo pod) {
     if (!synced) {
-      early.add(requireNonNull(linkOf(pod)));
+      early.add(requireNonNull(groupKeyOf(pod)));
       return new Resolution.Blocked("waiting for the pod's workload");
     }
-    Deployment own = byLink.get(linkOf(pod));
+    Deployment own = byLink.get(groupKeyOf(pod));
     if (own == null) {
       return Resolution.NONE;
     }
@@ -165,7 +165,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   /** Returns the pod's position among the gangs of its Deployment. A new pod joins the first that lacks a member. */
   private int seatOf(PodInfo pod, int size) {
     return seatsByUid.computeIfAbsent(pod.uid(), uid -> {
-      String link = requireNonNull(linkOf(pod));
+      String link = requireNonNull(groupKeyOf(pod));
       List<Integer> taken = sizes.computeIfAbsent(link, key -> new ArrayList<>());
       int position = (int) taken.stream().takeWhile(count -> count >= size).count();
       if (position == taken.size()) {
