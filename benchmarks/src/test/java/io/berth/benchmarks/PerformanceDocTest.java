@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -40,9 +41,19 @@ final class PerformanceDocTest {
           assertThat(options.names()).isNotEmpty().allSatisfy(name -> Contender.of(name, null));
         });
     assertThat(arguments("run").stream().flatMap(Arrays::stream)).contains("dra-preempt");
-    assertThat(arguments("compare").stream().map(args -> Options.parse(args, List.of("nodes", "pods", "runs", "baseline"))))
+    assertThat(arguments("compare"))
+        .map(args -> Options.parse(Arrays.stream(args).filter(arg -> !arg.equals("--all")).toArray(String[]::new), Comparison.OPTIONS))
         .flatMap(Options::names)
+        .isNotEmpty()
         .allSatisfy(Workload::of);
+  }
+
+  @Test
+  void everyWorkloadIsListedWithItsOriginAndNodes() {
+    for (Workload workload : Workloads.generated()) {
+      String origin = Workloads.SUITE.contains(workload) ? (" " + workload.origin()).stripTrailing() + " |" : "";
+      assertThat(guide).contains(String.format(Locale.ROOT, "| `%s` |%s %,d", workload, origin, workload.usualNodes()));
+    }
   }
 
   @Test
