@@ -18,6 +18,7 @@ type input struct {
 	ClaimController bool
 
 	cluster  []runtime.Object
+	pending  []*v1.Pod // before the measured ones. They come after the cluster, since each bound pod that is added rescans them
 	measured []*v1.Pod
 	changes  map[int64][]change // by the number of bound pods at which they are made
 }
@@ -44,7 +45,11 @@ func read(path string) *input {
 		check(json.Unmarshal(line.Object, object))
 		switch line.Role {
 		case "cluster":
-			in.cluster = append(in.cluster, object)
+			if pod, ok := object.(*v1.Pod); ok && pod.Spec.NodeName == "" {
+				in.pending = append(in.pending, pod)
+			} else {
+				in.cluster = append(in.cluster, object)
+			}
 		case "measured":
 			in.measured = append(in.measured, object.(*v1.Pod))
 		default:

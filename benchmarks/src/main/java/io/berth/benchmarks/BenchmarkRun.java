@@ -145,36 +145,18 @@ final class BenchmarkRun {
     Executor thread = scheduler.schedulingExecutor();
     IntSupplier done =
         input.workload().allFit() ? binder::bound : () -> binder.bound() + scheduler.queue().count(PendingPod.Place.UNSCHEDULABLE);
-    CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, done, pods);
+    CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, done, pods, patience);
     long processCpu = PROCESS.getProcessCpuTime();
     long start = System.nanoTime();
     thread.execute(pump);
-    long last = start;
-    int bound = 0;
-    long active = start;
-    int cycles = 0;
-    while (!pump.done().await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      long now = System.nanoTime();
-      if (binder.bound() > bound) {
-        bound = binder.bound();
-        last = now;
-      }
-      if (pump.cycles() > cycles) {
-        cycles = pump.cycles();
-        active = now;
-      } else if (now - active > patience.toNanos()) {
-        pump.stop();
-        pump.done().await();
-      }
-    }
+    pump.done().await();
     processCpu = PROCESS.getProcessCpuTime() - processCpu;
-    long end = binder.bound() >= pods || !input.workload().allFit() ? pump.end() : last;
     long cpu = pump.cpu();
     Latencies latencies = pump.latencies();
     return new RunResult(
         binder.bound(),
-        (end - start) / 1e9,
-        (double) pump.cycles() / Math.max(1, binder.bound()),
+        (pump.end() - start) / 1e9,
+        (double) latencies.size() / Math.max(1, binder.bound()),
         cpu / 1e3 / Math.max(1, binder.bound()),
         processCpu / 1e3 / Math.max(1, binder.bound()),
         pump.bytes() / 1024.0 / Math.max(1, binder.bound()),

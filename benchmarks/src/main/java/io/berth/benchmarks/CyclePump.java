@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
 
 /**
  * Runs scheduling cycles, one a task, so that events come in between, and notes how long each took. Stops when as many pods are bound
- * as were expected, or when it is told to.
+ * as were expected, or when no pod has been ready for a while.
  */
 final class CyclePump implements Runnable {
   private static final Duration IDLE = Duration.ofMillis(1);
@@ -22,15 +22,15 @@ final class CyclePump implements Runnable {
   private final BooleanSupplier cycle;
   private final IntSupplier bound;
   private final int expected;
+  private final Duration patience;
   private final Latencies latencies;
   private final CountDownLatch done = new CountDownLatch(1);
   private long cpuAtStart = -1;
   private long bytesAtStart;
   private long cpu;
   private long bytes;
-  private volatile int cycles;
-  private volatile long end;
-  private volatile boolean stopped;
+  private long lastCycle;
+  private long end;
 
   /**
    * Will run cycles.
@@ -38,12 +38,13 @@ final class CyclePump implements Runnable {
    * @param cycle runs one; false when no pod was ready
    * @param bound how many pods are done with
    */
-  CyclePump(Executor schedulingThread, Timers timers, BooleanSupplier cycle, IntSupplier bound, int expected) {
+  CyclePump(Executor schedulingThread, Timers timers, BooleanSupplier cycle, IntSupplier bound, int expected, Duration patience) {
     this.schedulingThread = schedulingThread;
     this.timers = timers;
     this.cycle = cycle;
     this.bound = bound;
     this.expected = expected;
+    this.patience = patience;
     this.latencies = new Latencies(expected);
   }
 
@@ -51,6 +52,7 @@ final class CyclePump implements Runnable {
   @Override
   public void run() {
     if (cpuAtStart < 0) {
+      lastCycle = timers.nanoTime();
       cpuAtStart = THREADS.getCurrentThreadCpuTime();
       bytesAtStart = THREADS.getCurrentThreadAllocatedBytes();
     }
@@ -59,9 +61,9 @@ final class CyclePump implements Runnable {
     long now = timers.nanoTime();
     if (ran) {
       latencies.add(now - start);
-      cycles = latencies.size();
+      lastCycle = now;
     }
-    if ((stopped && !ran) || bound.getAsInt() >= expected) {
+    if (bound.getAsInt() >= expected || now - lastCycle > patience.toNanos()) {
       end = now;
       cpu = THREADS.getCurrentThreadCpuTime() - cpuAtStart;
       bytes = THREADS.getCurrentThreadAllocatedBytes() - bytesAtStart;
@@ -71,16 +73,6 @@ final class CyclePump implements Runnable {
     } else {
       timers.schedule(IDLE, () -> schedulingThread.execute(this));
     }
-  }
-
-  /** How many cycles have been run. */
-  int cycles() {
-    return cycles;
-  }
-
-  /** Ends the run as soon as no pod is ready. */
-  void stop() {
-    stopped = true;
   }
 
   /** Opens when the last cycle has ended. */
@@ -98,7 +90,7 @@ final class CyclePump implements Runnable {
     return bytes;
   }
 
-  /** When the last cycle ended; as above. */
+  /** When the run ended; as above. */
   long end() {
     return end;
   }

@@ -4,7 +4,7 @@ package io.berth.benchmarks;
  * What one run came to.
  *
  * @param bound how many pods were bound
- * @param seconds from the first cycle to the last binding, or to the last progress
+ * @param seconds from the first cycle to the last binding, or until the run gave up
  * @param cpuMicrosPerPod how long the scheduler's own thread ran for each pod, in microseconds; unlike the rest, hardly touched by
  *     what else the machine does
  * @param processCpuMicrosPerPod the same for all threads, those of the collector and the compiler included
