@@ -15,7 +15,7 @@ final class SchedulingBenchmark {
   private static final int UNUSABLE = 2;
   private static final int NOT_ALL_BOUND = 1;
   private static final int WARM_AFTER_PODS = 30_000;
-  /** Limits the warm-up of a single workload. Several in one JVM undo each other's compiled code at first, and need all of it. */
+  /** The warm-up of a single workload. Several in one JVM undo each other's compiled code at first, so theirs is counted in pods. */
   private static final Duration WARM_AFTER = Duration.ofSeconds(5);
   private static final int RUNS_FOR_A_RATIO = 31;
   private static final int MOST_WARMUPS = 10;
@@ -43,8 +43,8 @@ final class SchedulingBenchmark {
       }
       all = options.names().stream().map(name -> series(Contender.of(name, options.values().get("openb")), options)).toList();
       int fewest = all.stream().mapToInt(Series::pods).min().orElse(WARM_AFTER_PODS);
-      warmups = options.number("warmups", Math.min((WARM_AFTER_PODS + fewest - 1) / fewest, MOST_WARMUPS));
       timed = all.size() == 1 && !options.values().containsKey("warmups");
+      warmups = timed ? Integer.MAX_VALUE : options.number("warmups", Math.min((WARM_AFTER_PODS + fewest - 1) / fewest, MOST_WARMUPS));
       runs = options.positive("runs", all.size() == 1 ? 1 : RUNS_FOR_A_RATIO);
     } catch (IllegalArgumentException wrong) {
       err.println("benchmarks/run: " + wrong.getMessage());
@@ -52,7 +52,7 @@ final class SchedulingBenchmark {
     }
     List<Series> order = new ArrayList<>(all);
     long start = System.nanoTime();
-    for (int round = 0; round < warmups + runs; round++) {
+    for (int round = 0; round - runs < warmups; round++) {
       if (timed && System.nanoTime() - start > WARM_AFTER.toNanos()) {
         warmups = Math.min(warmups, round);
       }

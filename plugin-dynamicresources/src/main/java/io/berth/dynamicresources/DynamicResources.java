@@ -118,7 +118,7 @@ public final class DynamicResources
     hints = new ClaimHints(podClaims, users(handle));
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption);
-    signatures = new FilterSignatures(manager);
+    signatures = new FilterSignatures(manager, extendedResources);
     postFilter = new ClaimPostFilter(writes, extendedResources, preemption);
     reserve = new ClaimReserve(manager, extendedResources, handle.publisher());
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);
@@ -238,7 +238,7 @@ public final class DynamicResources
     return claims == null ? null : signatures.of(state, claims, pod);
   }
 
-  /** Score and Reserve search again on a node that passed by a cached result. With claim nomination, the search also depends on the pod. */
+  /** Score, Reserve and trials search again on a node that passed by a cached result. With claim nomination, the search also depends on the pod. */
   @Override
   public boolean isFilterPure() {
     return !gates.enabled(FeatureGates.DRA_PREEMPTION);
@@ -246,7 +246,7 @@ public final class DynamicResources
 
   /** Runs Filter on a node that passed by a cached result, so that the state has the node's devices. */
   private Status findDevices(CycleState state, ClaimsState claims, PodInfo pod, @Nullable NodeInfo node) {
-    boolean mayBeCached = node != null && isFilterPure() && !claims.wanting().isEmpty() && claims.specialIndex() < 0;
+    boolean mayBeCached = node != null && isFilterPure() && claims.search() != null;
     return mayBeCached && claims.onNode(node.name()) == null ? filter.filter(state, claims, pod, node) : Status.SUCCESS;
   }
 
@@ -343,6 +343,7 @@ public final class DynamicResources
   public void placedInTrial(CycleState state, PodInfo pod) {
     ClaimsState claims = state.find(ClaimsState.KEY);
     if (claims != null) {
+      findDevices(state, claims, pod, handle.snapshot().node(pod.nodeName())); // a cycle finds an error again before it reserves
       trial.placed(claims, pod);
     }
   }

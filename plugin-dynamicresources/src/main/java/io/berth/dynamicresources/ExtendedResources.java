@@ -41,6 +41,11 @@ interface ExtendedResources {
    */
   OnNode onNode(ClaimInfo special, boolean hasUserClaims, PodInfo pod, NodeInfo node);
 
+  /** Returns what {@link #onNode} depends on beside the node, or {@code null} if that is unknown. */
+  default @Nullable Object signature(ClaimInfo special) {
+    return null;
+  }
+
   /** What a special claim becomes on a node. */
   sealed interface OnNode {
     /** The node's device plugins have all that the pod requests. */

@@ -25,21 +25,30 @@ final class FilterSignatures {
   private static final Object NO_CLASS = new Object();
 
   private final DeviceManager manager;
+  private final ExtendedResources extendedResources;
 
-  FilterSignatures(DeviceManager manager) {
+  FilterSignatures(DeviceManager manager, ExtendedResources extendedResources) {
     this.manager = manager;
+    this.extendedResources = extendedResources;
   }
 
   /** What answers depend on beside the node; {@code null} where that is too much to be told. */
   @Nullable Object of(CycleState cycle, ClaimsState state, PodInfo pod) {
     DeviceSearch search = state.search();
-    if (search == null || state.specialIndex() >= 0 || state.wanting().size() != state.size() || !isUpToDate(cycle, state, search)) {
+    if (search == null || state.wanting().size() != state.userClaims() || !isUpToDate(cycle, state, search)) {
       return null;
     }
     List<Object> parts = new ArrayList<>();
     parts.add(manager.release().takesPart(pod));
     parts.add(search.pools().version());
-    for (int i = 0; i < state.size(); i++) {
+    if (state.specialIndex() >= 0) {
+      Object special = extendedResources.signature(state.claim(state.specialIndex()));
+      if (special == null) {
+        return null;
+      }
+      parts.add(special);
+    }
+    for (int i = 0; i < state.userClaims(); i++) {
       ClaimInfo claim = state.claim(i);
       ResourceClaimSpec spec = claim.claim().getSpec();
       if (spec == null || spec.getDevices() == null || spec.getDevices().getRequests().stream().anyMatch(FilterSignatures::isHuge)) {

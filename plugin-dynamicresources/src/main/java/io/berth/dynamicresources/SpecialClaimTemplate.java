@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,13 @@ final class SpecialClaimTemplate {
   /** The claim without requests, which stands for the claims of all nodes. */
   ClaimInfo claim() {
     return claim;
+  }
+
+  /** Returns a key that is equal for pods whose claims ask for the same on every node, or {@code null}. */
+  @Nullable Object signature() {
+    return onBareNode instanceof OnNode.Devices all
+        ? List.of(List.of(names), Arrays.asList(classes), all.claim().claim().getSpec(), all.mappings())
+        : null;
   }
 
   /** What it becomes on the node. */

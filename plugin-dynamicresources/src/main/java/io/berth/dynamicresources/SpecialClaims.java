@@ -88,6 +88,12 @@ final class SpecialClaims implements ExtendedResources {
   }
 
   @Override
+  public @Nullable Object signature(ClaimInfo special) {
+    SpecialClaimTemplate template = current;
+    return template != null && template.claim() == special ? template.signature() : null;
+  }
+
+  @Override
   public CompletionStage<Attempt> create(ClaimInfo special, OnNode.Devices devices, PodInfo pod) {
     return writes.create(devices.claim().claim());
   }

@@ -24,6 +24,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -81,6 +82,17 @@ class ExtendedResourcesScenarioTest {
                             .containsExactly("container-0-request-0");
                       });
             })
+        .run();
+  }
+
+  @Test
+  void cachedResultsTellAmountsApartAndYieldDevices() {
+    withNodes(node("a").cpu("4"), node("b").cpu("4"), node("c").cpu("4").resource(GPU, "1"))
+        .with(deviceClass("gpu", GPU), slice("a", "d1"), slice("b", "d1"))
+        .arrives(pod("two").req(GPU, "2"), pod("p").req(GPU, "1"), pod("q").req(GPU, "1"), pod("r").req(GPU, "1"))
+        .then(stage -> assertThat(Stream.of("p", "q", "r").map(name -> stage.cluster().pod(name).getSpec().getNodeName()))
+            .containsExactlyInAnyOrder("a", "b", "c"))
+        .then(stage -> assertThat(claims(stage)).hasSize(2).allSatisfy(claim -> assertThat(devices(claim)).containsExactly("d1")))
         .run();
   }
 

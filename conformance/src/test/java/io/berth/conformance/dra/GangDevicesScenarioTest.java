@@ -9,6 +9,7 @@ import static io.berth.conformance.gangs.Gangs.SETTLE;
 import static io.berth.conformance.gangs.Gangs.bound;
 import static io.berth.conformance.gangs.Gangs.evicted;
 import static io.berth.conformance.gangs.Gangs.group;
+import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,6 +51,14 @@ class GangDevicesScenarioTest {
     cluster(2).with(group("g", 12)).with(claims("shared"))
         .arrives(IntStream.range(0, 12).mapToObj(i -> user("g" + i, 0, "shared").podGroupName("g")).toArray(PodFixture[]::new))
         .then(bound("g", 12)).then(stage -> assertThat(DevicePreemptions.consumers(stage, "shared")).hasSize(12)).run();
+  }
+
+  @Test
+  void aMemberThatPassesByACachedResultTakesItsDeviceInTheSearch() {
+    Scenario cached = cluster(3).gate(FeatureGates.DRA_PREEMPTION, false).with(group("g", 3));
+    arrive(cached, "single", 1, name -> user(name, 10, name)).after(SETTLE);
+    arrive(cached, "g", 3, GangDevicesScenarioTest::member).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("g0")).isPendingBecause("needs 3 pods, but only 2 fit")).run();
   }
 
   @Test

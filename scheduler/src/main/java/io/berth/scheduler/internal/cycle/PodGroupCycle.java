@@ -87,7 +87,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     this.parts = parts;
     bindings = parts.cycle.bindings();
     context = bindings.context;
-    finder = new NodeFinder(parts.percentageOfNodesToScore, null);
+    finder = new NodeFinder(parts.percentageOfNodesToScore, parts.cycle.results);
     attemptCount = context.metrics().counter(
         "scheduler_podgroup_schedule_attempts_total", "Number of attempts to schedule pod groups, by result.", "result", "profile");
     attemptDuration = context.metrics().histogram("scheduler_podgroup_scheduling_algorithm_duration_seconds",
@@ -160,8 +160,11 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
 
   private void schedule(IndexedGroup group, List<PodInfo> members, Map<String, Attempt> attempts) {
     long start = context.timers().nanoTime();
+    Map<String, String> nominated = nominations(members);
+    // The trial hides the nominations of its members, while cached results must hold for the real nominations.
+    NodeFinder nodes = nominated.isEmpty() ? finder : new NodeFinder(parts.percentageOfNodesToScore, null);
     PodGroupSearch.Result result = parts.trials.groupTrial(
-        trial -> new PodGroupSearch(trial, group, members, settings(trial, finder, parts.random, nominations(members), null)).run());
+        trial -> new PodGroupSearch(trial, group, members, settings(trial, nodes, parts.random, nominated, null)).run());
     String outcome = "scheduled";
     CycleFailure failure = result.failure();
     if (failure == null) {

@@ -35,6 +35,7 @@ public final class SchedulingCycle {
   private final CycleContext context;
   private final Map<String, ProfileRunner> profiles;
   private final SnapshotFeed snapshots;
+  final NodeResultCache results;
   private final NodeFinder finder;
   private final NodePicker picker;
   private final FailureHandler failures;
@@ -58,7 +59,8 @@ public final class SchedulingCycle {
     this.context = context;
     this.profiles = profiles;
     this.snapshots = snapshots;
-    this.finder = new NodeFinder(percentageOfNodesToScore, new NodeResultCache(context.nodeChanges(), context.staleResults()));
+    this.results = new NodeResultCache(context.nodeChanges(), context.staleResults());
+    this.finder = new NodeFinder(percentageOfNodesToScore, results);
     this.picker = new NodePicker(random);
     this.statuses = new PodStatusWriter(new PodPatches(context.cluster(), context.thread()), context.timers());
     this.failures = new FailureHandler(context, statuses);

@@ -48,7 +48,7 @@ final class FilterRunner {
   }
 
   boolean isAnyRoomHeld() {
-    return room.isActive();
+    return room.isAnyHeld();
   }
 
   /** Returns how often the plugin at a position has been called since the last report, or 0 beyond the last position. */

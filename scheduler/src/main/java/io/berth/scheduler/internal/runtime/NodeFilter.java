@@ -40,7 +40,8 @@ public final class NodeFilter {
 
   private record RejectionKey(int priority, Object signature) {}
 
-  NodeFilter(FilterRunner runner, CycleState state, PodInfo pod, NodeResultCache cache) {
+  /** Prepares the plugins. All runners of one profile pass the same owner, so that trials and cycles share the pure results. */
+  NodeFilter(FilterRunner runner, Object owner, CycleState state, PodInfo pod, NodeResultCache cache) {
     this.runner = runner;
     this.selection = runner.select(state);
     this.state = state;
@@ -51,7 +52,7 @@ public final class NodeFilter {
     this.anyHeld = runner.isAnyRoomHeld();
     this.nominatedNode = cache.indexOf(runner.nominatedNode(pod));
     Object key = signatures.ofPure();
-    this.pure = key == null ? null : cache.table(runner, key);
+    this.pure = key == null ? null : cache.table(owner, key);
     this.measured = state.recordPluginMetrics() ? Meter.MEASURED_NODES : 0;
   }
 

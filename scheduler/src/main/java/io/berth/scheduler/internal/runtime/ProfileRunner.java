@@ -111,7 +111,7 @@ public final class ProfileRunner implements PluginsRunner {
 
   /** Returns the Filter plugins, prepared for one pod and the snapshot that the cache uses. */
   public NodeFilter nodeFilter(CycleState state, PodInfo pod, NodeResultCache cache) {
-    return new NodeFilter(filter, state, pod, cache);
+    return new NodeFilter(filter, plugins, state, pod, cache);
   }
 
   /** Runs Filter on a node of a cycle's search, without the cache. */

@@ -62,6 +62,11 @@ public final class RoomFilter {
     return changedInTrial != null || !held.isEmpty();
   }
 
+  /** Returns whether any reclaim or plan holds room. */
+  boolean isAnyHeld() {
+    return !held.isEmpty();
+  }
+
   /** Returns the holds on the node, except those of the pods that the pod's priority makes it count anyway. */
   List<HeldRoom.Hold> beyond(List<PodInfo> counted, PodInfo pod, NodeInfo node) {
     List<HeldRoom.Hold> holds = isActive() ? held.on(node.name(), pod, isSearching()) : List.of();
