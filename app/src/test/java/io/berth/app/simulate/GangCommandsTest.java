@@ -269,6 +269,13 @@ final class GangCommandsTest {
   }
 
   @Test
+  void aJobWithAGangPolicyGetsAWarning() {
+    String job = custom("batch/v1", "Job", "{parallelism: 3, scheduling: {schedulingPolicy: {gang: {}}}, template: POD}")
+        .replace("{containers", "{restartPolicy: Never, containers");
+    assertThat(simulate(node("n1", "a", 2) + job, GATES).get("warnings").toString()).contains("Job default/j: is a gang", "add a PodGroup");
+  }
+
+  @Test
   void aCustomWorkloadStaysInTheDomainOfItsAnnotation() throws IOException {
     String job = custom("kubeflow.org/v1", "PyTorchJob", "{pytorchReplicaSpecs: {Worker: {replicas: 3, template: POD}}}")
         .replace("{name: j}", "{name: j, annotations: {kai.scheduler/topology-required-placement: topology.kubernetes.io/zone}}");

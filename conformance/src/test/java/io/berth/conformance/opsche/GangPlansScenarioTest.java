@@ -69,6 +69,14 @@ class GangPlansScenarioTest {
   }
 
   @Test
+  void aMemberMayTakeManyMoves() {
+    racks().workload(pod("web").cpu("250m"), "a0", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1")
+        .create(pod("bare").cpu("1").on("b1"));
+    gang(inOneRack(group("g", 2)), 2, pod("train").cpu("4")).settle();
+    assertThat(world.nodesOf("train")).containsExactly("a0", "a1");
+  }
+
+  @Test
   void aRackWithAPinnedPodIsPassedOver() {
     fragmented().create(pod("bare").cpu("1").on("b1"));
     gang(inOneRack(group("g", 2)), 2, pod("train").cpu("4")).settle();

@@ -95,13 +95,18 @@ final class PendingSearch {
 
   private void makeRoom(int tier) {
     List<Integer> targets = IntStream.range(0, model.pods.size())
-        .filter(pod -> model.tier[pod] == tier && (thorough ? model.home[pod] < 0 || state.position(pod) < 0 : isLarge(pod)))
+        .filter(pod -> model.tier[pod] == tier && (thorough ? model.home[pod] < 0 || state.position(pod) < 0 : isHard(pod)))
         .boxed()
         .toList();
     if (targets.stream().anyMatch(pod -> state.position(pod) < 0)) {
       new RoomSearch(model, state, work, nodes, tier, targets, repackingSteps).run();
       keepIfBetter();
     }
+  }
+
+  /** A gang needs all its members, also those whose nodes take many moves. */
+  private boolean isHard(int pod) {
+    return model.pods.get(pod).gang() != null || isLarge(pod);
   }
 
   /** Returns whether the pod still waits, and needs more departures on every node than the earlier stages can afford. */

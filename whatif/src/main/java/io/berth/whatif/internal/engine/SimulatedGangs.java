@@ -15,6 +15,8 @@ import io.berth.resize.plugins.VolcanoPodGroups;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
 
 /** The gangs of a simulation: the source for custom workloads, and the facts that answers need. */
 public final class SimulatedGangs implements SimulationFeature {
+  private static final String ONE_BY_ONE = "is a gang, but its pods are placed one by one";
   private static final List<String> SOURCES = List.of(KaiPodGroups.NAME, VolcanoPodGroups.NAME);
 
   private final Assembly assembly;
@@ -80,7 +83,8 @@ public final class SimulatedGangs implements SimulationFeature {
   /** Warns of each object that asks for a gang, if pods of it are to be placed by a profile without the source. */
   void warnOfIgnored(List<Manifest> input, List<Pod> toPlace, Function<Pod, Stream<String>> owners, Problems problems) {
     Map<String, Manifest> gangs = new HashMap<>();
-    input.stream().filter(manifest -> isGang(manifest.object())).forEach(manifest -> gangs.put(manifest.subject(), manifest));
+    input.stream().filter(manifest -> isGang(manifest.object()) || hasGangPolicy(manifest.object()))
+        .forEach(manifest -> gangs.put(manifest.subject(), manifest));
     Set<String> reported = new HashSet<>();
     for (Pod pod : gangs.isEmpty() ? List.<Pod>of() : toPlace) {
       String namespace = pod.getMetadata().getNamespace();
@@ -90,14 +94,27 @@ public final class SimulatedGangs implements SimulationFeature {
       if (gang == null || enabled == null) {
         continue;
       }
+      if (hasGangPolicy(gang.object())) {
+        if (pod.getSpec().getSchedulingGroup() == null && reported.add(gang.subject())) {
+          String advice = "a simulation ignores spec.scheduling; add a PodGroup, and name it in the template's schedulingGroup";
+          problems.warning(advice, new Problem(gang.origin(), gang.subject(), "", ONE_BY_ONE, advice));
+        }
+        continue;
+      }
       String custom = gang.object().getMetadata().getAnnotations().get(Workloads.CUSTOM_SOURCE);
       String subject = custom == null ? gang.subject() : custom.replace("/", " " + namespace + "/");
       List<String> sources = custom == null ? List.of(KaiPodGroups.NAME) : SOURCES;
       if (Collections.disjoint(enabled, sources) && reported.add(subject)) {
         String advice = "enable " + String.join(" or ", sources) + " with --config";
-        problems.warning(advice, new Problem(gang.origin(), subject, "", "is a gang, but its pods are placed one by one", advice));
+        problems.warning(advice, new Problem(gang.origin(), subject, "", ONE_BY_ONE, advice));
       }
     }
+  }
+
+  /** On a cluster, the Job controller creates a PodGroup for such a Job. */
+  private static boolean hasGangPolicy(HasMetadata object) {
+    return object instanceof Job job && Optional.ofNullable(job.getSpec()).map(JobSpec::getScheduling)
+        .map(scheduling -> scheduling.getSchedulingPolicy()).map(policy -> policy.getGang()).isPresent();
   }
 
   private static boolean isGang(HasMetadata object) {
