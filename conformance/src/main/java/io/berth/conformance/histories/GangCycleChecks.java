@@ -120,7 +120,8 @@ final class GangCycleChecks implements WorldObserver {
     KnownCluster known = world.known();
     if (known != null) {
       current.values().stream().filter(cycle -> cycle.unreserved.isEmpty()).forEach(cycle -> checkPlacement(world, known, cycle));
-      reserved.values().stream().distinct().filter(cycle -> !cycle.binds && cycle.placesCore()).forEach(cycle -> noteMinimum(world, cycle));
+      reserved.values().stream().distinct().filter(cycle -> !cycle.binds && cycle.placesCore())
+          .filter(cycle -> !cycle.unreserved.isEmpty() || known.told() != null).forEach(cycle -> noteMinimum(world, cycle));
       checkFailures(world);
     }
     current.clear();

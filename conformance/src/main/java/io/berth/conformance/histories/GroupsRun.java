@@ -16,8 +16,10 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   private final Map<String, Long> counts = new TreeMap<>();
   /** The succeeded pods that the scheduler has been told of, by UID. */
   private final Map<String, Pod> succeeded = new TreeMap<>();
+  private final Set<String> kaiProfiles = new HashSet<>();
   private List<ThemeRun> others = List.of();
   private boolean kai;
   private @Nullable World world;
@@ -54,6 +57,7 @@ final class GroupsRun implements ThemeRun, WorldObserver {
         .enable(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
     if (kai && profile.isEnabled(QueueCapacity.NAME)) {
       profile.enable(KaiPodGroups.NAME, KaiPodGroups.factory());
+      kaiProfiles.add(profile.build().schedulerName());
     }
   }
 
@@ -95,7 +99,7 @@ final class GroupsRun implements ThemeRun, WorldObserver {
 
   NaiveGangs gangs(Seen seen) {
     World here = requireNonNull(world);
-    return new NaiveGangs(here, seen, seen.isSchedulers()
+    return new NaiveGangs(kaiProfiles, seen, seen.isSchedulers()
         ? succeeded.values() : here.cluster().list(ResourceKind.PODS).stream().filter(GroupsRun::hasSucceeded).toList());
   }
 

@@ -9,9 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.CompositePodGroup;
 import io.berth.resize.kai.KaiPodGroup;
-import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.SpecObject;
-import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -21,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,12 +30,12 @@ final class NaiveGangs {
   static final List<ResourceKind<?>> KINDS = List.of(GangSpec.POD_GROUPS, CompositePodGroup.KIND, KaiPodGroup.KIND,
       SpecObject.VolcanoPodGroup.KIND, SpecObject.SchedulerPluginsPodGroup.KIND);
 
-  private final World world;
+  private final Set<String> kaiProfiles;
   private final Seen seen;
   private final Collection<Pod> succeeded;
 
-  NaiveGangs(World world, Seen seen, Collection<Pod> succeeded) {
-    this.world = world;
+  NaiveGangs(Set<String> kaiProfiles, Seen seen, Collection<Pod> succeeded) {
+    this.kaiProfiles = kaiProfiles;
     this.seen = seen;
     this.succeeded = succeeded;
   }
@@ -58,7 +57,7 @@ final class NaiveGangs {
     } else if (plugins != null) {
       return new Link(SpecObject.SchedulerPluginsPodGroup.KIND, meta.getNamespace(), plugins, "");
     }
-    return kai != null && PodStates.isServedBy(world, pod, KaiPodGroups.NAME)
+    return kai != null && kaiProfiles.contains(pod.getSpec().getSchedulerName())
         ? new Link(KaiPodGroup.KIND, meta.getNamespace(), kai, labels.getOrDefault(GangSpec.KAI_SUBGROUP, "")) : null;
   }
 
