@@ -46,7 +46,7 @@ record GroupsTheme() implements Theme {
   }
 
   private static final class Draft implements ThemeDraft {
-    private static final int MAX_GANGS = 6;
+    private static final int MAX_GANGS = 3;
     private static final List<String> QUEUES = List.of("a", "a", "b", "b", "c");
 
     private final RandomGenerator random;
@@ -55,6 +55,7 @@ record GroupsTheme() implements Theme {
     private @Nullable Function<String, PodSpec> copies;
     private boolean queues;
     private boolean kai;
+    private int started;
     private int members;
 
     Draft(RandomGenerator random) {
@@ -91,12 +92,12 @@ record GroupsTheme() implements Theme {
     public Action next(Names there) {
       if (!postponed.isEmpty() && chance(50)) {
         return postponed.remove(0);
-      } else if (gangs.isEmpty() || (gangs.size() < MAX_GANGS && chance(50))) {
-        return start(random.nextInt(1, 6) * 10);
+      } else if (gangs.isEmpty() || chance(40)) {
+        return gangs.size() < MAX_GANGS ? start(random.nextInt(1, 6) * 10) : new RemoveGang(gangs.remove(random.nextInt(MAX_GANGS)).gang, true);
       }
-      StartGang started = pick(gangs);
-      GangSpec gang = started.gang;
-      PodSpec member = pick(started.pods);
+      StartGang start = pick(gangs);
+      GangSpec gang = start.gang;
+      PodSpec member = pick(start.pods);
       int draw = random.nextInt(100);
       if (draw < 18) {
         return new Action.AddPod(member.named("m" + members++));
@@ -107,10 +108,8 @@ record GroupsTheme() implements Theme {
       } else if (draw < 56) {
         postponed.add(new SetGang(gang));
         return new RemoveGang(gang, false);
-      } else if (draw < 64) {
-        return new RemoveGang(gang, true);
       }
-      return draw < 82 ? change(member.name(), pick(there.nodes())) : fault();
+      return draw < 80 ? change(member.name(), pick(there.nodes())) : fault();
     }
 
     private Action change(String member, String node) {
@@ -129,7 +128,7 @@ record GroupsTheme() implements Theme {
     }
 
     private StartGang start(int priority) {
-      GangSpec gang = gang("gang" + gangs.size());
+      GangSpec gang = gang("gang" + started++);
       PodSpec template = template(gang, priority);
       List<PodSpec> pods = new ArrayList<>();
       for (int leaf = 0; leaf < Math.max(1, gang.subgroups().size()); leaf++) {

@@ -132,6 +132,7 @@ public final class Planner {
 
     @Override
     public void later(Runnable task) {
+      onSolving.run(); // a validation ends with its task, and a blocking run must go on blocking
       handle.schedulingExecutor().execute(() -> {
         searching = true;
         try {
