@@ -146,4 +146,10 @@ class GangPreemptionScenarioTest {
         .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler()).after(GONE).then(evicted("v0", "v1"))
         .then(bound("g", 2)).run();
   }
+
+  @Test
+  void aFurtherMemberEvictsNoSiblingOfLowerPriority() {
+    kai(nodes(2)).with(kaiGroup("g", 2)).running(kaiMembers("g", 2, (pod, i) -> pod.on("n0")))
+        .arrives(pod("g-high").annotation(KaiPodGroup.ANNOTATION, "g").priority(10).cpu("1")).after(GONE).then(evicted()).run();
+  }
 }
