@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.Mode;
@@ -15,6 +16,9 @@ import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
+import io.berth.scenario.KnownCluster;
+import io.berth.scenario.World;
+import io.berth.scenario.WorldObserver;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
@@ -175,5 +179,33 @@ class GangPlansScenarioTest {
     world.workload(pod("train").cpu("1").podGroupName("g"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4"))
         .create(pod("second").cpu("4")).after(1);
     assertThat(installed().stream().flatMap(plan -> plan.victims().stream())).hasSize(moves);
+  }
+
+  @Test
+  void aBlockingRunBlocksBetweenTheTurnsOfGangs() {
+    world.args.mode(Mode.SCHEDULING_FAILURE).blocking(true);
+    fragmented().world.observe(new WorldObserver() {
+      @Override
+      public void afterEvent(World here) {
+        assertThat(world.plugin.state()).isNotEqualTo(PlanState.VALIDATING);
+      }
+    });
+    gang(group("g", 2), 2, pod("train").cpu("4")).settle();
+    assertThat(world.nodesOf("train")).doesNotContain("");
+  }
+
+  @Test
+  void holdAllKeepsAnElasticMemberWaitingUntilThePlanEnds() {
+    world.args.mode(Mode.SCHEDULING_FAILURE).hold(Hold.ALL);
+    fragmented();
+    gang(group("g", 2), 2, pod("train").cpu("4")).after(3).create(pod("extra").podGroupName("g").cpu("1"));
+    assertThat(world.plugin.state()).isEqualTo(PlanState.EVICTING);
+    world.world.observe(new WorldObserver() {
+      @Override
+      public void placed(World here, PodInfo pod, String node, KnownCluster known) {
+        assertThat(pod.name().equals("extra") && world.plugin.state().isActive()).as("extra is placed during the plan").isFalse();
+      }
+    });
+    assertThat(world.settle().nodesOf("extra")).doesNotContain("");
   }
 }

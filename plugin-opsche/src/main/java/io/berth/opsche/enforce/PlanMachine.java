@@ -104,11 +104,11 @@ final class PlanMachine implements Enforcer {
       return NONE;
     }
     Step step = slots.assign(pod);
-    if (step == null && slots.isBesideCore(pod)) { // held until then, or its gang could make room a second time
-      return state == PlanState.EVICTING ? NOT_YET : OTHER_NODES;
+    if (step == null && args.hold() == Hold.ALL) {
+      return OUTSIDE;
     }
-    if (step == null) {
-      return args.hold() == Hold.ALL ? OUTSIDE : OTHER_NODES;
+    if (step == null) { // a member beside a core is held during the evictions, or its gang could make room a second time
+      return state == PlanState.EVICTING && slots.isBesideCore(pod) ? NOT_YET : OTHER_NODES;
     }
     return slots.mustWait(step) ? NOT_YET : new Restriction.OneNode(step.to());
   }
