@@ -61,11 +61,11 @@ public final class Gangs {
         .build();
   }
 
-  static PodGroup child(String parent, PodGroup group) {
+  public static PodGroup child(String parent, PodGroup group) {
     return new PodGroupBuilder(group).editSpec().withParentCompositePodGroupName(parent).endSpec().build();
   }
 
-  static CompositePodGroup composite(String name, int minimum) {
+  public static CompositePodGroup composite(String name, int minimum) {
     var group = new CompositePodGroup();
     group.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName(name).build());
     group.setSpec(new io.fabric8.kubernetes.api.model.scheduling.v1alpha3.CompositePodGroupSpecBuilder()

@@ -6,6 +6,7 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.conformance.gangs.Gangs;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.model.PodInfo;
@@ -19,6 +20,7 @@ import io.berth.opsche.plan.Step;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
+import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
@@ -207,5 +209,16 @@ class GangPlansScenarioTest {
       }
     });
     assertThat(world.settle().nodesOf("extra")).doesNotContain("");
+  }
+
+  @Test
+  void aChildThatItsParentNeedsStaysEvenIfItIsOnePod() {
+    racks().world.cluster().create(Gangs.composite("top", 4));
+    for (String node : List.of("a0", "a1", "b0", "b1")) {
+      world.world.cluster().create(Gangs.child("top", Fixtures.podGroup(node, 1).disruptionModeAll().obj()));
+      world.workload(pod("on-" + node).cpu("1").podGroupName(node), node);
+    }
+    assertThat(world.create(pod("large").cpu("4")).settle().nodesOf("large")).containsExactly("");
+    assertThat(installed()).isEmpty();
   }
 }

@@ -77,9 +77,9 @@ final class FailureTrigger implements Trigger {
       refusedMember = "";
       return NO_PLAN;
     }
-    CompletableFuture<PostFilterResult> answer = podFailed(member, Cancellation.NEVER).toCompletableFuture();
-    if (answer.isDone()) {
-      return answer.join();
+    CompletionStage<PostFilterResult> answer = podFailed(member, Cancellation.NEVER);
+    if (answer.toCompletableFuture().isDone()) {
+      return answer.toCompletableFuture().join();
     }
     answer.thenAccept(result -> {
       if (result.equals(NO_PLAN) && postponed.putIfAbsent(member.uid(), member) == null) {
