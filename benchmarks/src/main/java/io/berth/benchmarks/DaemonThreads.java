@@ -1,9 +1,9 @@
 package io.berth.benchmarks;
 
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +18,11 @@ final class DaemonThreads {
         1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(name), new ThreadPoolExecutor.DiscardPolicy());
   }
 
-  /** One thread for what is due later. */
+  /** One thread for what is due later. Its end does not wait for timers. */
   static ScheduledExecutorService timers() {
-    return Executors.newSingleThreadScheduledExecutor(named("timers"));
+    var timers = new ScheduledThreadPoolExecutor(1, named("timers"), new ThreadPoolExecutor.DiscardPolicy());
+    timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    return timers;
   }
 
   private static ThreadFactory named(String name) {

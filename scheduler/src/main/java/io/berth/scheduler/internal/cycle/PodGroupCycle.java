@@ -68,7 +68,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     /** Runs the function in a trial that sees held room as a cycle does. */
     <T> T groupTrial(Function<SearchTrial, T> steps);
 
-    /** Returns a runner of the profile that ignores the nominations and the held room of the pods with these UIDs. */
+    /** Returns a runner of the profile that ignores the nominations and the held room of these pods, until the next call or trial. */
     ProfileRunner ignoring(Set<String> uids, ProfileRunner profile);
   }
 
@@ -280,13 +280,11 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
 
   /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */
   private void commit(IndexedGroup group, List<Seating.Seat> seats, Map<String, Attempt> attempts) {
-    Map<ProfileRunner, ProfileRunner> runners = new HashMap<>();
     Set<String> uids = Set.copyOf(attempts.keySet());
     List<Seating.Seat> reserved = new ArrayList<>();
     for (Seating.Seat seat : seats) {
       Attempt attempt = requireNonNull(attempts.get(seat.pod().uid()));
-      CycleFailure failure =
-          reserve(attempt, seat.pod().nodeName(), runners.computeIfAbsent(attempt.profile(), it -> parts.trials.ignoring(uids, it)));
+      CycleFailure failure = reserve(attempt, seat.pod().nodeName(), parts.trials.ignoring(uids, attempt.profile()));
       if (failure == null) {
         reserved.add(seat);
         continue;

@@ -11,10 +11,8 @@ import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.cycle.SearchTrial;
 import io.berth.scheduler.internal.runtime.PreFilterOutcome;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
-import io.berth.scheduler.internal.runtime.RunnerServices;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +34,7 @@ final class CacheTrial implements SearchTrial {
   private final PlanningService.Parts parts;
   private final SchedulerCache.Draft draft;
   private final List<TrialExtensions> extensions;
-  private final RunnerServices services;
-  private final Map<String, ProfileRunner> runners = new HashMap<>();
+  private final TrialRunners runners;
   /** The pods that the trial has touched, by UID; a removed pod has no node name. */
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
   private final List<Step> steps = new ArrayList<>();
@@ -52,13 +49,12 @@ final class CacheTrial implements SearchTrial {
    */
   private record Step(PodInfo pod, @Nullable PodInfo before, @Nullable Consumer<TrialExtensions> announce, @Nullable CycleState reserved) {}
 
-  CacheTrial(PlanningService.Parts parts, boolean groupCycle) {
+  CacheTrial(PlanningService.Parts parts, TrialRunners runners) {
     this.parts = parts;
     this.draft = parts.cache().draft();
     this.extensions = parts.profiles().values().stream().flatMap(profile -> profile.plugins().trialExtensions().stream()).toList();
-    var remaining = new RemainingNominations(parts.quiet().nominator(), changed.keySet());
-    this.services =
-        groupCycle ? parts.quiet().inGroupCycle(remaining, changed.keySet()) : parts.quiet().inTrial(remaining, changed.keySet());
+    this.runners = runners;
+    runners.ignore(changed.keySet());
   }
 
   static Status unknownNode(String name) {
@@ -122,7 +118,7 @@ final class CacheTrial implements SearchTrial {
 
   @Override
   public ProfileRunner runnerOf(PodInfo pod) {
-    return runners.computeIfAbsent(pod.schedulerName(), name -> parts.profileOf(pod).quiet(services));
+    return runners.of(parts.profileOf(pod));
   }
 
   @Override
@@ -219,6 +215,7 @@ final class CacheTrial implements SearchTrial {
     for (int i = steps.size() - 1; i >= 0; i--) {
       unreserve(steps.get(i));
     }
+    runners.ignore(Set.of());
     draft.rollBack();
     changed.values().forEach(parts.usage()::refresh);
     discardInPlugins();

@@ -31,6 +31,8 @@ public final class PlanningService implements PodGroupCycle.Trials {
   private final BooleanSupplier running;
   private final BooleanSupplier closed;
   private final SchedulingCycle cycle;
+  private final TrialRunners trialRunners;
+  private final TrialRunners groupRunners;
   private final Queue<Runnable> deferred = new ArrayDeque<>();
   private boolean inTrial;
 
@@ -69,6 +71,8 @@ public final class PlanningService implements PodGroupCycle.Trials {
     this.running = running;
     this.closed = closed;
     this.cycle = cycle;
+    this.trialRunners = new TrialRunners(parts.quiet(), false);
+    this.groupRunners = new TrialRunners(parts.quiet(), true);
   }
 
   /** Returns whether the first lists are over and the profile has all kinds that it requires. */
@@ -95,20 +99,21 @@ public final class PlanningService implements PodGroupCycle.Trials {
   /** Implements {@link Planning#trial}. */
   public <T> T trial(Function<Trial, T> steps) {
     checkAvailable();
-    CacheTrial trial = new CacheTrial(parts, false);
+    CacheTrial trial = new CacheTrial(parts, trialRunners);
     return temporarily(() -> steps.apply(trial), trial::rollBack);
   }
 
   @Override
   public <T> T groupTrial(Function<SearchTrial, T> steps) {
     checkAvailable();
-    CacheTrial trial = new CacheTrial(parts, true);
+    CacheTrial trial = new CacheTrial(parts, groupRunners);
     return temporarily(() -> steps.apply(trial), trial::rollBack);
   }
 
   @Override
   public ProfileRunner ignoring(Set<String> uids, ProfileRunner profile) {
-    return profile.quiet(parts.quiet().inGroupCycle(new RemainingNominations(parts.quiet().nominator(), uids), uids));
+    groupRunners.ignore(uids);
+    return groupRunners.of(profile);
   }
 
   /** Implements {@link Planning#isInTrial}. */

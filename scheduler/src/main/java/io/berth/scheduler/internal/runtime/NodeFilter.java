@@ -74,6 +74,11 @@ public final class NodeFilter {
         return known;
       }
     }
+    // Once the table of rejections is in use, it answers without reading the node or its nominations.
+    Status rejection = rejections == null || index == nominatedNode || cache.verifiesHits() ? null : rejections.status(index);
+    if (rejection != null) {
+      return rejection;
+    }
     boolean nominated = !cached && runner.hasNominatedPods(node);
     return nominated || signatures.firstImpure() < signatures.firstUnsigned()
         ? testWithRejections(index, node, nominated, passed, known)
