@@ -194,6 +194,35 @@ class GangPlacementScenarioTest {
   }
 
   @Test
+  void aMemberWithAnotherPreemptionPolicyWaitsAlone() {
+    upstream(nodes(4)).with(group("g", 2).edit().editSpec().withPreemptionPolicy("PreemptLowerPriority").endSpec().build())
+        .arrives(members("g", 3, (pod, i) -> i == 1 ? pod.preemptionPolicy("Never") : pod)).after(SETTLE).then(bound("g", 2))
+        .then(stage -> assertThat(stage.pod("g-1")).isHeldBecause("preemptionPolicy differs from PreemptLowerPriority")).run();
+  }
+
+  @Test
+  void aGroupOfOnePodThatDoesNotFitSaysSoInItsCondition() {
+    upstream(nodes(1)).with(group("g", 1)).arrives(members("g", 1, (pod, i) -> pod.cpu("2"))).after(SETTLE).then(condition("g", "False"))
+        .run();
+  }
+
+  @Test
+  void aTreeWithABasicChildUnderAGangIsHeld() {
+    upstream(nodes(4)).with(composite("t", 1), child("t", group("g", 1).edit().editSpec().withSchedulingPolicy(null).endSpec().build()))
+        .arrives(members("g", 1)).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("default/g must have the schedulingPolicy gang, like its parent t"))
+        .run();
+  }
+
+  @Test
+  void aGroupWhoseMembersRunInTwoDomainsGetsNoFurtherOne() {
+    PodFixture[] members = members("g", 3);
+    upstream(Gangs.racks(2, 2)).with(Gangs.in(Gangs.RACK, group("g", 2))).running(members[0].on("a0"), members[1].on("b0"))
+        .arrives(members[2]).after(SETTLE).then(condition("g", "True"))
+        .then(stage -> assertThat(stage.pod("g-2")).isPendingBecause("its placed members are not in one domain of rack")).run();
+  }
+
+  @Test
   void aPodThatTwoSourcesClaimIsHeld() {
     kai(nodes(4)).gate(FeatureGates.GENERIC_WORKLOAD, true).with(group("g", 2), kaiGroup("g", 2))
         .arrives(kaiMembers("g", 2, (pod, i) -> pod.podGroupName("g")))

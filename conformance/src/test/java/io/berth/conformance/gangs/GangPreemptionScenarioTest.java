@@ -47,6 +47,15 @@ class GangPreemptionScenarioTest {
   }
 
   @Test
+  void anAntiAffinityByRackCostsOnlyThePodsThatItSelects() {
+    upstream(node("a0").label(RACK, "a").cpu("4"), node("a1").label(RACK, "a").cpu("4")).with(group("g", 2))
+        .running(running("web-0", 1, "a0").label("app", "web"), running("web-1", 1, "a1").label("app", "web"), running("db-0", 1, "a0"),
+            running("db-1", 1, "a1"))
+        .arrives(members("g", 2, (pod, i) -> pod.priority(10).cpu("3").podAntiAffinityIn("app", RACK, AffinityKind.REQUIRED, "web")))
+        .after(GONE).then(evicted("web-0", "web-1")).then(bound("g", 2)).run();
+  }
+
+  @Test
   void noPodIsEvictedUnlessTheWholeMinimumThenFits() {
     upstream(nodes(1, 1, 1)).with(group("g", 3)).running(running("v0", 1, "n0"), running("v1", 1, "n1"), running("keep", 20, "n2"))
         .arrives(high("g", 3)).after(GONE).then(evicted())

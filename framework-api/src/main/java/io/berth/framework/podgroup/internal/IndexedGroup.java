@@ -187,9 +187,10 @@ public final class IndexedGroup implements PodGroupState {
     return !hasMinimum() && root.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0;
   }
 
-  /** Returns whether several members are pending in upstream's order, in which they always share a cycle. */
-  boolean sharesCycle() {
-    return !root.putsCoreFirst() && root.count(leaf -> count(leaf, Member.Phase.PENDING)) > 1;
+  /** Returns whether upstream's order needs a group cycle: several members are pending, or a failure must show in a group's status. */
+  boolean sharesCycle(PodInfo pod) {
+    return !root.putsCoreFirst() && (root.count(leaf -> count(leaf, Member.Phase.PENDING)) > 1
+        || !pathOf(pod).stream().allMatch(node -> node.hasMinimum(this::placedIn)));
   }
 
   /** Returns whether the pending member completes each minimum above it by itself, and may go to any node. */

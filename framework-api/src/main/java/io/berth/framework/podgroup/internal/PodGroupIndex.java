@@ -164,7 +164,7 @@ public final class PodGroupIndex implements PodGroups {
   public boolean needsGroupCycle(PodInfo pod) {
     Member member = member(pod);
     return member != null && member.phase == Member.Phase.PENDING && member.group != null
-        && (member.group.sharesCycle() || !canBePlacedAlone(pod));
+        && (member.group.sharesCycle(pod) || !canBePlacedAlone(pod));
   }
 
   /** Returns whether plugins of the pod's profile generate or reject placements. */

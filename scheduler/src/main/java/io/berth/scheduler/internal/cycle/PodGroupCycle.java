@@ -41,6 +41,7 @@ import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -163,8 +164,13 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     Map<String, String> nominated = nominations(members);
     // The trial hides the nominations of its members, while cached results must hold for the real nominations.
     NodeFinder nodes = nominated.isEmpty() ? finder : new NodeFinder(parts.percentageOfNodesToScore, null);
-    PodGroupSearch.Result result = parts.trials.groupTrial(
-        trial -> new PodGroupSearch(trial, group, members, settings(trial, nodes, parts.random, nominated, null)).run());
+    PodGroupSearch.Result result = parts.trials.groupTrial(trial -> {
+      PodGroupSearch.Settings settings = settings(trial, nodes, parts.random, nominated, null);
+      PodGroupSearch.Result free = new PodGroupSearch(trial, group, members, settings).run();
+      return free.failure() == null && takesHeldRoom(free.seats(), members, nominated)
+          ? new PodGroupSearch(trial, group, members, settings).onPreferredNodesOnly().run()
+          : free;
+    });
     String outcome = "scheduled";
     CycleFailure failure = result.failure();
     if (failure == null) {
@@ -178,6 +184,18 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     }
     attemptCount.increment(outcome, members.get(0).schedulerName());
     attemptDuration.observe((context.timers().nanoTime() - start) / 1e9);
+  }
+
+  /** Returns whether a member would go to the node that is held for a sibling which is left without one, and would have to evict again. */
+  private boolean takesHeldRoom(List<Seating.Seat> seats, List<PodInfo> members, Map<String, String> nominated) {
+    if (nominated.isEmpty() || seats.size() == members.size()) {
+      return false;
+    }
+    Set<String> seated = seats.stream().map(seat -> seat.pod().uid()).collect(Collectors.toSet());
+    Set<String> held = members.stream().filter(member -> !seated.contains(member.uid()) && context.room().reservationOf(member) != null)
+        .flatMap(member -> Stream.ofNullable(nominated.get(member.uid()))).collect(Collectors.toSet());
+    return seats.stream().map(Seating.Seat::pod)
+        .anyMatch(pod -> held.contains(pod.nodeName()) && !pod.nodeName().equals(nominated.get(pod.uid())));
   }
 
   private Map<String, String> nominations(List<PodInfo> members) {
