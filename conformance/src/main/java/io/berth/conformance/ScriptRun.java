@@ -3,6 +3,7 @@ package io.berth.conformance;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.podgroup.CompositePodGroup;
 import io.berth.scheduler.PendingPod;
 import io.berth.simulator.RecordedEvent;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -13,6 +14,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -88,6 +90,16 @@ final class ScriptRun implements AutoCloseable {
           .ifPresent(claim -> bindings.putObject(claim.getName()).put("volume", volume.getMetadata().getName()));
     }
     return bindings;
+  }
+
+  /** Returns the reason of each pod group's condition, by {@code kind/name}. */
+  ObjectNode groups() {
+    ObjectNode groups = KubeObjects.object();
+    for (ResourceKind<?> kind : List.of(ScriptedChanges.POD_GROUPS, CompositePodGroup.KIND)) {
+      scheduler.cluster().list(kind).forEach(group -> KubeObjects.tree(group).at("/status/conditions")
+          .forEach(condition -> groups.set(kind.kind() + "/" + group.getMetadata().getName(), condition.path("reason"))));
+    }
+    return groups;
   }
 
   /** Returns the devices and consumers of every claim. */

@@ -1,10 +1,13 @@
 package io.berth.conformance;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.podgroup.CompositePodGroup;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
 import java.time.Instant;
 import java.util.Map;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,6 +27,7 @@ final class ScriptedChanges {
       "ResourceSlice", ResourceKind.RESOURCE_SLICES,
       "ResourceClaim", ResourceKind.RESOURCE_CLAIMS,
       "PodDisruptionBudget", ResourceKind.POD_DISRUPTION_BUDGETS);
+  static final ResourceKind<PodGroup> POD_GROUPS = ResourceKind.of(PodGroup.class);
 
   private final InMemoryCluster cluster;
   private final Instant created;
@@ -49,7 +53,8 @@ final class ScriptedChanges {
 
   private static ResourceKind<?> kind(JsonNode object) {
     String name = object.path("kind").asString("");
-    ResourceKind<?> kind = VolumesSuite.KINDS.stream().filter(each -> each.kind().equals(name)).findFirst().orElse(KINDS.get(name));
+    ResourceKind<?> kind = Stream.concat(VolumesSuite.KINDS.stream(), Stream.of(POD_GROUPS, CompositePodGroup.KIND))
+        .filter(each -> each.kind().equals(name)).findFirst().orElse(KINDS.get(name));
     if (kind == null) {
       throw new UnusableInput("has an object of a kind that nobody knows: " + name);
     }

@@ -110,7 +110,10 @@ final class SteppedScheduler implements AutoCloseable {
         return new Cycle(was.key(), is == null || is.place() == PendingPod.Place.IN_FLIGHT ? Set.of() : is.rejectedBy());
       }
     }
-    throw new IllegalStateException("a pod was popped, and none had a cycle");
+    // A member of a pod group is put back without an attempt if a sibling that it needs is gated.
+    return before.values().stream().filter(was -> Objects.requireNonNull(after.get(was.key())).place() != was.place()).findFirst()
+        .map(was -> new Cycle(was.key(), Set.of()))
+        .orElseThrow(() -> new IllegalStateException("a pod was popped, and none had a cycle"));
   }
 
   private Map<String, PendingPod> waiting() {

@@ -21,7 +21,8 @@ enum SuiteKind {
   MESSAGES("what a failed cycle tells of a pod: condition, event, and who rejected it", MessagesSuite::new),
   TIMELINE("scripts played to the complete scheduler: order of cycles, bindings, who sleeps where", TimelineSuite::new),
   VOLUMES("the four volume plugins: statuses, scores and hints", VolumesSuite::new),
-  CLAIMNOMINATION("scripts of preemption for devices: victims, nominations, bindings, allocations", ClaimNominationSuite::new);
+  CLAIMNOMINATION("scripts of preemption for devices: victims, nominations, bindings, allocations", ClaimNominationSuite::new),
+  PODGROUPS("scripts with pod groups: bindings, victims, nominations, conditions", PodGroupsSuite::new);
 
   private final String description;
   private final Supplier<Suite> factory;
