@@ -101,6 +101,7 @@ final class GangPreemption {
   private final class Search {
     private final PodGroupState group;
     private final List<PodInfo> members;
+    private final Set<String> memberUids;
     private final Attempt attempt;
     private final Snapshot snapshot = handle.planning().currentSnapshot();
     /** The units that may be evicted, in the order of their reprieve, and then the pods that are leaving. */
@@ -113,6 +114,7 @@ final class GangPreemption {
     Search(PodGroupState group, List<PodInfo> members, Attempt attempt) {
       this.group = group;
       this.members = members;
+      this.memberUids = members.stream().map(PodInfo::uid).collect(Collectors.toSet());
       this.attempt = attempt;
     }
 
@@ -131,11 +133,16 @@ final class GangPreemption {
         return new PostFilterResult(fit.status(), NominatingInfo.NOOP);
       }
       if (fit == null || !fit.status().isSuccess()) {
-        return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
+        return noVictims();
       }
       placed = fit.placed();
       membersOn = placed.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()));
-      return open(reprieve());
+      List<PodInfo> gone = reprieve();
+      return fitsWithout(gone, placed) ? open(gone) : noVictims();
+    }
+
+    private PostFilterResult noVictims() {
+      return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
     }
 
     private void findRemovable() {
@@ -268,6 +275,9 @@ final class GangPreemption {
 
     private boolean fitsWithout(List<PodInfo> gone, List<PodInfo> arriving) {
       return handle.planning().trial(trial -> {
+        // As in the search, the members' earlier nominations do not count.
+        arriving.stream().map(PodInfo::nodeName).distinct().flatMap(node -> handle.nominator().nominatedPodsForNode(node).stream())
+            .filter(pod -> memberUids.contains(pod.uid())).forEach(trial::remove);
         gone.forEach(trial::remove);
         return arriving.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       });

@@ -238,7 +238,7 @@ public final class DynamicResources
     return claims == null ? null : signatures.of(state, claims, pod);
   }
 
-  /** Score, Reserve and trials search again on a node that passed by a cached result. With claim nomination, the search also depends on the pod. */
+  /** Score and Reserve search again on a node that passed by a cached result. With claim nomination, the search also depends on the pod. */
   @Override
   public boolean isFilterPure() {
     return !gates.enabled(FeatureGates.DRA_PREEMPTION);
@@ -343,7 +343,6 @@ public final class DynamicResources
   public void placedInTrial(CycleState state, PodInfo pod) {
     ClaimsState claims = state.find(ClaimsState.KEY);
     if (claims != null) {
-      findDevices(state, claims, pod, handle.snapshot().node(pod.nodeName())); // a cycle finds an error again before it reserves
       trial.placed(claims, pod);
     }
   }

@@ -149,6 +149,14 @@ class GangPreemptionScenarioTest {
   }
 
   @Test
+  void staleNominationsOfMembersCostNoFurtherVictims() {
+    upstream(nodes(1, 1, 1, 1)).with(group("g", 2))
+        .running(running("keep", 20, "n0"), running("v1", 1, "n1"), running("v2", 2, "n2"), running("v5", 5, "n3"))
+        .arrives(members("g", 2, (pod, i) -> pod.priority(10).nominatedNodeName("n" + i)))
+        .after(GONE).then(evicted("v1", "v2")).then(bound("g", 2)).run();
+  }
+
+  @Test
   void aRestartedSchedulerWaitsForTheVictimsOfTheLastOne() {
     upstream(nodes(1, 1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(group("g", 2))
         .running(running("v0", 1, "n0"), running("v1", 1, "n1"), running("v2", 5, "n2")).arrives(high("g", 2)).after(Duration.ofSeconds(5))

@@ -27,6 +27,7 @@ import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroupBuilder;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -171,6 +172,16 @@ class GangPlansScenarioTest {
     Stream.of("a0", "a1", "b0", "b1").forEach(node -> world.create(pod("bare-" + node).cpu("1").priority(-1).on(node)));
     gang(group("g", 2), 2, pod("train").cpu("4")).settle();
     assertThat(world.states()).contains(PlanState.NO_PLAN);
+    assertThat(world.nodesOf("train")).doesNotContain("");
+  }
+
+  @Test
+  void preemptionFollowsASolverThatFails() {
+    world.profile = profile -> profile.firstAt(ExtensionPoint.POST_FILTER, List.of(Opsche.NAME));
+    world.solver = (problem, work, stop) -> CompletableFuture.failedStage(new IllegalStateException("broken"));
+    racks();
+    Stream.of("a0", "a1", "b0", "b1").forEach(node -> world.create(pod("bare-" + node).cpu("1").priority(-1).on(node)));
+    gang(group("g", 2), 2, pod("train").cpu("4")).after(60);
     assertThat(world.nodesOf("train")).doesNotContain("");
   }
 

@@ -82,7 +82,7 @@ final class FailureTrigger implements Trigger {
       return answer.toCompletableFuture().join();
     }
     answer.thenAccept(result -> {
-      if (result.equals(NO_PLAN) && postponed.putIfAbsent(member.uid(), member) == null) {
+      if (!result.status().isSuccess() && postponed.putIfAbsent(member.uid(), member) == null) {
         refusedMember = member.uid();
       }
     });

@@ -5,7 +5,6 @@ import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.scheduler.internal.runtime.GoDuration;
-import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

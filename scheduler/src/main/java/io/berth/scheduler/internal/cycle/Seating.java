@@ -291,6 +291,8 @@ final class Seating {
     NodePicker.Choice choice = picker.pick(trial.runnerOf(pod), state, pod, search.feasible());
     throwOnError(choice.status());
     var seat = new Seat(pod.withNodeName(requireNonNull(choice.node()).name()), leaf, core, trial.mark());
+    // The node may have passed by a cached result, but plugins are promised Filter's state in a trial.
+    throwOnError(trial.runnerOf(pod).runFilterPlugins(state, pod, requireNonNull(choice.node())));
     Status reserved = trial.reserve(state, seat.pod);
     if (reserved.isRejected()) {
       var diagnosis = new Diagnosis(ClusterSnapshot.EMPTY);

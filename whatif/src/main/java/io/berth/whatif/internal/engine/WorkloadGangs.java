@@ -187,7 +187,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   /** Returns whether the Deployment has pods for the gang of this number, which is negative for an object's only gang. */
   private static boolean isIn(Deployment part, int gang) {
     int first = number(part, CustomWorkloads.FIRST_GANG, -1);
-    return first < 0 || gang < 0
+    return (first < 0 || gang < 0)
         ? first == gang
         : gang >= first && (gang - first + 1L) * minimum(part) <= requireNonNullElse(part.getSpec().getReplicas(), 1);
   }
