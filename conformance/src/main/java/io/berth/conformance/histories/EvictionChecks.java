@@ -345,7 +345,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     promises.removeIf(promise -> isSettled(here, promise));
   }
 
-  /** Holds keep pods out. They do not keep in place a pod that a winner wants to be near, or that its spread counts elsewhere. */
+  /** Holds keep pods out. They do not keep in place a sibling of a winner, a pod that it wants to be near, or one that it counts. */
   private void excuseForLostNeighbour(World here) {
     KnownCluster.Told told = here.known() == null ? null : here.known().told();
     if (told == null || !(told.before() instanceof Pod before) || !PodStates.hasNode(before) || before.isMarkedForDeletion()
@@ -354,7 +354,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     }
     PodInfo lost = PodInfo.of(before, EffectiveRequests.upstream());
     held().stream().filter(promise -> !promise.room.evicts(lost.uid()))
-        .filter(promise -> promise.waiting().stream().anyMatch(winner -> countsOn(winner, lost)))
+        .filter(promise -> promise.waiting().stream().anyMatch(winner -> countsOn(winner, lost)
+            || ThemeRun.areSiblings(themes, winner.pod(), before)))
         .forEach(promise -> promise.excuse(Excuse.CHANGE));
   }
 
