@@ -144,9 +144,15 @@ final class PlanChecks implements WorldObserver {
         .filter(node -> plan != null && plan.touches(node)).findFirst().orElse(null);
   }
 
+  /** The room of a reclaim or of a gang's preemption would expire while its winner waits for a plan. */
+  private boolean hasExpiringRoom(PodInfo pod, String node) {
+    return evictions.held().stream().filter(promise -> promise.reservation.expires()).flatMap(promise -> promise.room.winners().stream())
+        .anyMatch(winner -> winner.uid().equals(pod.uid()) && winner.nodeName().equals(node));
+  }
+
   @Override
   public void placed(World here, PodInfo pod, String node, KnownCluster known) {
-    if (known.equals(own) && isRestricted(pod.pod()) && !evictions.isHeldFor(pod, node, EvictionCause.RECLAIM)
+    if (known.equals(own) && isRestricted(pod.pod()) && !hasExpiringRoom(pod, node)
         && !node.equals(closedRoom(pod.uid()))) {
       check(!isBlocked(), "I2", "pod " + pod.key() + " is placed in blocking mode");
       if (plan != null) {
