@@ -171,6 +171,7 @@ final class Engine {
     index.connect(queue, groups);
     parts.usage().alsoNotify(index::podChanged);
     parts.pods().onEnded(index::podEnded);
+    index.follow(parts.room());
     queue.classifyBy(pod -> {
       IndexedGroup group = index.of(pod);
       boolean broken = group != null && group.isBroken();

@@ -49,6 +49,10 @@ final class GangEvictionChecks implements WorldObserver {
     room.victims().forEach(victim -> named.add(victim.uid()));
   }
 
+  boolean wasNamed(String uid) {
+    return named.contains(uid);
+  }
+
   private Collection<NaiveGang> gangsOf(List<PodInfo> pods) {
     Map<String, NaiveGang> gangs = new TreeMap<>();
     pods.stream().flatMap(pod -> Stream.ofNullable(run.known().of(pod.pod()))).forEach(gang -> gangs.put(gang.name(), gang));

@@ -127,13 +127,17 @@ final class GroupsRun implements ThemeRun, WorldObserver {
     }
     NaiveGangs gangs = gangs(question.seen());
     NaiveGang gang = gangs.of(question.pod());
-    if (gangs.isBlocked(question.pod()) || (gang != null && !gang.canGoAlone(question.pod().getMetadata().getUid()))) {
+    if (gangs.isBlocked(question.pod()) || (gang != null && (!gang.canGoAlone(question.pod().getMetadata().getUid()) || hasVictims(gang)))) {
       return "it depends on its gang";
     }
     if (question.seen().isSchedulers() && gangs.isLinked(question.pod()) && requireNonNull(requireNonNull(world).known()).told() != null) {
       return "a change of its gang wakes it in the next task";
     }
     return protectsVictim(question) ? "a victim depends on its gang" : null;
+  }
+
+  private boolean hasVictims(NaiveGang gang) {
+    return gang.running().stream().anyMatch(member -> requireNonNull(evictions).wasNamed(member.uid()));
   }
 
   @Override

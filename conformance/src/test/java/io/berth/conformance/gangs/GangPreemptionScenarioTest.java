@@ -19,6 +19,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.resize.kai.KaiPodGroup;
+import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.WriteInterceptor.WriteDecision;
+import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.AffinityKind;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
@@ -168,5 +171,15 @@ class GangPreemptionScenarioTest {
   void aFurtherMemberEvictsNoSiblingOfLowerPriority() {
     kai(nodes(2)).with(kaiGroup("g", 2)).running(kaiMembers("g", 2, (pod, i) -> pod.on("n0")))
         .arrives(pod("g-high").annotation(KaiPodGroup.ANNOTATION, "g").priority(10).cpu("1")).after(GONE).then(evicted()).run();
+  }
+
+  @Test
+  void aNewMemberDoesNotCountOnVictimsWhoseDeletionIsUnderWay() {
+    var late = WriteFault.of(new WriteDecision.Late(Duration.ofSeconds(10), Duration.ZERO)).on(Verb.DELETE);
+    kai(nodes(2, 1)).with(kaiGroup("g", 2)).running(kaiMembers("g", 2, (pod, i) -> pod.on("n0")))
+        .when("deletions are late", stage -> stage.world().faults().arm(late))
+        .arrives(pod("high").label("kai.scheduler/queue", "q").priority(10).cpu("2"))
+        .arrives(pod("g-new").annotation(KaiPodGroup.ANNOTATION, "g").cpu("1")).after(GONE).then(evicted("g-0", "g-1"))
+        .then(bound("g", 0)).run();
   }
 }

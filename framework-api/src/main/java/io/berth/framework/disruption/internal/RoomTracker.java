@@ -102,6 +102,11 @@ public final class RoomTracker implements RoomService {
     return profiles.apply("");
   }
 
+  /** Sets the callback for a pod that becomes a victim or ceases to be one. */
+  public void onVictimChange(Consumer<PodInfo> callback) {
+    victims.onChange = callback;
+  }
+
   /** Returns the preemptors that wait for their evictions. */
   public Preemptors preemptors() {
     return preemptors;

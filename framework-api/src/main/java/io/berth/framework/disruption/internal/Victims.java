@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Victims {
   private final Supplier<Handle> handle;
   private final Map<String, Entry> byUid = new HashMap<>();
+  Consumer<PodInfo> onChange = pod -> {};
 
   private static final class Entry {
     final Set<OpenReservation> reservations = new LinkedHashSet<>();
@@ -38,6 +40,7 @@ final class Victims {
   void add(PodInfo pod, OpenReservation reservation) {
     if (RoomTracker.latest(handle.get(), pod) != null) {
       byUid.computeIfAbsent(pod.uid(), uid -> new Entry()).reservations.add(reservation);
+      onChange.accept(pod);
     }
   }
 
@@ -106,6 +109,7 @@ final class Victims {
   private void drop(PodInfo pod) {
     Entry entry = byUid.remove(pod.uid());
     if (entry != null) {
+      onChange.accept(pod);
       entry.reservations.forEach(OpenReservation::reviewLater);
     }
   }

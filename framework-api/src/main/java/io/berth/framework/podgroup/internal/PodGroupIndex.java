@@ -7,6 +7,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PodActivator;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.Placement;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public final class PodGroupIndex implements PodGroups {
   private final Map<String, IndexedGroup> groups = new HashMap<>();
   private final Set<Member> marked = new LinkedHashSet<>();
   private @Nullable Searcher searcher;
+  private Predicate<PodInfo> isVictim = pod -> false;
 
   /** The methods of {@link PodGroupState} that need a trial. */
   public interface Searcher {
@@ -93,6 +96,12 @@ public final class PodGroupIndex implements PodGroups {
   public void connect(PodActivator activator, Searcher groupSearch) {
     wakeUps.activateBy(activator);
     searcher = groupSearch;
+  }
+
+  /** Counts victims as leaving from the moment of their request. A member that relied on them would be left without its gang. */
+  public void follow(RoomTracker room) {
+    isVictim = room::isVictim;
+    room.onVictimChange(this::podChanged);
   }
 
   Searcher searcher() {
@@ -216,7 +225,8 @@ public final class PodGroupIndex implements PodGroups {
     if (oldGroup != null && (moved || (member.phase != oldPhase && member.phase == Member.Phase.LEAVING))) {
       wakeUps.memberChanged(oldGroup);
     }
-    if (group != null && (member.phase == Member.Phase.BOUND || member.succeeded) && (moved || oldPhase == Member.Phase.PENDING)) {
+    if (group != null && (member.phase == Member.Phase.BOUND || member.succeeded)
+        && (moved || oldPhase == Member.Phase.PENDING || oldPhase == Member.Phase.LEAVING)) {
       wakeUps.memberChanged(group);
     }
     if (oldGroup != null && oldGroup.isEmpty()) {
@@ -246,7 +256,7 @@ public final class PodGroupIndex implements PodGroups {
     member.pod = assumed == null ? latest : assumed;
     if (member.succeeded) {
       member.phase = Member.Phase.SUCCEEDED;
-    } else if (latest.terminating()) {
+    } else if (latest.terminating() || (!member.pod.nodeName().isEmpty() && isVictim.test(latest))) {
       member.phase = Member.Phase.LEAVING;
     } else if (assumed != null) {
       member.phase = Member.Phase.ASSUMED;
