@@ -59,13 +59,13 @@ final class Match {
     } finally {
       Files.delete(file);
     }
-    progress.printf("%s: Berth, %d pods%n", workload, upstream.pods());
+    progress.println(workload + ": Berth, " + upstream.pods() + " pods");
     List<String> size = List.of(workload.toString(), "--nodes", nodes + "", "--pods", upstream.pods() + "", "--runs", runs + "");
     JsonNode ours = call(berth, size, openb == null ? List.of() : List.of("--openb", openb));
     checkBound(workload, upstream, ours.path("bound").asInt());
     Double toBaseline = null;
     if (baseline != null) {
-      progress.printf("%s: the baseline%n", workload);
+      progress.println(workload + ": the baseline");
       JsonNode old = call(baseline, size, List.of("--warmups", ours.path("warmups").asInt() + ""));
       toBaseline = round(ours.path("cpuMicrosPerPod").asDouble() / old.path("cpuMicrosPerPod").asDouble());
     }
@@ -123,7 +123,7 @@ final class Match {
 
   private JsonNode runPerf(Workload workload, Path file, boolean batching, int limit) throws IOException, InterruptedException {
     JsonNode run = call(perf, List.of("-input", file.toString()), List.of("-batching=" + batching, "-seconds", limit + ""));
-    progress.printf("%s: upstream%s: %s%n", workload, batching ? " with batching" : "", run);
+    progress.println(workload + (batching ? ": upstream with batching: " : ": upstream: ") + run);
     return run;
   }
 

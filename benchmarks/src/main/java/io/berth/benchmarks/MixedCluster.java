@@ -94,7 +94,8 @@ final class MixedCluster {
   }
 
   private static ReplicaSet replicaSet(int app) {
-    return new ReplicaSetBuilder().withMetadata(Nodes.metadata(namespace(app), name(app))).editMetadata().withUid("set-" + app).endMetadata()
+    return new ReplicaSetBuilder().withMetadata(Nodes.metadata(namespace(app), name(app))).editMetadata().withUid("set-" + app)
+        .endMetadata()
         .withNewSpec().withSelector(new LabelSelector(List.of(), Map.of("app", name(app)))).endSpec().build();
   }
 

@@ -83,7 +83,8 @@ final class ResultsReport {
       table.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
     Summary summary = Summary.of(rows);
-    return table + "\nThe lowest ratio is " + figure(summary.lowestRatio()) + " (`" + summary.lowest() + "`), and the geometric mean of the "
+    return table + "\nThe lowest ratio is " + figure(summary.lowestRatio()) + " (`" + summary.lowest()
+        + "`), and the geometric mean of the "
         + summary.workloads() + " workloads is " + figure(summary.geometricMean()) + ".\n";
   }
 

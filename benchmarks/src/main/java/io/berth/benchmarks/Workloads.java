@@ -50,11 +50,13 @@ final class Workloads {
           selectedNamespaces("ns-affinity", Term.AFFINITY, 5000, 2000).after("SchedulingRequiredPodAffinityWithNSSelector"),
           selectedNamespaces("ns-anti-affinity", Term.ANTI_AFFINITY, 4000, 2000).nodes(6000, Nodes::small)
               .after("SchedulingRequiredPodAntiAffinityWithNSSelector"),
-          selectedNamespaces("ns-preferred-affinity", Term.PREFERRED_AFFINITY, 5000, 5000).after("SchedulingPreferredAffinityWithNSSelector"),
+          selectedNamespaces("ns-preferred-affinity", Term.PREFERRED_AFFINITY, 5000, 5000)
+              .after("SchedulingPreferredAffinityWithNSSelector"),
           selectedNamespaces("ns-preferred-anti-affinity", Term.PREFERRED_ANTI_AFFINITY, 4000, 2000)
               .after("SchedulingPreferredAntiAffinityWithNSSelector"),
           threeZones("hard-spread").after("TopologySpreading").pods(5000, i -> Pods.spread(web(Pods.plain(i)), Nodes.ZONE, 5, true)),
-          threeZones("soft-spread").after("PreferredTopologySpreading").pods(5000, i -> Pods.spread(web(Pods.plain(i)), Nodes.ZONE, 5, false)),
+          threeZones("soft-spread").after("PreferredTopologySpreading").pods(5000,
+              i -> Pods.spread(web(Pods.plain(i)), Nodes.ZONE, 5, false)),
           // Batching needs the default constraints off, and they are what this workload measures.
           threeZones("default-spread").after("DefaultTopologySpreading")
               .with((nodes, pods) -> List.of(service("default", "web"))).pods(10_000, i -> web(Pods.light(i))),
@@ -82,7 +84,8 @@ final class Workloads {
               .with(Cards::extendedResourceClasses).pods(2500, Cards::requesting),
           named("partitionable").after("Partitionable").nodes(1000, Nodes::small).with(Cards::partitioned)
               .with((nodes, pods) -> Cards.claims(pods, 2)).pods(500, Cards::claiming),
-          named("csi-volumes").after("SchedulingCSIPVs").with(Disks::attached).pods(5000, i -> Pods.withVolume(Pods.light(i), Disks.name(i))),
+          named("csi-volumes").after("SchedulingCSIPVs").with(Disks::attached).pods(5000,
+              i -> Pods.withVolume(Pods.light(i), Disks.name(i))),
           named("dra-preempt").nodes(500, Nodes::large).with((nodes, pods) -> DeviceHolders.of(nodes))
               .pods(500, i -> Pods.withClaimTemplate(Pods.withPriority(Pods.basic(i), 1000), Devices.model(i)))
               .gates(FeatureGates.DRA_PREEMPTION).claimController(),
@@ -190,7 +193,8 @@ final class Workloads {
   }
 
   static Service service(String namespace, String app) {
-    return new ServiceBuilder().withMetadata(Nodes.metadata(namespace, app)).withNewSpec().withSelector(Map.of("app", app)).endSpec().build();
+    return new ServiceBuilder().withMetadata(Nodes.metadata(namespace, app)).withNewSpec().withSelector(Map.of("app", app)).endSpec()
+        .build();
   }
 
   static Namespace namespace(int i) {

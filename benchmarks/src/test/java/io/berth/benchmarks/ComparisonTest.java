@@ -68,7 +68,8 @@ class ComparisonTest {
     assertThat(printed().stream().map(Row::fromJson))
         .containsExactly(new Row("basic", 3, 100, 100, 3, "batching", 0.5, 5, 2, 12, 1, 500, 100, 100, 30, 0, 900, null));
     assertThat(calls("perf"))
-        .containsExactly("-batching=false -seconds 60", "-batching=true -seconds 60", "-batching=true -seconds 0", "-batching=true -seconds 0");
+        .containsExactly("-batching=false -seconds 60", "-batching=true -seconds 60", "-batching=true -seconds 0",
+            "-batching=true -seconds 0");
     assertThat(calls("run")).containsExactly("basic --nodes 3 --pods 100 --runs 3");
   }
 
