@@ -2,6 +2,7 @@ package io.berth.framework.model;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -48,6 +49,11 @@ final class Labels extends AbstractMap<String, String> {
       i++;
     }
     return new Labels(hashes, entries);
+  }
+
+  /** Returns the same labels with interned strings. Thousands of nodes then share a few, which stay in the processor's cache. */
+  Labels interned() {
+    return new Labels(hashes, Arrays.stream(entries).map(String::intern).toArray(String[]::new));
   }
 
   private int indexOf(Object key) {

@@ -29,7 +29,7 @@ record NodeFacts(
     ObjectMeta meta = node.getMetadata() == null ? new ObjectMeta() : node.getMetadata();
     NodeSpec spec = node.getSpec() == null ? new NodeSpec() : node.getSpec();
     NodeStatus status = node.getStatus() == null ? new NodeStatus() : node.getStatus();
-    Labels labels = Labels.of(meta.getLabels());
+    Labels labels = Labels.of(meta.getLabels()).interned();
     return new NodeFacts(
         node,
         meta.getName() == null ? "" : meta.getName(),

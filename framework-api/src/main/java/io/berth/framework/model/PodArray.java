@@ -1,5 +1,7 @@
 package io.berth.framework.model;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.RandomAccess;
@@ -15,6 +17,7 @@ final class PodArray extends AbstractList<PodInfo> implements RandomAccess {
   static final PodArray EMPTY = new PodArray(new PodInfo[0], 0, false);
 
   private static final int SLACK = 8;
+  private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(PodInfo[].class);
 
   private PodInfo[] pods;
   private int size;
@@ -59,8 +62,12 @@ final class PodArray extends AbstractList<PodInfo> implements RandomAccess {
     return indexOf(pod.uid());
   }
 
+  /** Returns one pod more. The first such list takes the next free slot of this list's array, so that a long list is rarely copied. */
   PodArray with(PodInfo pod) {
-    PodInfo[] copy = Arrays.copyOf(pods, size + 1);
+    if (!mutable && size < pods.length && SLOTS.compareAndSet(pods, size, (PodInfo) null, pod)) {
+      return new PodArray(pods, size + 1, false);
+    }
+    PodInfo[] copy = copyOf(size, size + 1);
     copy[size] = pod;
     return new PodArray(copy, size + 1, false);
   }
@@ -69,11 +76,17 @@ final class PodArray extends AbstractList<PodInfo> implements RandomAccess {
     if (size == 1) {
       return EMPTY;
     }
-    PodInfo[] copy = Arrays.copyOf(pods, size - 1);
+    PodInfo[] copy = copyOf(size - 1, size);
     if (index < size - 1) {
       copy[index] = pods[size - 1];
     }
     return new PodArray(copy, size - 1, false);
+  }
+
+  private PodInfo[] copyOf(int count, int leastCapacity) {
+    PodInfo[] copy = new PodInfo[leastCapacity + leastCapacity / 8];
+    System.arraycopy(pods, 0, copy, 0, count);
+    return copy;
   }
 
   /** Itself if it may be changed, else a copy that may. */

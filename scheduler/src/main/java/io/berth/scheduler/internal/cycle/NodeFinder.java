@@ -134,15 +134,17 @@ final class NodeFinder {
         wanted = Math.min(scope.wanted, count);
         nextStartNodeIndex = 0;
       }
-      FeasibleNodes feasible = new FeasibleNodes(snapshot, cache, wanted);
-      Status status = filter(only, count, wanted, feasible);
+      // The pods of a DaemonSet name one node each, and would each take a table for all nodes.
+      NodeResultCache results = only != null && count <= 1 ? null : cache;
+      FeasibleNodes feasible = new FeasibleNodes(snapshot, results, wanted);
+      Status status = filter(only, count, wanted, feasible, results);
       int processed = feasible.size() + diagnosis.nodes().size();
       nextStartNodeIndex = (nextStartNodeIndex + processed) % snapshot.nodes().size();
       return new NodeSearch(status, feasible, diagnosis);
     }
 
     /** Looks at all nodes, or at those with the given places in the snapshot; an error ends it early, as enough nodes do. */
-    private Status filter(int @Nullable [] only, int count, int wanted, FeasibleNodes feasible) {
+    private Status filter(int @Nullable [] only, int count, int wanted, FeasibleNodes feasible, @Nullable NodeResultCache cache) {
       long start = profile.startFilter();
       NodeFilter filter = null;
       if (cache != null) {

@@ -73,8 +73,13 @@ final class PodHeap implements ActiveQueue {
     slots[size] = null;
     pod.heapIndex = -1;
     if (last != pod) {
+      // The last pod nearly always belongs near the bottom, so it is compared only after the hole has sunk there.
+      for (int child = firstChild(hole); child >= 0; child = firstChild(hole)) {
+        place(at(child), hole);
+        hole = child;
+      }
       place(last, hole);
-      reposition(last);
+      siftUp(last);
     }
     return true;
   }
@@ -168,22 +173,20 @@ final class PodHeap implements ActiveQueue {
 
   private void siftDown(QueuedPod pod) {
     int i = pod.heapIndex;
-    while (true) {
-      int child = 2 * i + 1;
-      if (child >= size) {
-        break;
-      }
-      if (child + 1 < size && compare(at(child + 1), at(child)) < 0) {
-        child++;
-      }
-      QueuedPod below = at(child);
-      if (compare(pod, below) <= 0) {
-        break;
-      }
-      place(below, i);
+    for (int child = firstChild(i); child >= 0 && compare(pod, at(child)) > 0; child = firstChild(i)) {
+      place(at(child), i);
       i = child;
     }
     place(pod, i);
+  }
+
+  /** Returns the slot of the child that comes first, or -1 for a leaf. */
+  private int firstChild(int parent) {
+    int child = 2 * parent + 1;
+    if (child >= size) {
+      return -1;
+    }
+    return child + 1 < size && compare(at(child + 1), at(child)) < 0 ? child + 1 : child;
   }
 
   private void place(QueuedPod pod, int i) {

@@ -27,7 +27,7 @@ public final class NodeFilter {
   private final int nominatedNode;
   /**
    * The results on nodes without nominated pods. The score is a position before which all pure plugins accept the node. The status is
-   * success if that is the end, or the rejection by a pure plugin at that position, or else {@code null}.
+   * the rejection by a pure plugin at that position, if one is known.
    */
   private final NodeResultCache.@Nullable Table pure;
   /** Other rejections that no plugin without a signature had a part in, for pods of this priority. Looked up on first use. */
@@ -65,8 +65,8 @@ public final class NodeFilter {
     Status known = null;
     int passed = 0;
     if (pure != null && cached) {
-      known = pure.status(index);
       passed = (int) pure.score(index);
+      known = passed == count ? Status.SUCCESS : pure.status(index);
       if (cache.verifiesHits()) {
         verify(known == null ? Status.SUCCESS : known, signatures.pureBefore(known == null ? passed : Math.min(count, passed + 1)), node);
       }
@@ -102,7 +102,7 @@ public final class NodeFilter {
       }
     }
     if (pure != null && known == null) {
-      pure.put(index, count, Status.SUCCESS);
+      pure.put(index, count);
     }
     return Status.SUCCESS;
   }
