@@ -1,5 +1,6 @@
 package io.berth.framework.model;
 
+import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.NodeTaint;
 import io.fabric8.kubernetes.api.model.Node;
@@ -21,6 +22,7 @@ record NodeFacts(
     List<NodeTaint> taints,
     boolean unschedulable,
     Resources allocatable,
+    long allocatableBits,
     NodeImages images,
     Set<String> declaredFeatures,
     String zone) {
@@ -30,13 +32,15 @@ record NodeFacts(
     NodeSpec spec = node.getSpec() == null ? new NodeSpec() : node.getSpec();
     NodeStatus status = node.getStatus() == null ? new NodeStatus() : node.getStatus();
     Labels labels = Labels.of(meta.getLabels()).interned();
+    Resources allocatable = Resources.of(status.getAllocatable());
     return new NodeFacts(
         node,
         meta.getName() == null ? "" : meta.getName(),
         labels,
         NodeTaint.listOf(spec.getTaints()),
         Boolean.TRUE.equals(spec.getUnschedulable()),
-        Resources.of(status.getAllocatable()),
+        allocatable,
+        allocatable.names().stream().mapToLong(NodeFacts::bitOf).reduce(0, (a, b) -> a | b),
         NodeImages.of(status.getImages()),
         features(status.getDeclaredFeatures()),
         zoneKey(labels));
@@ -44,7 +48,12 @@ record NodeFacts(
 
   static NodeFacts missing(String name) {
     return new NodeFacts(
-        null, name, Labels.EMPTY, List.of(), false, Resources.EMPTY, NodeImages.NONE, Set.of(), "");
+        null, name, Labels.EMPTY, List.of(), false, Resources.EMPTY, 0, NodeImages.NONE, Set.of(), "");
+  }
+
+  /** Returns the resource's bit in {@link #allocatableBits}, a Bloom filter of the resources that the node has. */
+  static long bitOf(ResourceName name) {
+    return 1L << name.index();
   }
 
   private static Set<String> features(@Nullable List<String> declared) {

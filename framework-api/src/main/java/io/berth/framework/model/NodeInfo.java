@@ -33,6 +33,7 @@ public final class NodeInfo {
   private final int allowedPodNumber;
   private final long allocatableMilliCpu;
   private final long allocatableMemory;
+  private final long allocatableBits;
   private long requestedMilliCpu;
   private long requestedMemory;
   private int podCount;
@@ -54,6 +55,7 @@ public final class NodeInfo {
     this.allowedPodNumber = (int) Math.min(Integer.MAX_VALUE, facts.allocatable().get(ResourceName.PODS));
     this.allocatableMilliCpu = facts.allocatable().get(ResourceName.CPU);
     this.allocatableMemory = facts.allocatable().get(ResourceName.MEMORY);
+    this.allocatableBits = facts.allocatableBits();
     this.pods = PodArray.EMPTY;
     this.withAffinity = PodArray.EMPTY;
     this.withRequiredAntiAffinity = PodArray.EMPTY;
@@ -217,7 +219,10 @@ public final class NodeInfo {
     if (name == ResourceName.CPU) {
       return allocatableMilliCpu;
     }
-    return name == ResourceName.MEMORY ? allocatableMemory : facts.allocatable().get(name);
+    if (name == ResourceName.MEMORY) {
+      return allocatableMemory;
+    }
+    return (allocatableBits & NodeFacts.bitOf(name)) == 0 ? 0 : facts.allocatable().get(name);
   }
 
   /** Returns the size of {@link #pods}. */

@@ -2,6 +2,7 @@ package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
+import io.berth.framework.SnapshotListener;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ final class CycleSignatures {
   private final boolean[] pure;
   private int firstUnsigned;
   private int firstImpure;
+  private boolean impureReadNodes;
 
   CycleSignatures(Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod) {
     FilterPlugin[] plugins = selection.plugins();
@@ -35,6 +37,7 @@ final class CycleSignatures {
       }
       firstUnsigned += firstUnsigned == i && signatures[i] != null ? 1 : 0;
       firstImpure += firstImpure == i && pure[i] ? 1 : 0;
+      impureReadNodes |= !pure[i] && !(plugins[i] instanceof SnapshotListener);
     }
   }
 
@@ -46,6 +49,11 @@ final class CycleSignatures {
   /** Returns the position of the first plugin that is not pure, or the number of plugins. */
   int firstImpure() {
     return firstImpure;
+  }
+
+  /** Returns whether a plugin that is not pure is likely to read each node, since it keeps no index of its own. */
+  boolean impureReadNodes() {
+    return impureReadNodes;
   }
 
   /** Returns the position of the first plugin without a signature, or the number of plugins. */

@@ -22,6 +22,7 @@ public final class NodeFilter {
   private final PodInfo pod;
   private final NodeResultCache cache;
   private final CycleSignatures signatures;
+  private final NodePrefetch prefetch;
   private final int count;
   private final boolean anyHeld;
   private final int nominatedNode;
@@ -48,6 +49,7 @@ public final class NodeFilter {
     this.pod = pod;
     this.cache = cache;
     this.signatures = new CycleSignatures(selection, state, pod);
+    this.prefetch = new NodePrefetch(cache.nodes());
     this.count = selection.plugins().length;
     this.anyHeld = runner.isAnyRoomHeld();
     this.nominatedNode = cache.indexOf(runner.nominatedNode(pod));
@@ -87,6 +89,9 @@ public final class NodeFilter {
 
   /** Calls the plugins in order, except the pure ones whose results are known, and caches what the other pure ones return. */
   private Status run(int index, NodeInfo node, int passed, @Nullable Status known) {
+    if (passed == 0 || signatures.impureReadNodes()) {
+      prefetch.reading(index);
+    }
     boolean measure = measured > 0;
     measured -= measure ? 1 : 0;
     for (int i = Math.min(passed, signatures.firstImpure()); i < count; i++) {

@@ -8,6 +8,7 @@ import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,10 @@ public final class NodeResultCache implements NodeChanges.Listener {
   @Override
   public void allChanged() {
     allChangedAt = ++clock;
+  }
+
+  List<NodeInfo> nodes() {
+    return snapshot.nodes();
   }
 
   /** Returns the index of a node, or -1. */
