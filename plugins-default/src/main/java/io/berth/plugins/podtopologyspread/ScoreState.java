@@ -69,7 +69,7 @@ final class ScoreState implements StateData<ScoreState> {
   }
 
   boolean isIgnored(NodeInfo node) {
-    return isIgnored(table.find(node), node);
+    return requireAllTopologies && isIgnored(table.find(node), node);
   }
 
   private boolean isIgnored(int id, NodeInfo node) {

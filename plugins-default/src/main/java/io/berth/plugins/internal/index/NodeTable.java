@@ -18,6 +18,9 @@ public final class NodeTable {
   /** What {@link #find} says of a node that is not the snapshot's. */
   public static final int FOREIGN = NameTable.NONE;
 
+  /** A filter leaves gaps in the order, so the nodes after the next are tried too. */
+  private static final int GUESSES = 4;
+
   private final NameTable ids = new NameTable();
   private final Map<String, TopologyKey> keys = new HashMap<>();
   private final IdPool pool = new IdPool();
@@ -27,10 +30,13 @@ public final class NodeTable {
 
   /** The id of the node if the snapshot has this very node object, or {@link #FOREIGN} for a node of somebody's simulation. */
   public int find(NodeInfo node) {
-    int guess = successors[latest];
-    if (infos[guess] == node) {
-      latest = guess;
-      return guess;
+    int guess = latest;
+    for (int i = 0; i < GUESSES; i++) {
+      guess = successors[guess];
+      if (infos[guess] == node) {
+        latest = guess;
+        return guess;
+      }
     }
     int id = search(node);
     if (id >= 0) {
