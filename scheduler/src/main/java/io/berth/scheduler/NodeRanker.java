@@ -42,9 +42,13 @@ final class NodeRanker {
     cache.use(snapshot);
     var filter = profile.nodeFilter(state, pod, cache);
     var fitting = new FeasibleNodes(snapshot, cache, snapshot.nodes().size());
-    for (int index = 0; index < snapshot.nodes().size(); index++) {
+    int count = snapshot.nodes().size();
+    for (int index = 0; index < count; index++) {
+      index = only == null ? filter.passCached(index, count, fitting) : index;
+      if (index == count) {
+        break;
+      }
       NodeInfo node = snapshot.nodes().get(index);
-      cache.observe(index, node);
       if ((only == null || only.contains(node.name())) && filter.test(index, node).isSuccess()) {
         fitting.found(index);
       }

@@ -246,6 +246,27 @@ class NodeResultCacheScenarioTest {
     assertThat(calls).containsExactly("filter n1", "score n1");
   }
 
+  @Test
+  void searchesOfAShareOfManyNodesPlacePodsAsWithoutTheCache() {
+    for (int nodes : List.of(128, 333)) {
+      List<List<String>> runs = new ArrayList<>();
+      for (boolean pure : List.of(true, false)) {
+        Random random = new Random(nodes);
+        SchedulerHarness harness = scheduler(new FreeCpu(pure));
+        for (int i = 3; i < nodes; i++) {
+          harness.given(node("n" + i).cpu(String.valueOf(1 + random.nextInt(3))).obj());
+        }
+        List<String> placements = new ArrayList<>();
+        for (int i = 0; i < 3 * nodes / 2; i++) { // the larger size is so rare at first that its table outlives the log of changes
+          boolean large = i == 0 || (i > nodes + 10 && i % 4 == 0);
+          placements.add(harness.given(pod("p" + i).cpu(large ? "1500m" : "900m").obj()).nodeOf("p" + i));
+        }
+        runs.add(placements);
+      }
+      assertThat(runs.get(0)).isEqualTo(runs.get(1));
+    }
+  }
+
   /** Has no signature, and rejects every fifth call. */
   private record Plain(String name, List<String> calls) implements FilterPlugin {
     Plain(String name) {

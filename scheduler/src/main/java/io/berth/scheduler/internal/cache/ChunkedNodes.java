@@ -4,6 +4,7 @@ import io.berth.framework.model.NodeInfo;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.RandomAccess;
+import java.util.function.IntConsumer;
 
 /**
  * An immutable list of nodes in chunks of 64, so that a changed copy shares all chunks but the touched ones. Reading an element costs
@@ -41,6 +42,20 @@ public final class ChunkedNodes extends AbstractList<NodeInfo> implements Random
   @Override
   public int size() {
     return size;
+  }
+
+  /** Visits the indexes at which a list of the same size has other objects. Shared chunks are skipped. */
+  @SuppressWarnings("ReferenceEquality") // a NodeInfo is immutable, and identity does not read it
+  public void forEachDifference(ChunkedNodes other, IntConsumer visitor) {
+    for (int c = 0; c < chunks.length; c++) {
+      if (chunks[c] != other.chunks[c]) {
+        for (int i = 0; i < chunks[c].length; i++) {
+          if (chunks[c][i] != other.chunks[c][i]) {
+            visitor.accept((c << SHIFT) + i);
+          }
+        }
+      }
+    }
   }
 
   /** Starts a changed copy. */

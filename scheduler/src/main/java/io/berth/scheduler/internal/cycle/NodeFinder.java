@@ -78,6 +78,8 @@ final class NodeFinder {
     private final ClusterSnapshot snapshot;
     private final @Nullable Scope scope;
     private final Diagnosis diagnosis;
+    /** The number of rejected nodes that are not in the diagnosis, which only a failed search needs. */
+    private int unreported;
 
     Search(ProfileRunner profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot, @Nullable Scope scope) {
       this.scope = scope;
@@ -137,14 +139,14 @@ final class NodeFinder {
       // The pods of a DaemonSet name one node each, and would each take a table for all nodes.
       NodeResultCache results = only != null && count <= 1 ? null : cache;
       FeasibleNodes feasible = new FeasibleNodes(snapshot, results, wanted);
-      Status status = filter(only, count, wanted, feasible, results);
-      int processed = feasible.size() + diagnosis.nodes().size();
+      Status status = filter(only, count, feasible, results);
+      int processed = feasible.size() + diagnosis.nodes().size() + unreported;
       nextStartNodeIndex = (nextStartNodeIndex + processed) % snapshot.nodes().size();
       return new NodeSearch(status, feasible, diagnosis);
     }
 
     /** Looks at all nodes, or at those with the given places in the snapshot; an error ends it early, as enough nodes do. */
-    private Status filter(int @Nullable [] only, int count, int wanted, FeasibleNodes feasible, @Nullable NodeResultCache cache) {
+    private Status filter(int @Nullable [] only, int count, FeasibleNodes feasible, @Nullable NodeResultCache cache) {
       long start = profile.startFilter();
       NodeFilter filter = null;
       if (cache != null) {
@@ -153,13 +155,20 @@ final class NodeFinder {
       }
       Status result = Status.SUCCESS;
       int at = count == 0 ? 0 : nextStartNodeIndex % count;
-      for (int i = 0; i < count && feasible.size() < wanted; i++) {
+      // A rejected nominated node is in the diagnosis already, and must not be counted twice.
+      boolean inRuns = only == null && diagnosis.nodes().size() == 0;
+      for (int left = count; left > 0 && !feasible.isFull(); ) {
+        int before = feasible.size();
+        int passed = filter != null && inRuns && before > 0 ? filter.passCached(at, Math.min(count, at + left), feasible) - at : 0;
         int index = only == null ? at : only[at];
-        at = at + 1 == count ? 0 : at + 1;
-        NodeInfo node = snapshot.nodes().get(index);
-        if (cache != null) {
-          cache.observe(index, node);
+        int step = Math.max(1, passed);
+        left -= step;
+        at = at + step == count ? 0 : at + step;
+        if (passed > 0) {
+          unreported += passed - (feasible.size() - before);
+          continue;
         }
+        NodeInfo node = snapshot.nodes().get(index);
         Status status = filter == null ? profile.filterNode(state, pod, node) : filter.test(index, node);
         if (status.isSuccess()) {
           feasible.found(index);

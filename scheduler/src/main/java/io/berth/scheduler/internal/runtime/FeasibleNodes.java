@@ -14,7 +14,7 @@ public final class FeasibleNodes extends AbstractList<NodeInfo> implements Rando
   private final int[] indexes;
   private int size;
 
-  /** Creates an empty list. The cache, if there is one, must observe each node that is added. */
+  /** Creates an empty list. The cache, if there is one, must use the same snapshot. */
   public FeasibleNodes(ClusterSnapshot snapshot, @Nullable NodeResultCache cache, int capacity) {
     this.snapshot = snapshot;
     this.cache = cache;
@@ -24,6 +24,11 @@ public final class FeasibleNodes extends AbstractList<NodeInfo> implements Rando
   /** Adds the node with this index in the snapshot. */
   public void found(int snapshotIndex) {
     indexes[size++] = snapshotIndex;
+  }
+
+  /** Returns whether the list has as many nodes as its capacity. */
+  public boolean isFull() {
+    return size == indexes.length;
   }
 
   int snapshotIndex(int position) {

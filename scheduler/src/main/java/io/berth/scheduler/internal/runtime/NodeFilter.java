@@ -58,7 +58,7 @@ public final class NodeFilter {
     this.measured = state.recordPluginMetrics() ? Meter.MEASURED_NODES : 0;
   }
 
-  /** Returns whether the node can take the pod, with and without the pods that are nominated to it. The cache has observed the node. */
+  /** Returns whether the node can take the pod, with and without the pods that are nominated to it. */
   public Status test(int index, NodeInfo node) {
     if (anyHeld && runner.isHeld(state, pod, node)) {
       return runner.runWithNominatedPods(selection, state, pod, node, measured-- > 0);
@@ -87,6 +87,21 @@ public final class NodeFilter {
         : run(index, node, passed, known);
   }
 
+  /**
+   * Passes over the nodes from an index on for which no plugin has to be called, and adds those that fit to the list. Stops at the end or
+   * when the list is full, and returns the index of the next node. The statuses of the rejected nodes are not reported.
+   */
+  public int passCached(int from, int end, FeasibleNodes feasible) {
+    if (pure == null || anyHeld || signatures.firstImpure() < count) {
+      return from;
+    }
+    int next = pure.addAccepted(from, end, feasible);
+    for (int index = from; index < next && cache.verifiesHits(); index++) {
+      test(index, cache.nodes().get(index));
+    }
+    return next;
+  }
+
   /** Calls the plugins in order, except the pure ones whose results are known, and caches what the other pure ones return. */
   private Status run(int index, NodeInfo node, int passed, @Nullable Status known) {
     if (passed == 0 || signatures.impureReadNodes()) {
@@ -100,8 +115,8 @@ public final class NodeFilter {
       }
       Status status = i < passed && signatures.isPure(i) ? Status.SUCCESS : runner.call(selection, i, state, pod, node, measure);
       if (!status.isSuccess()) {
-        if (pure != null && i >= passed) {
-          pure.put(index, i, signatures.isPure(i) && status.isRejected() ? status : null);
+        if (pure != null && i >= passed && status.isRejected()) {
+          pure.put(index, i, signatures.isPure(i) ? status : null);
         }
         return status;
       }

@@ -16,19 +16,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches the results of Filter and Score by pod signature and node index, until the node changes.
  *
- * <p>Validity is decided by a logical clock: an entry counts if it is no older than its node's last change and than its table. So invalidating a node
- * and recycling a table are O(1), and a hit reads only arrays, never the node. Confined to the scheduling thread.
+ * <p>Each table has a bit for each node with a valid entry. Changed nodes go into a log, and a table catches up with the log when it is looked
+ * up. So invalidating a node is O(1), and a hit reads only arrays, never the node. Confined to the scheduling thread.
  */
 public final class NodeResultCache implements NodeChanges.Listener {
-  /** A pod uses up to two tables for Filter and one for each Score plugin. A table takes 20 bytes a node. */
-  private static final int MAX_ENTRIES = 1_000_000;
+  /** A pod uses up to two tables for Filter and one for each Score plugin. A table takes up to 12 bytes a node. */
+  private static final int MAX_ENTRIES = 1_600_000;
   private static final int FEWEST_TABLES = 64;
   private static final int MOST_TABLES = 1024;
+  /** The shift from a node index to its word in a set of bits. */
+  private static final int WORD = 6;
 
   private final Map<Key, Table> tables = new LinkedHashMap<>(FEWEST_TABLES, 0.75f, true);
   private final @Nullable Consumer<String> staleResults;
   private ClusterSnapshot snapshot = ClusterSnapshot.EMPTY;
-  private NodeInfo[] observed = new NodeInfo[0];
+  /** The indexes of the latest changed nodes: a ring, by {@link #clock}. */
+  private int[] log = new int[0];
   private long[] changedAt = new long[0];
   private long allChangedAt;
   private long clock;
@@ -61,9 +64,12 @@ public final class NodeResultCache implements NodeChanges.Listener {
 
   /** Starts a search: indexes refer to this snapshot from now on. */
   public void use(ClusterSnapshot current) {
-    if (!current.hasOrderOf(snapshot)) {
-      observed = new NodeInfo[current.nodes().size()];
-      changedAt = new long[observed.length];
+    if (current.hasOrderOf(snapshot)) {
+      current.nodes().forEachDifference(snapshot.nodes(), this::changed);
+    } else {
+      log = new int[current.nodes().size()];
+      changedAt = new long[log.length];
+      allChanged();
       while (tables.size() > maxTables()) {
         evictLeastRecentlyUsed();
       }
@@ -71,20 +77,16 @@ public final class NodeResultCache implements NodeChanges.Listener {
     snapshot = current;
   }
 
-  /** Invalidates the node's entries if it has changed. A search calls this for each node before it reads an entry of that node. */
-  @SuppressWarnings("ReferenceEquality") // a NodeInfo is immutable, and identity does not read it
-  public void observe(int index, NodeInfo node) {
-    if (observed[index] != node) {
-      observed[index] = node;
-      changedAt[index] = ++clock;
-    }
+  private void changed(int index) {
+    changedAt[index] = ++clock;
+    log[(int) (clock % log.length)] = index;
   }
 
   @Override
   public void changed(String node) {
     int index = snapshot.indexOf(node);
     if (index >= 0) {
-      changedAt[index] = ++clock;
+      changed(index);
     }
   }
 
@@ -112,16 +114,15 @@ public final class NodeResultCache implements NodeChanges.Listener {
     Table table = tables.get(key);
     if (table == null) {
       table = tables.size() < maxTables() ? new Table() : evictLeastRecentlyUsed();
-      table.validFrom = ++clock;
+      table.upToDateAt = -1;
       tables.put(key, table);
     }
-    table.validFrom = Math.max(table.validFrom, allChangedAt);
-    table.ensureCapacity(observed.length);
+    table.catchUp();
     return table;
   }
 
   private int maxTables() {
-    return Math.max(FEWEST_TABLES, Math.min(MOST_TABLES, MAX_ENTRIES / Math.max(1, observed.length)));
+    return Math.max(FEWEST_TABLES, Math.min(MOST_TABLES, MAX_ENTRIES / Math.max(1, log.length)));
   }
 
   private Table evictLeastRecentlyUsed() {
@@ -131,24 +132,47 @@ public final class NodeResultCache implements NodeChanges.Listener {
     return eldest;
   }
 
-  /** Scores or statuses by node index. */
+  /** A number for each node index, and a status for the nodes that are rejected. */
   final class Table {
-    private long[] storedAt = new long[0];
+    private long[] valid = new long[0];
+    private long[] rejected = new long[0];
     private long[] scores = new long[0];
     private @Nullable Status[] statuses = new Status[0];
-    private long validFrom;
+    private long upToDateAt;
 
-    private void ensureCapacity(int nodes) {
-      if (storedAt.length < nodes) {
-        int capacity = Math.max(nodes, storedAt.length + storedAt.length / 8);
-        storedAt = Arrays.copyOf(storedAt, capacity);
-        scores = Arrays.copyOf(scores, capacity);
-        statuses = Arrays.copyOf(statuses, capacity);
+    private void catchUp() {
+      if (upToDateAt < allChangedAt) {
+        clear();
+      } else if (clock - upToDateAt <= log.length) {
+        for (long time = upToDateAt + 1; time <= clock; time++) {
+          remove(log[(int) (time % log.length)]);
+        }
+      } else {
+        for (int index = 0; index < changedAt.length; index++) {
+          if (changedAt[index] > upToDateAt) {
+            remove(index);
+          }
+        }
       }
+      upToDateAt = clock;
+    }
+
+    private void clear() {
+      if (scores.length < log.length) {
+        scores = new long[Math.max(log.length, scores.length + scores.length / 8)];
+        valid = new long[scores.length / Long.SIZE + 1];
+        rejected = new long[valid.length];
+        statuses = new Status[0];
+      }
+      Arrays.fill(valid, 0);
+    }
+
+    private void remove(int index) {
+      valid[index >>> WORD] &= ~(1L << index);
     }
 
     boolean contains(int index) {
-      return storedAt[index] >= changedAt[index] && storedAt[index] >= validFrom;
+      return (valid[index >>> WORD] & (1L << index)) != 0;
     }
 
     /** Returns the score of a node that the table {@link #contains}. */
@@ -157,17 +181,54 @@ public final class NodeResultCache implements NodeChanges.Listener {
     }
 
     @Nullable Status status(int index) {
-      return contains(index) ? statuses[index] : null;
+      return (valid[index >>> WORD] & rejected[index >>> WORD] & (1L << index)) != 0 ? statuses[index] : null;
     }
 
     void put(int index, long score) {
       scores[index] = score;
-      storedAt[index] = clock;
+      valid[index >>> WORD] |= 1L << index;
+      rejected[index >>> WORD] &= ~(1L << index);
     }
 
     void put(int index, long score, @Nullable Status status) {
-      statuses[index] = status;
       put(index, score);
+      if (statuses.length == 0) {
+        statuses = new Status[scores.length];
+      }
+      statuses[index] = status;
+      rejected[index >>> WORD] |= 1L << index;
+    }
+
+    /** Copies the nodes' scores from a position on, up to the first node without an entry, and returns that position. */
+    int copyScores(FeasibleNodes nodes, int from, long[] into) {
+      int position = from;
+      for (; position < nodes.size() && contains(nodes.snapshotIndex(position)); position++) {
+        into[position] = scores[nodes.snapshotIndex(position)];
+      }
+      return position;
+    }
+
+    /**
+     * Adds the nodes that are not rejected to the list, 64 indexes at a time. Stops at the end, at the first node without an entry, or
+     * when the list is full, and returns the next index.
+     */
+    int addAccepted(int from, int end, FeasibleNodes into) {
+      int index = from;
+      while (index < end) {
+        int run = Math.min(Long.numberOfTrailingZeros(~(valid[index >>> WORD] >>> index)), end - index);
+        if (run == 0) {
+          break;
+        }
+        for (long bits = (~rejected[index >>> WORD] >>> index) & (-1L >>> -run); bits != 0; bits &= bits - 1) {
+          int accepted = index + Long.numberOfTrailingZeros(bits);
+          into.found(accepted);
+          if (into.isFull()) {
+            return accepted + 1;
+          }
+        }
+        index += run;
+      }
+      return index;
     }
   }
 }

@@ -119,16 +119,18 @@ final class ScoreRunner {
     NodeResultCache.Table cached = cache.table(plugins[index], signature);
     int calls = 0;
     for (int i = 0; i < nodes.size(); i++) {
-      int node = nodes.snapshotIndex(i);
-      if (!cached.contains(node)) {
-        cached.put(node, score(index, state, pod, nodes.get(i), calls++));
+      if (!cached.contains(nodes.snapshotIndex(i))) {
+        scores[i] = score(index, state, pod, nodes.get(i), calls++);
+        cached.put(nodes.snapshotIndex(i), scores[i]);
       } else if (cache.verifiesHits()) {
+        scores[i] = cached.score(nodes.snapshotIndex(i));
         long fresh = plugins[index].score(state, pod, nodes.get(i));
-        if (fresh != cached.score(node)) {
-          cache.reportStale(names[index], "score", pod, nodes.get(i), cached.score(node), fresh);
+        if (fresh != scores[i]) {
+          cache.reportStale(names[index], "score", pod, nodes.get(i), scores[i], fresh);
         }
+      } else {
+        i = cached.copyScores(nodes, i, scores) - 1;
       }
-      scores[i] = cached.score(node);
     }
     meter.evaluations(names[index], ExtensionPoint.SCORE, calls);
     return true;
