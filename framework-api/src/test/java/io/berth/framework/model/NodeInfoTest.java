@@ -171,4 +171,25 @@ class NodeInfoTest {
     assertThatThrownBy(() -> info.pods().add(info(pod("q").build()))).isInstanceOf(UnsupportedOperationException.class);
     assertThatThrownBy(() -> info.pods().get(1)).isInstanceOf(IndexOutOfBoundsException.class);
   }
+
+  @Test
+  void nodesThatGrowFromTheSameNodeKeepTheirOwnPods() {
+    PodInfo left = info(pod("left").build());
+    PodInfo right = info(pod("right").build());
+    NodeInfo node = NodeInfo.of(node("n1").build());
+    for (int i = 0; i < 40; i++) {
+      List<PodInfo> before = List.copyOf(node.pods());
+      NodeInfo next = node.withPod(info(pod("p" + i).build()));
+      NodeInfo withLeft = node.withPod(left);
+      NodeInfo.Edit edit = node.edit();
+      edit.add(right);
+
+      assertThat(node.pods()).isEqualTo(before).hasSize(node.podCount());
+      assertThat(next.pods().get(i).name()).isEqualTo("p" + i);
+      assertThat(withLeft.withPod(right).pods()).hasSize(i + 2).endsWith(left, right);
+      assertThat(withLeft.withoutPod(left.uid()).withPod(right).pods()).isEqualTo(edit.view().pods());
+      assertThat(edit.view().podCount()).isEqualTo(i + 1);
+      node = next;
+    }
+  }
 }
