@@ -39,13 +39,14 @@ class PodGroupsSuiteTest {
     assertThat(new PodGroupsSuite().run(one)).isInstanceOf(Verdict.Failed.class);
   }
 
-  /** A lone preemptor, an optional child of one pod that does not fit, and a greedy miss while victims terminate. */
+  /** A lone preemptor, an unfit child of one pod, a greedy miss while victims terminate, and a complete child in a failed tree. */
   @Test
   void passesRareScriptsOfOtherSeeds() throws IOException {
     try (InputStream in = getClass().getResourceAsStream("/podgroups-rare.json.gz"); CaseFile file = CaseFile.open(in)) {
       assertThat(remarksOf(requireNonNull(file.next()))).contains("single pod");
       assertThat(remarksOf(requireNonNull(file.next()))).contains("every step");
       assertThat(remarksOf(requireNonNull(file.next()))).contains("greedy pass");
+      assertThat(remarksOf(requireNonNull(file.next()))).contains("every step");
     }
   }
 

@@ -39,8 +39,8 @@ public interface PodGroupSource extends Plugin {
   Resolution resolve(PodInfo pod);
 
   /**
-   * Called for a node of a tree when its minimum is bound, with success, and when a group cycle leaves it below its minimum. Must not
-   * block.
+   * Called for a node of a tree when its minimum is bound, with success, and when a group cycle leaves it or the root below its minimum.
+   * Must not block.
    */
   default void statusChanged(PodGroupInfo group, Status status) {}
 

@@ -283,10 +283,11 @@ public final class IndexedGroup implements PodGroupState {
     return lastFit;
   }
 
-  /** Records a failed cycle, and passes it to the source for each node of the tree that lacks its minimum. */
+  /** Records a failed cycle, and passes it to the source for each node of the tree, except those whose minimum runs with the root's. */
   public void failed(Status status, List<PodInfo> fitted) {
     lastFit = fitted;
-    root.tree().filter(node -> !node.hasMinimum(this::boundIn)).forEach(node -> report(node, status));
+    boolean runs = hasBoundMinimum();
+    root.tree().filter(node -> !runs || !node.hasMinimum(this::boundIn)).forEach(node -> report(node, status));
   }
 
   /** Passes a change to the source, with the nodes of the tree whose minimum is bound for the first time. */
