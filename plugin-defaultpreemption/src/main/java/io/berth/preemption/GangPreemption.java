@@ -90,7 +90,8 @@ final class GangPreemption {
     handle.metrics().preemptionAttempt();
     Snapshot snapshot = handle.planning().currentSnapshot();
     var attempt = new Attempt(weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order, snapshot);
-    return new Search(group, members, attempt).run();
+    int priority = ranks.rankOf(weakest).priority(); // the victims may outrank a weaker member
+    return new Search(group, members.stream().filter(member -> ranks.rankOf(member).priority() >= priority).toList(), attempt).run();
   }
 
   private static PostFilterResult result(Code code, String message, Set<String> waitsFor) {

@@ -182,4 +182,11 @@ class GangPreemptionScenarioTest {
         .arrives(pod("g-new").annotation(KaiPodGroup.ANNOTATION, "g").cpu("1")).after(GONE).then(evicted("g-0", "g-1"))
         .then(bound("g", 0)).run();
   }
+
+  @Test
+  void noPodIsEvictedForMembersOfLowerPriorityThanItsOwn() {
+    kai(nodes(4)).with(kaiGroup("g", 2)).running(running("v", 5, "n0").cpu("4").label("kai.scheduler/queue", "q"))
+        .arrives(kaiMembers("g", 4, (pod, i) -> i < 2 ? pod.priority(10).nodeSelector("missing", "label") : pod.cpu("2")))
+        .after(GONE).then(evicted()).run();
+  }
 }
