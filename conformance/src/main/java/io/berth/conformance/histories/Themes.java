@@ -35,8 +35,7 @@ final class Themes {
     Set<String> chosen = new TreeSet<>(List.of(names.split(",")));
     if (chosen.remove("all")) {
       String other = chosen.contains("dra-alpha") ? "dra" : "dra-alpha";
-      ALL.keySet().stream().filter(name -> !name.equals(other) && !name.equals(FailoverTheme.NAME) && !name.equals(GroupsTheme.NAME))
-          .forEach(chosen::add);
+      ALL.keySet().stream().filter(name -> !name.equals(other) && !name.equals(FailoverTheme.NAME)).forEach(chosen::add);
     }
     List<Theme> themes = new ArrayList<>();
     for (String name : chosen) {

@@ -22,7 +22,7 @@ final class VolumeHistoriesPropertyTest {
   }
 
   @Test
-  void volumesLeaveTheOtherStepsOfASeedInPlace() {
+  void volumesAndGangsLeaveTheOtherStepsOfASeedInPlace() {
     List<String> without = outline(history(7, "dra,opsche,preemption,profiles,queues,workloads"));
     assertThat(outline(history(7, "all"))).hasSizeGreaterThan(without.size()).containsSubsequence(without);
   }
