@@ -11,27 +11,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Labels in two small arrays: immutable, in order of the keys, with a quick {@link #get}. An absent value is an empty one, as
+ * Labels in one small array: immutable, in order of the keys, with a quick {@link #get}. An absent value is an empty one, as
  * in an API server.
  */
 final class Labels extends AbstractMap<String, String> {
 
-  static final Labels EMPTY = new Labels(new int[0], new String[0]);
+  static final Labels EMPTY = new Labels(new String[0]);
 
-  /** A Bloom filter of the keys, so that most absent keys are found absent without reading the arrays. */
+  /** A Bloom filter of the keys, so that most absent keys are found absent without reading the array. */
   private final long keyBits;
-  private final int[] hashes;
 
   /** Keys and values in turn. */
   private final String[] entries;
 
-  private Labels(int[] hashes, String[] entries) {
+  private Labels(String[] entries) {
     long bits = 0;
-    for (int hash : hashes) {
-      bits |= 1L << hash;
+    for (int i = 0; i < entries.length; i += 2) {
+      bits |= 1L << entries[i].hashCode();
     }
     this.keyBits = bits;
-    this.hashes = hashes;
     this.entries = entries;
   }
 
@@ -39,21 +37,19 @@ final class Labels extends AbstractMap<String, String> {
     if (labels == null || labels.isEmpty()) {
       return EMPTY;
     }
-    int[] hashes = new int[labels.size()];
-    String[] entries = new String[2 * hashes.length];
+    String[] entries = new String[2 * labels.size()];
     int i = 0;
     for (Map.Entry<String, String> label : new TreeMap<>(labels).entrySet()) {
-      hashes[i] = label.getKey().hashCode();
       entries[2 * i] = label.getKey();
       entries[2 * i + 1] = label.getValue() == null ? "" : label.getValue();
       i++;
     }
-    return new Labels(hashes, entries);
+    return new Labels(entries);
   }
 
   /** Returns the same labels with interned strings. Thousands of nodes then share a few, which stay in the processor's cache. */
   Labels interned() {
-    return new Labels(hashes, Arrays.stream(entries).map(String::intern).toArray(String[]::new));
+    return new Labels(Arrays.stream(entries).map(String::intern).toArray(String[]::new));
   }
 
   private int indexOf(Object key) {
@@ -61,8 +57,8 @@ final class Labels extends AbstractMap<String, String> {
     if ((keyBits & (1L << hash)) == 0) {
       return -1;
     }
-    for (int i = 0; i < hashes.length; i++) {
-      if (hashes[i] == hash && entries[2 * i].equals(key)) {
+    for (int i = 0; i < size(); i++) {
+      if (entries[2 * i].hashCode() == hash && entries[2 * i].equals(key)) {
         return i;
       }
     }
@@ -82,7 +78,7 @@ final class Labels extends AbstractMap<String, String> {
 
   @Override
   public int size() {
-    return hashes.length;
+    return entries.length / 2;
   }
 
   @Override
@@ -95,7 +91,7 @@ final class Labels extends AbstractMap<String, String> {
 
       @Override
       public int size() {
-        return hashes.length;
+        return Labels.this.size();
       }
     };
   }
@@ -105,7 +101,7 @@ final class Labels extends AbstractMap<String, String> {
 
     @Override
     public boolean hasNext() {
-      return next < hashes.length;
+      return next < size();
     }
 
     @Override

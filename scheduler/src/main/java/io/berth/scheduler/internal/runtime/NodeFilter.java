@@ -105,7 +105,7 @@ public final class NodeFilter {
   /** Calls the plugins in order, except the pure ones whose results are known, and caches what the other pure ones return. */
   private Status run(int index, NodeInfo node, int passed, @Nullable Status known) {
     if (passed == 0 || signatures.impureReadNodes()) {
-      prefetch.reading(index);
+      prefetch.reading(index, passed == 0);
     }
     boolean measure = measured > 0;
     measured -= measure ? 1 : 0;

@@ -21,14 +21,18 @@ final class NodePrefetch {
     this.nodes = nodes;
   }
 
-  /** Notes that plugins are about to read a node. Fetches the following nodes if they have just read the one before. */
-  void reading(int index) {
+  /**
+   * Notes that plugins are about to read a node. Fetches the following nodes with their labels if they have just read the one before.
+   *
+   * @param resources whether to fetch their resources too
+   */
+  void reading(int index, boolean resources) {
     if (index == next && (index >= end || index < end - BATCH)) {
       end = Math.min(index + BATCH, nodes.size());
       long sum = 0;
       for (int i = index; i < end; i++) {
         NodeInfo node = nodes.get(i);
-        sum += node.podCount() + node.nonZeroRequestedMemory() + node.labels().size();
+        sum += node.labels().size() + (resources ? node.podCount() + node.nonZeroRequestedMemory() : 0);
       }
       sink = sum;
     }
