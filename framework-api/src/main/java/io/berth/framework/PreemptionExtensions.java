@@ -23,7 +23,7 @@ public interface PreemptionExtensions extends Plugin {
     return PreemptionEligibility.ELIGIBLE;
   }
 
-  /** Returns the rule for this attempt's victims. Dry runs are cached if it has a {@link VictimEligibility#victimSignature}. */
+  /** Returns the rule for this attempt's victims. Dry runs are cached for {@link VictimEligibility#ALL} and with a signature. */
   default VictimEligibility victimsOf(PodInfo preemptor) {
     return VictimEligibility.ALL;
   }
@@ -53,7 +53,7 @@ public interface PreemptionExtensions extends Plugin {
 
   /**
    * Returns the pod's importance if that is not its own priority, or {@code null}. The first plugin with an answer decides. A plugin that
-   * ranks pods must also return a rule without a signature, not {@link VictimEligibility#ALL}, or cached dry runs may miss a changed rank.
+   * ranks pods must also return a rule other than {@link VictimEligibility#ALL}, or cached dry runs may miss a changed rank.
    * PrioritySort goes by ranks too, so report the changed rank of a pending pod to {@link Handle#queueOrder}.
    */
   default @Nullable VictimRank rankOf(PodInfo pod) {

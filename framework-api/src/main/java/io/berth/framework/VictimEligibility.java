@@ -17,17 +17,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface VictimEligibility {
   /** Every pod may. */
-  VictimEligibility ALL = new VictimEligibility() {
-    @Override
-    public PreemptionEligibility eligibleAsVictim(PodInfo preemptor, PodInfo victim, NodeInfo node) {
-      return PreemptionEligibility.ELIGIBLE;
-    }
-
-    @Override
-    public Object victimSignature(PodInfo preemptor) {
-      return "";
-    }
-  };
+  VictimEligibility ALL = (preemptor, victim, node) -> PreemptionEligibility.ELIGIBLE;
 
   /**
    * Whether the pod may be evicted for the preemptor. The reason of a no reaches the preemptor's condition where its node is no candidate.
@@ -37,8 +27,9 @@ public interface VictimEligibility {
   PreemptionEligibility eligibleAsVictim(PodInfo preemptor, PodInfo victim, NodeInfo node);
 
   /**
-   * Returns a cache key: everything except the victim and the node that this rule's answers depend on. Preemption then reuses its dry runs
-   * for preemptors with equal keys until a node changes, or {@link Handle#nodeChanges} names it. Called once for each search.
+   * Returns a cache key: everything except the victim and the node that this rule's answers depend on, and its plugin's {@linkplain
+   * PreemptionExtensions#rankOf ranks}. Preemption then reuses its dry runs for preemptors with equal keys until a node changes, or {@link
+   * Handle#nodeChanges} names it. Called once for each search.
    *
    * @return an immutable object with {@code equals} and {@code hashCode}; {@code null}, the default, if the answers depend on time or on
    *     other nodes
@@ -103,8 +94,9 @@ public interface VictimEligibility {
   }
 
   private static @Nullable Object signatureOfBoth(VictimEligibility first, VictimEligibility second, PodInfo preemptor) {
-    Object a = first.victimSignature(preemptor);
-    Object b = second.victimSignature(preemptor);
+    // ALL has no signature, so that only a rule that opts in makes a combination cacheable.
+    Object a = first.equals(ALL) && !second.equals(ALL) ? "" : first.victimSignature(preemptor);
+    Object b = second.equals(ALL) && !first.equals(ALL) ? "" : second.victimSignature(preemptor);
     return a == null || b == null ? null : List.of(first.getClass(), a, second.getClass(), b);
   }
 }

@@ -189,6 +189,16 @@ class KnownTrialsTest {
     assertThat(tried(mixed, preemptor())).as("one rule has no signature").hasSize(2);
   }
 
+  /** A plugin whose ranks change relies on that. */
+  @Test
+  void rulesThatAreMadeOfAllAloneHaveNotOptedIn() {
+    for (VictimEligibility rule : List.of(VictimEligibility.ALL, VictimEligibility.byCause(cause -> VictimEligibility.ALL))) {
+      var bench = bench(PreemptionRules.UPSTREAM.andVictim(rule));
+      tried(bench, preemptor());
+      assertThat(tried(bench, preemptor())).hasSize(2);
+    }
+  }
+
   @Test
   void aRuleThatLeavesANodeNoVictimIsAskedAgain() {
     List<String> asked = new ArrayList<>();

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches the results of Filter and Score by pod signature and node index, until the node changes.
  *
- * <p>Each table has a bit for each node with a valid entry. Changed nodes go into a log, and a table catches up with the log when it is looked
- * up. So invalidating a node is O(1), and a hit reads only arrays, never the node. Confined to the scheduling thread.
+ * <p>Each table has a bit for each node with a valid entry. Changed nodes go into a log, and a table catches up with the log when it is
+ * looked up. So invalidating a node is O(1), and a hit reads only arrays, never the node. Confined to the scheduling thread.
  */
 public final class NodeResultCache implements NodeChanges.Listener {
   /** A pod uses up to two tables for Filter and one for each Score plugin. A table takes up to 12 bytes a node. */
