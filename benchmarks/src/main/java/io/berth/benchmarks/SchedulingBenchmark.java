@@ -18,6 +18,7 @@ final class SchedulingBenchmark {
   /** The warm-up of a single workload. Several in one JVM undo each other's compiled code at first, so theirs is counted in pods. */
   private static final Duration WARM_AFTER = Duration.ofSeconds(5);
   private static final int RUNS_FOR_A_RATIO = 31;
+  private static final int FEWEST_WARMUPS = 3;
   private static final int MOST_WARMUPS = 10;
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -53,7 +54,7 @@ final class SchedulingBenchmark {
     List<Series> order = new ArrayList<>(all);
     long start = System.nanoTime();
     for (int round = 0; round - runs < warmups; round++) {
-      if (timed && System.nanoTime() - start > WARM_AFTER.toNanos()) {
+      if (timed && round >= FEWEST_WARMUPS && System.nanoTime() - start > WARM_AFTER.toNanos()) {
         warmups = Math.min(warmups, round);
       }
       for (Series series : order) {
