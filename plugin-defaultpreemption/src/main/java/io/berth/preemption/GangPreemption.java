@@ -53,6 +53,7 @@ import java.util.stream.Stream;
  */
 final class GangPreemption {
   private static final String PREFIX = "pod group preemption: ";
+  private static final String ATTACH_LIMITS = "NodeVolumeLimits";
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
@@ -73,7 +74,7 @@ final class GangPreemption {
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
-    if (earlier.stream().anyMatch(it -> it.state() != Reservation.State.FREE || !it.request().cause().isPreemption())) {
+    if (earlier.stream().anyMatch(it -> it.state() != Reservation.State.FREE || !it.request().cause().isPreemption() || awaitsDetach(it))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes", Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
@@ -92,6 +93,12 @@ final class GangPreemption {
     var attempt = new Attempt(weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order, snapshot);
     int priority = ranks.rankOf(weakest).priority(); // the victims may outrank a weaker member
     return new Search(group, members.stream().filter(member -> ranks.rankOf(member).priority() >= priority).toList(), attempt).run();
+  }
+
+  /** A victim's volumes are detached after it is gone. The reservation's own time limit ends this wait. */
+  private boolean awaitsDetach(Reservation reservation) {
+    return reservation.expires() && handle.planning().trial(trial -> reservation.placements().stream()
+        .anyMatch(placement -> ATTACH_LIMITS.equals(trial.fits(placement.pod(), placement.node()).plugin())));
   }
 
   private static PostFilterResult result(Code code, String message, Set<String> waitsFor) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A few histories with gangs; {@code conformance/histories --with groups} runs any number. */
 final class GangHistoriesPropertyTest {
@@ -17,6 +19,14 @@ final class GangHistoriesPropertyTest {
       cases.addAll(result.counts().keySet());
     }
     assertThat(cases).contains("gangs bound", "gangs placed with a topology or subgroups", "waiting gangs compared with the free room");
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "317, a gang waits for its victim's volumes to be detached"
+  })
+  void gangsKeepTheRoomThatWasMadeForThem(long seed, String rule) {
+    assertThat(run(seed, "dra,groups,opsche,preemption,profiles,queues,volumes,workloads").message()).as(rule).isEmpty();
   }
 
   private static HistoryRun.Result run(long seed, String themes) {
