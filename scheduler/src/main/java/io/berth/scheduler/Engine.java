@@ -159,8 +159,8 @@ final class Engine {
     if (sources.isEmpty()) {
       return plugins;
     }
-    parts.podGroups().addProfile(profile.schedulerName(), sources, plugins.all().stream().anyMatch(plugin ->
-        plugin instanceof PlacementGeneratePlugin || plugin instanceof PlacementFeasiblePlugin));
+    parts.podGroups().addProfile(profile.schedulerName(), sources,
+        plugins.all().stream().anyMatch(plugin -> plugin instanceof PlacementGeneratePlugin || plugin instanceof PlacementFeasiblePlugin));
     return plugins.with(profile, new GangScheduling(handleOf.apply(PodGroupSource.GANG_SCHEDULING), parts.podGroups()));
   }
 

@@ -62,7 +62,8 @@ record CommandLine(long count, long seed, int threads, boolean shrink, boolean p
       case "--threads" -> new CommandLine(count, seed, (int) number(option, value, 1), shrink, print, options);
       case "--nodes" ->
           new CommandLine(
-              count, seed, threads, shrink, print, new HistoryGenerator.Options((int) number(option, value, 2), options.faults(), options.themes()));
+              count, seed, threads, shrink, print,
+              new HistoryGenerator.Options((int) number(option, value, 2), options.faults(), options.themes()));
       case "--faults" ->
           new CommandLine(
               count, seed, threads, shrink, print, new HistoryGenerator.Options(options.maxNodes(), faults(value), options.themes()));

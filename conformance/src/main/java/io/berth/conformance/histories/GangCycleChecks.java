@@ -167,7 +167,8 @@ final class GangCycleChecks implements WorldObserver {
     Map<String, Integer> before = attempts;
     List<PendingPod> waiting = requireNonNull(world.scheduler()).queue().pods();
     attempts = waiting.stream().collect(Collectors.toMap(pod -> pod.pod().uid(), PendingPod::attempts));
-    List<PodInfo> tried = waiting.stream().filter(pod -> pod.attempts() > before.getOrDefault(pod.pod().uid(), 0)).map(PendingPod::pod).toList();
+    List<PodInfo> tried =
+        waiting.stream().filter(pod -> pod.attempts() > before.getOrDefault(pod.pod().uid(), 0)).map(PendingPod::pod).toList();
     if (tried.size() < 2 || !current.isEmpty()) {
       return;
     }

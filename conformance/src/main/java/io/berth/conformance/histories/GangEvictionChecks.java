@@ -99,11 +99,12 @@ final class GangEvictionChecks implements WorldObserver {
     for (Unit unit : units) {
       List<String> removed = world.removed().subList(unit.removedBefore, world.removed().size());
       List<String> staying = unit.pods.stream().filter(pod -> Optional.ofNullable(world.cluster().get(pod))
-              .filter(now -> now.getMetadata().getUid().equals(pod.getMetadata().getUid()) && PodStates.hasNode(now))
-              .filter(now -> !now.isMarkedForDeletion() && !PodStates.isEnded(now)).isPresent())
+          .filter(now -> now.getMetadata().getUid().equals(pod.getMetadata().getUid()) && PodStates.hasNode(now))
+          .filter(now -> !now.isMarkedForDeletion() && !PodStates.isEnded(now)).isPresent())
           .map(pod -> pod.getMetadata().getName()).toList();
       if (!staying.isEmpty() && world.requestsHit() == unit.requestsHit
-          && unit.pods.stream().map(pod -> pod.getMetadata().getName()).anyMatch(name -> removed.contains(name) && !staying.contains(name))) {
+          && unit.pods.stream().map(pod -> pod.getMetadata().getName())
+              .anyMatch(name -> removed.contains(name) && !staying.contains(name))) {
         world.violated("split", unit.room + ", but " + staying + " still run, without a fault");
       }
     }

@@ -61,11 +61,13 @@ final class GangRestChecks implements WorldObserver {
     Map<List<String>, List<NaiveNode>> domains = new LinkedHashMap<>();
     cluster.nodes().forEach(node -> domains.computeIfAbsent(domain(gang, node), key -> new ArrayList<>()).add(node));
     List<List<String>> used = cluster.nodes().stream()
-        .filter(node -> gang.running().stream().anyMatch(member -> member.node().equals(node.name()))).map(node -> domain(gang, node)).toList();
+        .filter(node -> gang.running().stream().anyMatch(member -> member.node().equals(node.name()))).map(node -> domain(gang, node))
+        .toList();
     domains.forEach((domain, nodes) -> {
       List<PodInfo> seated = domain.contains("") || !used.stream().allMatch(domain::equals) ? List.of() : seat(world, gang, nodes);
       if (!seated.isEmpty()) {
-        world.violated("gang waits in vain", gang + " waits, and fits as " + seated.stream().map(it -> it.name() + "@" + it.nodeName()).toList());
+        world.violated("gang waits in vain",
+            gang + " waits, and fits as " + seated.stream().map(it -> it.name() + "@" + it.nodeName()).toList());
       }
     });
   }

@@ -93,7 +93,8 @@ record GroupsTheme() implements Theme {
       if (!postponed.isEmpty() && chance(50)) {
         return postponed.remove(0);
       } else if (gangs.isEmpty() || chance(40)) {
-        return gangs.size() < MAX_GANGS ? start(random.nextInt(1, 6) * 10) : new RemoveGang(gangs.remove(random.nextInt(MAX_GANGS)).gang, true);
+        return gangs.size() < MAX_GANGS ? start(random.nextInt(1, 6) * 10)
+            : new RemoveGang(gangs.remove(random.nextInt(MAX_GANGS)).gang, true);
       }
       StartGang start = pick(gangs);
       GangSpec gang = start.gang;

@@ -121,17 +121,16 @@ final class HistoryRun {
     if (asks(history)) {
       profile.enable(
           SlowPlugins.NAME,
-          handle ->
-              new SlowPlugins(
-                  handle,
-                  pod -> {
-                    World world = self.get();
-                    if (world != null) {
-                      naive.unfit(world, pod);
-                      themes.forEach(theme -> theme.unfit(world, pod));
-                    }
-                  },
-                  retries::activated));
+          handle -> new SlowPlugins(
+              handle,
+              pod -> {
+                World world = self.get();
+                if (world != null) {
+                  naive.unfit(world, pod);
+                  themes.forEach(theme -> theme.unfit(world, pod));
+                }
+              },
+              retries::activated));
     }
     themes.forEach(theme -> theme.enable(profile));
     return profile;

@@ -62,7 +62,8 @@ final class NaiveFit {
     NaiveWorld more = seen.with(node.name(), beside.stream().map(other -> read(other.pod())).toList());
     if (seen.isResizing(pod)) {
       var question = new ThemeRun.Question(asks.seen, pod.bean(), node.bean(), beside, asks.gone, asks.surely);
-      return themes.stream().anyMatch(theme -> theme.protectsVictim(question)) ? "a victim is protected" : more.objectionToResize(pod, node);
+      return themes.stream().anyMatch(theme -> theme.protectsVictim(question)) ? "a victim is protected"
+          : more.objectionToResize(pod, node);
     }
     if (!beside.isEmpty()) {
       String objection = seen.careForPods(pod) ? more.objection(pod, node) : more.objectionOfNode(pod, node);

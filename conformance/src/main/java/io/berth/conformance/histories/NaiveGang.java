@@ -43,7 +43,8 @@ record NaiveGang(String name, Map<String, Leaf> leaves, int minLeaves, List<Stri
   }
 
   long missing(String leaf, Predicate<Member> counts) {
-    return Math.max(0, requireNonNull(leaves.get(leaf)).minimum - members.stream().filter(counts).filter(it -> it.leaf.equals(leaf)).count());
+    return Math.max(0,
+        requireNonNull(leaves.get(leaf)).minimum - members.stream().filter(counts).filter(it -> it.leaf.equals(leaf)).count());
   }
 
   /** Returns whether the gang and the leaves of the given pods have their minimum. */

@@ -79,7 +79,8 @@ final class NaiveGangs {
   }
 
   private @Nullable HasMetadata find(ResourceKind<?> kind, String namespace, String name) {
-    return seen.all(kind).stream().filter(it -> it.getMetadata().getName().equals(name) && it.getMetadata().getNamespace().equals(namespace))
+    return seen.all(kind).stream()
+        .filter(it -> it.getMetadata().getName().equals(name) && it.getMetadata().getNamespace().equals(namespace))
         .findFirst().orElse(null);
   }
 
@@ -154,7 +155,8 @@ final class NaiveGangs {
   private NaiveGang gang(HasMetadata root, Map<String, Leaf> leaves, int minLeaves, List<String> keys, boolean prefers, Disruption rule) {
     Map<String, String> chosen = seen.chosen().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
     List<Member> members = new ArrayList<>();
-    for (Pod pod : Stream.concat(seen.all(ResourceKind.PODS).stream().filter(it -> !it.isMarkedForDeletion()), succeeded.stream()).toList()) {
+    for (Pod pod : Stream.concat(seen.all(ResourceKind.PODS).stream().filter(it -> !it.isMarkedForDeletion()), succeeded.stream())
+        .toList()) {
       Link link = link(pod);
       if (link != null && leaves.containsKey(link.subgroup) && isSame(root, root(link))) {
         members.add(new Member(pod, link.subgroup,

@@ -94,8 +94,8 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
 
   @Override
   public void enable(Profile.Builder profile) {
-    PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) ->
-        PreemptionTheme.Exempt.isOn(victim.pod()) ? PreemptionEligibility.notEligible("pods are exempt") : PreemptionEligibility.ELIGIBLE);
+    PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> PreemptionTheme.Exempt.isOn(victim.pod())
+        ? PreemptionEligibility.notEligible("pods are exempt") : PreemptionEligibility.ELIGIBLE);
     profile.replace(DefaultPreemption.NAME, DefaultPreemption.factory(new DefaultPreemptionArgs(10, 2), rules, this::considered));
   }
 
@@ -185,7 +185,8 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
       if (!victim.terminating() && fit.surelyFitsWithout(here, known, preemptor.pod(), candidate.node(), gone)) {
         here.violated(
             "preemption",
-            "pod " + preemptor.key() + " may preempt " + candidate.victims() + " on node " + candidate.node() + ", and need not preempt " + victim);
+            "pod " + preemptor.key() + " may preempt " + candidate.victims() + " on node " + candidate.node() + ", and need not preempt "
+                + victim);
       }
     }
   }
@@ -212,7 +213,8 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     boolean going = there.stream().anyMatch(pod -> victims.contains(pod.getMetadata().getUid()) && isGoing(pod));
     Set<String> all = there.stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
     if (nominated && going && fit.objectionWithout(here, known, preemptor.pod(), before.node(), all) == null) {
-      here.violated("preemption", "pod " + preemptor.key() + " preempts again, and its victims on node " + before.node() + " are still going");
+      here.violated("preemption",
+          "pod " + preemptor.key() + " preempts again, and its victims on node " + before.node() + " are still going");
     }
   }
 

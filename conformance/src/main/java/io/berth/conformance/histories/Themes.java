@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 
 /** The themes that {@code --with} can name. */
 final class Themes {
-  private static final Map<String, Supplier<Theme>> ALL = new TreeMap<>(Map.of("dra", () -> new DraTheme(false), "dra-alpha", () -> new DraTheme(true)));
+  private static final Map<String, Supplier<Theme>> ALL =
+      new TreeMap<>(Map.of("dra", () -> new DraTheme(false), "dra-alpha", () -> new DraTheme(true)));
 
   static {
     ALL.put(FailoverTheme.NAME, FailoverTheme::new);
