@@ -62,10 +62,15 @@ final class PreemptorCheck {
     for (PodInfo other : attempt.possibleVictims(node)) {
       if (other.terminating()
           && PreemptionExecutor.isVictim(other)
-          && attempt.rules.mayEvict(other, node) instanceof PreemptionEligibility.Eligible) {
+          && (leavesForAnother(other) || attempt.rules.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** The winner of that victim's room is counted on the node already, even if the victim belongs to another queue. */
+  private boolean leavesForAnother(PodInfo victim) {
+    return handle.room().isVictim(victim) && handle.room().isLeaving(victim);
   }
 }
