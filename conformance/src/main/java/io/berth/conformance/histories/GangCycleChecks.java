@@ -138,7 +138,7 @@ final class GangCycleChecks implements WorldObserver {
 
   private void checkPlacement(World world, KnownCluster known, Cycle cycle) {
     NaiveGang gang = cycle.gang;
-    Predicate<Member> stays = member -> cycle.counts(member) && run.held().stream().noneMatch(promise -> promise.room.evicts(member.uid()));
+    Predicate<Member> stays = member -> cycle.counts(member) && !isVictim(member);
     if (!gang.isCompleteFor(cycle.nodes.keySet(), stays)) {
       world.violated("core", "a cycle places only " + cycle.nodes + " of " + gang);
     }
@@ -150,8 +150,12 @@ final class GangCycleChecks implements WorldObserver {
     gang.leaves().forEach((name, leaf) -> checkDomain(world, known, cycle, leaf.keys(), member -> member.leaf().equals(name)));
   }
 
-  private static void checkDomain(World world, KnownCluster known, Cycle cycle, List<String> keys, Predicate<Member> part) {
-    List<Member> members = cycle.gang.members().stream().filter(part).toList();
+  private boolean isVictim(Member member) {
+    return member.isPlaced() && run.held().stream().anyMatch(promise -> promise.room.evicts(member.uid()));
+  }
+
+  private void checkDomain(World world, KnownCluster known, Cycle cycle, List<String> keys, Predicate<Member> part) {
+    List<Member> members = cycle.gang.members().stream().filter(part).filter(member -> !isVictim(member)).toList();
     List<Node> nodes = members.stream().map(member -> cycle.nodes.getOrDefault(member.uid(), member.runs() ? member.node() : ""))
         .flatMap(name -> Stream.ofNullable(known.node(name))).toList();
     for (String key : members.stream().anyMatch(member -> cycle.nodes.containsKey(member.uid())) ? keys : List.<String>of()) {

@@ -10,6 +10,7 @@ import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanState;
+import io.berth.opsche.solver.Solver;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
@@ -94,7 +95,11 @@ final class OpscheRun implements ThemeRun, WorldObserver {
         world.observe(checks);
         return checks;
       });
-      return Opsche.factory(args, solver(), event -> {
+      Solver announced = (problem, work, stop) -> {
+        own.solverCalled();
+        return solver().solve(problem, work, stop);
+      };
+      return Opsche.factory(args, announced, event -> {
         event.plan().arrivals().forEach(step -> planned.add(Workloads.identity(step.pod().info().pod()) + " " + step.to()));
         own.changed(event);
       }).create(handle);

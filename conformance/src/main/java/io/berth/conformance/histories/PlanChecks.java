@@ -96,6 +96,12 @@ final class PlanChecks implements WorldObserver {
     since = world.time().now();
   }
 
+  /** The time limit is for one run of the solver, and each gang gets runs of its own. */
+  void solverCalled() {
+    checkDeadline();
+    since = world.time().now();
+  }
+
   private void install(Plan announced, KnownCluster known) {
     check(state == PlanState.VALIDATING, "I1", "a plan is installed");
     count.accept("plans: " + args.mode() + (args.blocking() ? ", blocking" : ", non-blocking") + ", hold " + args.hold());
