@@ -151,7 +151,9 @@ final class OpscheRun implements ThemeRun, WorldObserver {
 
   @Override
   public @Nullable String objection(Question question) {
-    return question.surely() && mayHoldBack(question.pod(), question.node().getMetadata().getName())
+    String node = question.node().getMetadata().getName();
+    boolean mayNotPreempt = checks != null && !question.gone().isEmpty() && !checks.allowsPreemption(question.pod(), node);
+    return question.surely() && (mayNotPreempt || mayHoldBack(question.pod(), node))
         ? "a plan may keep the pod off the node"
         : null;
   }

@@ -139,8 +139,11 @@ final class PlanChecks implements WorldObserver {
 
   /** Checks a decision of DefaultPreemption. */
   void preempts(PodInfo pod, String node) {
-    check(plan == null || !PodStates.isServedBy(world, pod.pod(), Opsche.NAME) || plan.allowsPreemption(pod.pod(), node),
-        "preemption", "pod " + pod.key() + " preempts on node " + node);
+    check(allowsPreemption(pod.pod(), node), "preemption", "pod " + pod.key() + " preempts on node " + node);
+  }
+
+  boolean allowsPreemption(Pod pod, String node) {
+    return plan == null || !PodStates.isServedBy(world, pod, Opsche.NAME) || plan.allowsPreemption(pod, node);
   }
 
   /** Returns the closed node on which the pod has preempted, or {@code null}. That happened before the plan, by the rule of preemption. */

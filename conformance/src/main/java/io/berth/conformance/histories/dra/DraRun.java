@@ -72,6 +72,11 @@ final class DraRun implements ThemeRun {
     return handle;
   }
 
+  /** Returns whether the pods are members of one gang, whose cycle may hand out the devices held for them in another way. */
+  boolean areSiblings(PodInfo one, PodInfo other) {
+    return ThemeRun.areSiblings(others, one.pod(), other.pod());
+  }
+
   /** Pools of which slices are missing until the driver goes on, by name. */
   Map<String, PoolSpec> unfinished() {
     return unfinished;

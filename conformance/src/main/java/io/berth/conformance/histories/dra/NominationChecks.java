@@ -235,12 +235,13 @@ final class NominationChecks implements WorldObserver {
     }
   }
 
-  private static void nothingIsStolen(World world, Handle handle, PodInfo pod, String node, InFlight taken) {
+  private void nothingIsStolen(World world, Handle handle, PodInfo pod, String node, InFlight taken) {
     Set<String> devices = HeldChecks.whole(Devices.of(taken.allocation()));
     for (Held held : DynamicResourcesInvariants.held(handle)) {
       boolean before =
           world.nominations().stream()
-              .anyMatch(other -> other.uid().equals(held.podUid()) && other.nodeName().equals(node) && other.priority() >= pod.priority());
+              .anyMatch(other -> other.uid().equals(held.podUid()) && other.nodeName().equals(node) && other.priority() >= pod.priority()
+                  && !run.areSiblings(other, pod));
       if (before && held.node().equals(node) && !held.podUid().equals(pod.uid())) {
         held.allocations().forEach(
             (claim, allocation) -> {
