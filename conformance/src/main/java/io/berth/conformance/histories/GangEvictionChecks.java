@@ -81,7 +81,8 @@ final class GangEvictionChecks implements WorldObserver {
     boolean keepsMinimum = gang.hasMinimum(surelyStays);
     boolean moves = room.request().victims().stream().anyMatch(victim -> victim.cause() == EvictionCause.PLAN_MOVE
         && lost.stream().anyMatch(member -> member.uid().equals(victim.pod().uid())));
-    if (moves && (gang.hasTopology() || !keepsMinimum)) {
+    boolean needsOnePod = gang.leaves().size() == 1 && gang.leaves().values().stream().allMatch(leaf -> leaf.minimum() == 1);
+    if (moves && (gang.hasTopology() || (!keepsMinimum && !needsOnePod))) {
       world.violated("split", room + ", but a plan must not move that member of " + gang);
     } else if (!whole && (gang.disruption() == Disruption.ALL || (gang.disruption() == Disruption.CORE && !keepsMinimum))) {
       world.violated("split", room + ", and leaves a part of " + gang);

@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -124,10 +125,16 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
 
   private boolean isCertain(KnownCluster known) {
     boolean alone = evictions.held().stream().allMatch(promise -> promise.room.cause() == EvictionCause.RECLAIM);
-    return alone && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty()
+    return alone && !hasResizedChoice(known) && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty()
         && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
             ? !Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(30).isAfter(world.time().now())
             : doubtful.contains(pod.getMetadata().getUid()) || isVictimOfAnother(pod));
+  }
+
+  /** As upstream, a pod that is resized while it is being bound counts with its old size until it has its node. */
+  private boolean hasResizedChoice(KnownCluster known) {
+    return known.chosen().stream().anyMatch(chosen -> Optional.ofNullable(known.pod(chosen.key()))
+        .filter(now -> !fit.read(now).wants().equals(fit.read(chosen.pod()).wants())).isPresent());
   }
 
   private boolean isVictimOfAnother(Pod pod) {
