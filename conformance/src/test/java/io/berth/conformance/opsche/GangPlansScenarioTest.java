@@ -232,4 +232,10 @@ class GangPlansScenarioTest {
     assertThat(world.create(pod("large").cpu("4")).settle().nodesOf("large")).containsExactly("");
     assertThat(installed()).isEmpty();
   }
+
+  @Test
+  void aPodWhoseGroupIsMissingIsNotMoved() {
+    racks().workload(pod("orphan").cpu("1").podGroupName("missing"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4")).settle();
+    assertThat(installed()).isEmpty();
+  }
 }

@@ -35,6 +35,8 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
   private static final PreemptionEligibility SIBLING = PreemptionEligibility.notEligible("pods belong to the same gang");
   private static final PreemptionEligibility.NotEligible NEEDED =
       new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group", PodGroupSource.GANG_SCHEDULING);
+  private static final PreemptionEligibility.NotEligible BLOCKED =
+      new PreemptionEligibility.NotEligible("pods have a group that is missing or invalid", PodGroupSource.GANG_SCHEDULING);
   private static final PreemptionEligibility.NotEligible IN_DOMAIN =
       new PreemptionEligibility.NotEligible("pods belong to a group with a topology constraint", PodGroupSource.GANG_SCHEDULING);
 
@@ -82,7 +84,7 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
   public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
     IndexedGroup group = index.of(pod);
     if (group == null) {
-      return List.of();
+      return index.whyHeld(pod) == null ? List.of() : List.of(BLOCKED);
     }
     if (group.pathOf(pod).stream().anyMatch(PodGroupInfo::hasTopology) || index.hasPlacementPlugins(pod)) {
       return List.of(IN_DOMAIN);
