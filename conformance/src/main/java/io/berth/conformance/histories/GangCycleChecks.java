@@ -179,7 +179,8 @@ final class GangCycleChecks implements WorldObserver {
     run.count("group cycles that failed");
     for (PodInfo nominee : world.nominations()) {
       if (tried.stream().anyMatch(pod -> pod.uid().equals(nominee.uid()))
-          && run.held().stream().noneMatch(promise -> promise.room.isFor(nominee.uid()) || promise.winner(nominee, "") != null)) {
+          && run.held().stream().noneMatch(promise -> promise.reservation.placements().stream()
+              .anyMatch(placement -> placement.pod().uid().equals(nominee.uid())))) {
         world.violated("trace", "pod " + nominee.key() + " is nominated to node " + nominee.nodeName() + " after its gang has failed");
       }
     }
