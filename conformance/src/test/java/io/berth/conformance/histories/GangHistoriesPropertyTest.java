@@ -24,7 +24,8 @@ final class GangHistoriesPropertyTest {
   @ParameterizedTest(name = "{1}")
   @CsvSource({
     "317, a gang waits for its victim's volumes to be detached",
-    "660, a preemptor waits for the victim of another queue's preemptor on its node"
+    "660, a preemptor waits for the victim of another queue's preemptor on its node",
+    "1701, an elastic member reclaims although an earlier one cannot"
   })
   void gangsKeepTheRoomThatWasMadeForThem(long seed, String rule) {
     assertThat(run(seed, "dra,groups,opsche,preemption,profiles,queues,volumes,workloads").message()).as(rule).isEmpty();

@@ -96,7 +96,7 @@ final class ReclaimRound {
   }
 
   private void serveNext(Deque<Asker> askers) {
-    if (handle.podGroups().needsGroupCycle(askers.element().pod())) {
+    if (!handle.podGroups().canBePlacedAlone(askers.element().pod())) {
       serveGang(askers, requireNonNull(handle.podGroups().of(askers.element().pod())));
       return;
     }
@@ -139,12 +139,14 @@ final class ReclaimRound {
 
   /** A gang that is placed whole has a dry run in each of its placements, and takes the one with the fewest victims. */
   private void serveGang(Deque<Asker> askers, PodGroupState gang) {
-    Set<String> pending = gang.pending().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    // Each elastic member asks for itself.
+    Set<String> pending = gang.hasMinimum()
+        ? Set.of(askers.element().pod().uid())
+        : gang.pending().stream().map(PodInfo::uid).collect(Collectors.toSet());
     List<Asker> members = askers.stream().filter(asker -> pending.contains(asker.pod().uid())).toList();
     askers.removeIf(asker -> pending.contains(asker.pod().uid()));
     spend(askers.size() / 100);
-    Set<String> missing =
-        gang.hasMinimum() ? Set.of(members.get(0).pod().uid()) : gang.missingCore().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    Set<String> missing = gang.hasMinimum() ? pending : gang.missingCore().stream().map(PodInfo::uid).collect(Collectors.toSet());
     List<Asker> core = members.stream().filter(member -> missing.contains(member.pod().uid())).toList();
     List<String> reasons = new ArrayList<>();
     List<List<Reclaim>> options = new ArrayList<>();
