@@ -133,4 +133,12 @@ class GangBindingScenarioTest {
         .arrives(members("g", 2)).then(bound("g", 1)).arrives(pod("other").cpu("1")).then(bound("other", 0))
         .after(Duration.ofSeconds(3)).then(bound("g", 2)).run();
   }
+
+  @Test
+  void anElasticMemberThatDoesNotFitLeavesAFailingSiblingItsPauses() {
+    upstream(nodes(2)).with(group("g", 2))
+        .when("bindings fail", stage -> stage.faults().arm(WriteFault.failing().on(Verb.BIND).atMost(100)))
+        .arrives(members("g", 3)).after(Duration.ofSeconds(10))
+        .then(stage -> assertThat(stage.world().requestsHit()).isBetween(4L, 20L)).run();
+  }
 }

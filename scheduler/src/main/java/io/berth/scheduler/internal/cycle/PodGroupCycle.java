@@ -26,6 +26,7 @@ import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.scheduler.internal.runtime.PermitOutcome;
 import io.berth.scheduler.internal.runtime.PluginFailure;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,6 +53,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: pkg/scheduler/schedule_one_podgroup.go, v1.38.0-rc.0.
  */
 public final class PodGroupCycle implements PodGroupIndex.Searcher {
+  private static final Duration LEFT_OVER_PAUSE = Duration.ofSeconds(5);
   private static final double[] DURATION_BUCKETS = IntStream.range(0, 15).mapToDouble(i -> 0.001 * (1 << i)).toArray();
 
   private final Parts parts;
@@ -350,6 +352,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   private void permit(IndexedGroup group, List<Seating.Seat> reserved, Map<String, Attempt> attempts) {
+    boolean retriesMember = reserved.stream().map(seat -> requireNonNull(attempts.get(seat.pod().uid())))
+        .anyMatch(attempt -> attempt.queued().attempts() > 1 && !wasLeftOver(attempt));
     BindBarrier barrier = barriers.computeIfAbsent(group.id(), id -> newBarrier(group));
     reserved.stream().filter(Seating.Seat::core).forEach(seat -> barrier.await(seat.pod().uid()));
     for (int i = 0; i < reserved.size(); i++) {
@@ -374,8 +378,19 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     // Elastic members without a node get a cycle of their own at once, in which they may preempt.
     var leftOver = new CycleFailure(
         true, "gang " + group.root().name() + " is placed without this elastic member", Rejection.by(PodGroupSource.GANG_SCHEDULING), null);
+    // That cycle takes failed siblings out of their backoff, so a sibling that always fails would be retried without a pause.
+    boolean loops = retriesMember && attempts.values().stream().anyMatch(PodGroupCycle::wasLeftOver);
     attempts.values().forEach(attempt -> bindings.failures.failed(attempt, leftOver, NominatingInfo.NOOP));
-    context.queue().activate(attempts.values().stream().map(Attempt::pod).toList());
+    List<PodInfo> left = attempts.values().stream().map(Attempt::pod).toList();
+    if (loops) {
+      context.timers().schedule(LEFT_OVER_PAUSE, () -> context.thread().execute(() -> context.queue().activate(left)));
+    } else {
+      context.queue().activate(left);
+    }
+  }
+
+  private static boolean wasLeftOver(Attempt attempt) {
+    return attempt.queued().unschedulablePlugins().equals(Set.of(PodGroupSource.GANG_SCHEDULING));
   }
 
   private BindBarrier newBarrier(IndexedGroup group) {
