@@ -53,7 +53,7 @@ import java.util.stream.Stream;
  */
 final class GangPreemption {
   private static final String PREFIX = "pod group preemption: ";
-  private static final String ATTACH_LIMITS = "NodeVolumeLimits";
+  private static final Set<String> RELEASED_LATE = Set.of("NodeVolumeLimits", "DynamicResources");
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
@@ -74,7 +74,7 @@ final class GangPreemption {
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
-    if (earlier.stream().anyMatch(it -> it.state() != Reservation.State.FREE || !it.request().cause().isPreemption() || awaitsDetach(it))) {
+    if (earlier.stream().anyMatch(it -> it.state() != Reservation.State.FREE || !it.request().cause().isPreemption() || awaitsRelease(it))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes", Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
@@ -95,10 +95,10 @@ final class GangPreemption {
     return new Search(group, members.stream().filter(member -> ranks.rankOf(member).priority() >= priority).toList(), attempt).run();
   }
 
-  /** A victim's volumes are detached after it is gone. The reservation's own time limit ends this wait. */
-  private boolean awaitsDetach(Reservation reservation) {
+  /** A victim's volumes, and its devices that several nodes reach, are released after it is gone. The reservation's limit ends this wait. */
+  private boolean awaitsRelease(Reservation reservation) {
     return reservation.expires() && handle.planning().trial(trial -> reservation.placements().stream()
-        .anyMatch(placement -> ATTACH_LIMITS.equals(trial.fits(placement.pod(), placement.node()).plugin())));
+        .anyMatch(placement -> RELEASED_LATE.contains(String.valueOf(trial.fits(placement.pod(), placement.node()).plugin()))));
   }
 
   private static PostFilterResult result(Code code, String message, Set<String> waitsFor) {

@@ -25,7 +25,8 @@ final class GangHistoriesPropertyTest {
   @CsvSource({
     "317, a gang waits for its victim's volumes to be detached",
     "660, a preemptor waits for the victim of another queue's preemptor on its node",
-    "1701, an elastic member reclaims although an earlier one cannot"
+    "1701, an elastic member reclaims although an earlier one cannot",
+    "2408, a gang waits for its victim's devices that several nodes reach"
   })
   void gangsKeepTheRoomThatWasMadeForThem(long seed, String rule) {
     assertThat(run(seed, "dra,groups,opsche,preemption,profiles,queues,volumes,workloads").message()).as(rule).isEmpty();
