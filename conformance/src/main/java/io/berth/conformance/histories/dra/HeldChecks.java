@@ -71,7 +71,7 @@ final class HeldChecks implements WorldObserver {
       Map<String, PodInfo> nominees = new HashMap<>();
       world.nominations().forEach(pod -> nominees.put(pod.uid(), pod));
       before.forEach(held -> nothingIsForgotten(world, held, now, nominees));
-      now.stream().filter(held -> !before.contains(held)).forEach(held -> nothingIsPromisedTwice(world, held, nominees));
+      now.stream().filter(held -> !before.contains(held)).forEach(held -> nothingIsPromisedTwice(world, held, now, nominees));
       before = now;
     }
   }
@@ -89,14 +89,14 @@ final class HeldChecks implements WorldObserver {
     }
   }
 
-  private void nothingIsPromisedTwice(World world, Held held, Map<String, PodInfo> nominees) {
+  private void nothingIsPromisedTwice(World world, Held held, List<Held> now, Map<String, PodInfo> nominees) {
     PodInfo pod = nominees.get(held.podUid());
     for (Held other : before) {
       PodInfo its = nominees.get(other.podUid());
       boolean first =
           pod != null && its != null && !other.podUid().equals(held.podUid()) && other.node().equals(held.node())
               && its.nodeName().equals(other.node()) && its.priority() >= pod.priority();
-      if (first) {
+      if (first && (now.contains(other) || !run.areSiblings(pod, its))) { // a gang chooses all its devices anew at once
         Set<String> both = whole(held.allocations().values());
         both.retainAll(whole(other.allocations().values()));
         if (!both.isEmpty()) {

@@ -185,6 +185,9 @@ final class Spoilers {
     if (decision.nominees.contains(after.getMetadata().getUid()) && changed) {
       decision.because(Cause.NOMINEE);
     }
+    if (changed && PodStates.hasNode(after) && !decision.known.all(KaiQueue.KIND).isEmpty()) {
+      decision.because(Cause.QUEUE); // a pod that grows on any node may fill a queue
+    }
     if (decision.node.equals(after.getSpec().getNodeName())) {
       boolean isNew = before == null || !PodStates.hasNode(before);
       if (isNew && !decision.node.equals(bindings.get(after.getMetadata().getUid()))) {
