@@ -28,6 +28,8 @@ final class HoldChecks {
   private final List<ThemeRun> themes;
   private final Consumer<String> count;
   private final List<Runnable> due = new ArrayList<>();
+  /** The pods of this event whose placement has yet to be checked. A gang's members are judged one after the other. */
+  private final Set<String> unchecked = new HashSet<>();
 
   HoldChecks(World world, NaiveFit reader, List<ThemeRun> themes, Consumer<String> count) {
     this.world = world;
@@ -48,6 +50,7 @@ final class HoldChecks {
    */
   void placed(PodInfo pod, String node, boolean wins, List<Promise> held) {
     if (!held.isEmpty()) {
+      unchecked.add(pod.uid());
       due.add(() -> check(pod, node, wins, held));
     }
   }
@@ -59,12 +62,14 @@ final class HoldChecks {
 
   private void check(PodInfo pod, String node, boolean wins, List<Promise> held) {
     KnownCluster known = world.known();
+    unchecked.remove(pod.uid());
     if (known == null) {
       return;
     }
     Set<String> leaving = known.pods().stream().filter(Pod::isMarkedForDeletion).map(it -> it.getMetadata().getUid())
         .collect(Collectors.toCollection(HashSet::new));
     held.forEach(promise -> promise.room.victims().forEach(victim -> leaving.add(victim.uid())));
+    leaving.addAll(unchecked);
     leaving.remove(pod.uid());
     Set<String> withoutPod = new HashSet<>(leaving);
     withoutPod.add(pod.uid());

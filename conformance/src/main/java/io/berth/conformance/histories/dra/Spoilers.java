@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,6 +92,10 @@ final class Spoilers {
     if (object instanceof Node) {
       if (object.getMetadata().getName().equals(decision.node)) {
         decision.because(Cause.NODE);
+      }
+    } else if (object instanceof VolumeAttachment attachment) {
+      if (change.before() == null && decision.node.equals(attachment.getSpec().getNodeName())) {
+        decision.because(Cause.NODE); // as upstream, it counts against the attach limit until it is gone, which is after its pod
       }
     } else if (object instanceof ResourceSlice slice) {
       String node = slice.getSpec().getNodeName();
