@@ -152,6 +152,13 @@ class GangPreemptionScenarioTest {
   }
 
   @Test
+  void aGangTakesItsRoomWithoutABackoff() {
+    upstream(nodes(1, 1)).with(group("g", 2))
+        .running(running("v0", 1, "n0").terminationGracePeriodSeconds(0), running("v1", 1, "n1").terminationGracePeriodSeconds(0))
+        .arrives(high("g", 2)).after(Duration.ofMillis(500)).then(bound("g", 2)).run();
+  }
+
+  @Test
   void staleNominationsOfMembersCostNoFurtherVictims() {
     upstream(nodes(1, 1, 1, 1)).with(group("g", 2))
         .running(running("keep", 20, "n0"), running("v1", 1, "n1"), running("v2", 2, "n2"), running("v5", 5, "n3"))

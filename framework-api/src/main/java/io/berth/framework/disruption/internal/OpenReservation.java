@@ -397,6 +397,9 @@ final class OpenReservation implements Reservation {
     boolean waits = slots.values().stream().flatMap(slot -> room.slotsOn(slot.placement.node()).stream())
         .anyMatch(slot -> !slot.reservation.run.isOver() || slot.reservation.present().findAny().isPresent())
         || (!awaited().isEmpty() && now.isBefore(victimsGoneAt.plus(CLAIM_PATIENCE)));
+    if (!waits && freeAt == null && slots.size() > 1 && !ownVictims.isEmpty()) { // a gang would serve its whole backoff beside free room
+      handle.activator().activate(slots().stream().filter(this::isWaiting).map(Slot::pod).toList());
+    }
     freeAt = waits ? null : requireNonNullElse(freeAt, now);
     if (freeAt == null || !needsRoom()) {
       setAlarm(needsRoom() ? now.plus(PATIENCE) : Instant.MAX);
