@@ -74,7 +74,8 @@ final class GangPreemption {
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
-    if (earlier.stream().anyMatch(it -> it.state() != Reservation.State.FREE || !it.request().cause().isPreemption() || awaitsRelease(it))) {
+    if (earlier.stream()
+        .anyMatch(it -> it.state() != Reservation.State.FREE || !it.request().cause().isPreemption() || awaitsRelease(it))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes", Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));

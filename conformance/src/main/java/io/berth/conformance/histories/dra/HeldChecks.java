@@ -85,7 +85,8 @@ final class HeldChecks implements WorldObserver {
 
   private static void isRecorded(World world, List<Held> now, PodInfo pod) {
     if (now.stream().noneMatch(held -> held.podUid().equals(pod.uid()) && held.node().equals(pod.nodeName()))) {
-      world.violated(RULE, "pod " + pod.key() + " is nominated to node " + pod.nodeName() + ", and nobody knows any more what is held for it there");
+      world.violated(RULE,
+          "pod " + pod.key() + " is nominated to node " + pod.nodeName() + ", and nobody knows any more what is held for it there");
     }
   }
 
@@ -100,7 +101,8 @@ final class HeldChecks implements WorldObserver {
         Set<String> both = whole(held.allocations().values());
         both.retainAll(whole(other.allocations().values()));
         if (!both.isEmpty()) {
-          world.violated(RULE, "pod " + pod.key() + " is promised " + both + " of node " + held.node() + ", held for pod " + its.key() + " already");
+          world.violated(RULE,
+              "pod " + pod.key() + " is promised " + both + " of node " + held.node() + ", held for pod " + its.key() + " already");
         }
       }
     }

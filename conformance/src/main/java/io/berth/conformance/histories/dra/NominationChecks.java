@@ -77,7 +77,8 @@ final class NominationChecks implements WorldObserver {
     Set<String> own = new HashSet<>();
     List<ResourceClaim> all = DynamicResourcesInvariants.claims(handle);
     List<ResourceClaim> ownClaims = Devices.claims(preemptor.pod(), all);
-    boolean wantsDevices = ownClaims != null && Devices.gpus(preemptor.pod()) == 0 && ownClaims.stream().anyMatch(claim -> !Devices.isAllocated(claim));
+    boolean wantsDevices =
+        ownClaims != null && Devices.gpus(preemptor.pod()) == 0 && ownClaims.stream().anyMatch(claim -> !Devices.isAllocated(claim));
     if (ownClaims != null) {
       ownClaims.forEach(claim -> own.add(claim.getMetadata().getUid()));
     }
@@ -101,7 +102,8 @@ final class NominationChecks implements WorldObserver {
       }
     }
     Set<String> consumers = new HashSet<>(leaving);
-    all.stream().filter(claim -> claims.contains(claim.getMetadata().getUid())).forEach(claim -> consumers.addAll(NaiveBooks.users(claim, inFlight)));
+    all.stream().filter(claim -> claims.contains(claim.getMetadata().getUid()))
+        .forEach(claim -> consumers.addAll(NaiveBooks.users(claim, inFlight)));
     List<String> nominees = world.nominations().stream().filter(pod -> pod.nodeName().equals(node)).map(PodInfo::uid).toList();
     var decision = new Decision(known, preemptor, node, victims, claims, consumers, nominees);
     if (mayFail) {
@@ -130,7 +132,8 @@ final class NominationChecks implements WorldObserver {
       world.violated(RULE, before + ", preempts again, and claims " + open + " are still to be released");
     }
     boolean others = !victims.stream().map(PodInfo::uid).allMatch(victim -> isVictimOn(before.node, victim));
-    if (others && !isGoingUntold(world, before) && !before.isWithoutHold() && !before.isSpoilt() && !before.dependsOnOthers() && !before.foundVictimsGoing()) {
+    if (others && !isGoingUntold(world, before) && !before.isWithoutHold() && !before.isSpoilt() && !before.dependsOnOthers()
+        && !before.foundVictimsGoing()) {
       world.violated(RULE, before + ", preempts again, and nothing has happened that explains it");
     }
   }

@@ -175,7 +175,8 @@ final class Spoilers {
     }
     if (after.getMetadata().getUid().equals(decision.preemptor.uid())) {
       String nominated = after.getStatus().getNominatedNodeName();
-      boolean renominated = before != null && !Objects.equals(before.getStatus().getNominatedNodeName(), nominated) && !decision.node.equals(nominated);
+      boolean renominated =
+          before != null && !Objects.equals(before.getStatus().getNominatedNodeName(), nominated) && !decision.node.equals(nominated);
       if (renominated || before == null || !Objects.equals(before.getSpec(), after.getSpec())
           || !Objects.equals(before.getMetadata().getLabels(), after.getMetadata().getLabels())
           || !Objects.equals(before.getStatus().getResourceClaimStatuses(), after.getStatus().getResourceClaimStatuses())) {
