@@ -74,6 +74,28 @@ final class GangCommandsTest {
   }
 
   @Test
+  void aMisspeltFieldOfAKubernetesGroupIsReported() {
+    String input = node("n1", "a", 2) + gang(3, 3, true);
+    assertThat(simulate(input, GATES).get("warnings")).isEmpty();
+    assertThat(simulate(input.replace("minCount", "minMember").replace("topology:", "topologies:"), GATES).get("warnings").toString())
+        .contains("spec.schedulingPolicy.gang.minMember", "spec.schedulingConstraints.topologies");
+  }
+
+  @Test
+  void slipsThatUndoAKaiGangAreReported() {
+    String input = node("n1", "a", 2) + """
+        {apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {minMember: 2,
+         topologyConstraint: {requiredTopologyLevel: rack},
+         subGroups: [{name: s, minCount: 2, topologyConstraint: {topology: racks, requiredLevel: rack}}]}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: p, labels: {pod-group-name: g}},
+         spec: {schedulerName: kai-scheduler, containers: [{name: c, image: i}]}}
+        """;
+    assertThat(simulate(input, "--config", GANGS).get("warnings").toString()).contains(
+        "names no topology", "spec.subGroups[0].minCount", "spec.subGroups[0].topologyConstraint.requiredLevel", "not as a label");
+  }
+
+  @Test
   void aCompositePodGroupIsReadFromAManifest() {
     String tree = """
         {apiVersion: scheduling.k8s.io/v1beta1, kind: CompositePodGroup, metadata: {name: top},

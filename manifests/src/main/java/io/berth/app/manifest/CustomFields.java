@@ -4,10 +4,15 @@ import io.berth.app.manifest.internal.TreeBinder;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.berth.resize.kai.KaiPodGroup;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -15,12 +20,24 @@ import tools.jackson.databind.json.JsonMapper;
  * class may be any that fabric8's client accepts.
  */
 final class CustomFields {
-  private static final TreeBinder BINDER = new TreeBinder(KaiFields.strictSpecs(JsonMapper.builder()));
+  private static final TreeBinder BINDER =
+      new TreeBinder(KaiFields.strictSpecs(JsonMapper.builder()).annotationIntrospector(new StrictPodGroups()));
 
   private final ResourceKind<?> kind;
   private final Binder.Issues issues;
   private final Map<String, Object> fields = new LinkedHashMap<>();
   private final Map<String, Integer> lines = new HashMap<>();
+
+  /** Notices unknown fields in the PodGroups of Kubernetes, where fabric8 collects them silently. A misspelt minimum means no gang. */
+  @SuppressWarnings("serial") // never serialised
+  private static final class StrictPodGroups extends JacksonAnnotationIntrospector {
+    @Override
+    public Boolean hasAnySetter(MapperConfig<?> config, Annotated part) {
+      return part instanceof AnnotatedMember member
+          && member.getDeclaringClass().getName().startsWith("io.fabric8.kubernetes.api.model.scheduling.")
+              ? Boolean.FALSE : super.hasAnySetter(config, part);
+    }
+  }
 
   CustomFields(ResourceKind<?> kind, Binder.Issues issues) {
     this.kind = kind;
@@ -55,6 +72,9 @@ final class CustomFields {
       String advice = "let the class extend CustomResource, or annotate it with @JsonDeserialize(using = ValueDeserializer.None.class)";
       issues.wrong(line, "", "cannot be read into " + kind.type().getName(), advice);
       return null;
+    }
+    if (object instanceof KaiPodGroup group) {
+      KaiFields.check(group.getSpec(), lines.getOrDefault("spec", line), issues);
     }
     object.setMetadata(metadata);
     return object;

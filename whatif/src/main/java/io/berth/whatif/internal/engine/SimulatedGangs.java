@@ -91,6 +91,11 @@ public final class SimulatedGangs implements SimulationFeature {
       String group = "PodGroup " + namespace + "/" + pod.getMetadata().getAnnotations().get(KaiPodGroup.ANNOTATION);
       Manifest gang = Stream.concat(Stream.of(group), owners.apply(pod)).map(gangs::get).filter(Objects::nonNull).findFirst().orElse(null);
       Set<String> enabled = sourcesByProfile.get(requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME));
+      Manifest byLabel = gangs.get("PodGroup " + namespace + "/" + pod.getMetadata().getLabels().get(KaiPodGroup.ANNOTATION));
+      if (gang == null && byLabel != null && reported.add(byLabel.subject())) {
+        String advice = "give its pods " + KaiPodGroup.ANNOTATION + " as an annotation, not as a label";
+        problems.warning(advice, new Problem(byLabel.origin(), byLabel.subject(), "", ONE_BY_ONE, advice));
+      }
       if (gang == null || enabled == null) {
         continue;
       }
