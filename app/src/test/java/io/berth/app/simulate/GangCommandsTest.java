@@ -24,6 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class GangCommandsTest {
   private static final String GANGS = "../examples/config/gangs.yaml";
   private static final String GATES = "--feature-gates=GenericWorkload=true,TopologyAwareWorkloadScheduling=true,CompositePodGroup=true";
+  private static final String QUEUE =
+      "{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q}, spec: {resources: {cpu: {quota: -1, limit: -1}}}}";
 
   @TempDir private Path folder;
 
@@ -156,7 +158,50 @@ final class GangCommandsTest {
   @Test
   void anExplanationNamesTheBestDomainAndTheNextMember() {
     assertThat(simulate(node("a0", "a", 1) + node("b0", "b", 2) + gang(3, 3, true), GATES, "--explain", "deployment/train")
-        .findValue("gang").asString()).contains("only 2 fit in topology.kubernetes.io/zone=b; pod train-", "Insufficient cpu");
+        .findValue("gang").asString()).contains("only 2 fit in topology.kubernetes.io/zone=b (the best of 2 domains); pod train-",
+            "Insufficient cpu");
+  }
+
+  @Test
+  void aPodGroupIsExplainedByItsMembers() throws IOException {
+    JsonNode job = withKai(node("n1", "a", 2) + gang(3, 3, false) + QUEUE, GATES, "--explain", "podgroup/g").at("/explanations/0/job");
+    assertThat(job.get("gang").asString()).startsWith("PodGroup default/g has 0 placed and 3 pending members");
+    assertThat(job.propertyNames()).contains("queue").doesNotContain("group");
+  }
+
+  @Test
+  void theAnswersOfPostFilterAreJoinedAsOneSentence() throws IOException {
+    String config = Files.writeString(folder.resolve("all.yaml"), """
+        {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{plugins: {multiPoint: {
+         enabled: [{name: QueueCapacity}, {name: FairShare}, {name: OPSche}], disabled: [{name: PrioritySort}]}}}]}
+        """).toString();
+    String gang = gang(2, 2, true).replace("key: topology.kubernetes.io/zone", "key: rak")
+        .replace("{labels: {app: t}}", "{labels: {app: t, kai.scheduler/queue: q}}");
+    assertThat(Ran.withStdin(node("n1", "a", 2) + gang + QUEUE, "simulate", "-", GATES, "--config", config, "--timeline").out())
+        .contains("no node has the label rak. pod group preemption: ", "comes first, plan: ", "reclaim: its gang cannot reach its minimum")
+        .doesNotContain("., ", "minMember");
+  }
+
+  @Test
+  void aDrainSaysThatAGangWouldBeEvictedForTheDisplacedPods() {
+    String web = """
+        {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 10}
+        ---
+        {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {selector: {matchLabels: {app: w}}, template: {
+         metadata: {labels: {app: w}}, spec: {priorityClassName: high, containers: [{name: c, image: i, resources: {requests: {cpu: 2}}}],
+         affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [
+          {weight: 100, preference: {matchExpressions: [{key: topology.kubernetes.io/zone, operator: In, values: [b]}]}}]}}}}}}
+        """;
+    String input = node("a0", "a", 2) + node("b0", "b", 2) + gang(2, 2, true) + web;
+    assertThat(Ran.withStdin(input, "simulate", "-", GATES, "--drain", "b0").out())
+        .containsPattern("default/train-\\S+ would be evicted for default/web-\\S+ and then be pending: gang default/g needs 2 pods");
+  }
+
+  @Test
+  void theSummaryCountsThePodsThatPlansEvict() {
+    String racks = "../examples/manifests/racks";
+    assertThat(Ran.berth("simulate", racks, "--config", GANGS, "--opsche", "periodic").out()).endsWith("; 2 evicted by plans\n");
+    assertThat(simulate(QUEUE, racks, "--config", GANGS, "--opsche", "periodic").at("/summary/evictedByPlans").asInt()).isEqualTo(2);
   }
 
   @Test

@@ -41,7 +41,7 @@ class ReportsTest {
 
   private static Report report(List<PendingPod> pending, List<Explanation> explanations) {
     return new Report(
-        new Counts(2, 1, 3, 1, 4, 2, 2 + pending.size(), 0),
+        new Counts(2, 1, 3, 1, 4, 2, 2 + pending.size(), 0, 0),
         List.of(new Placement("shop", "web-0", "n1"), new Placement("default", "x", "n1")),
         pending,
         List.of(new Placement("shop", "lost", "gone")),
@@ -58,7 +58,8 @@ class ReportsTest {
   private static List<PendingPod> pending(int count) {
     var rejections =
         List.of(
-            new Rejection("NodeResourcesFit", "Unschedulable", List.of("Insufficient cpu", "Too many pods"), List.of("n1", "n3", "n4", "n5", "n6", "n7")),
+            new Rejection("NodeResourcesFit", "Unschedulable", List.of("Insufficient cpu", "Too many pods"),
+                List.of("n1", "n3", "n4", "n5", "n6", "n7")),
             new Rejection("", "Unschedulable", List.of("because"), List.of("n2")));
     var pods = new ArrayList<PendingPod>();
     for (int i = 0; i < count; i++) {
@@ -304,7 +305,7 @@ class ReportsTest {
       nodes.add(node("n" + i, "4", "1", 1));
     }
     var many = new Utilisation(nodes);
-    var report = new Report(new Counts(30, 30, 0, 0, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of(), many, many,
+    var report = new Report(new Counts(30, 30, 0, 0, 0, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of(), many, many,
         Devices.NONE, Devices.NONE, List.of(), List.of(), ControllerReport.EMPTY);
     assertThat(TableReport.of(report))
         .contains("n24 ")

@@ -70,7 +70,7 @@ class GangTopologyScenarioTest {
   @Test
   void aGangThatFitsNoRackNamesTheBestOneAndFollowsALabel() {
     upstream(racks(2, 3)).with(in(RACK, group("g", 4))).arrives(members("g", 4))
-        .then(stage -> assertThat(stage.pod("g-0")).isPendingBecause("needs 4 pods, but only 3 fit in rack=b; pod g-3: 0/3 nodes"))
+        .then(stage -> assertThat(stage.pod("g-0")).isPendingBecause("only 3 fit in rack=b (the best of 2 domains); pod g-3: 0/3 nodes"))
         .when("a node moves", stage -> stage.changeNode("a0", node -> node.editMetadata().addToLabels(RACK, "b").endMetadata()))
         .after(SETTLE).then(bound("g", 4)).run();
   }
@@ -79,7 +79,7 @@ class GangTopologyScenarioTest {
   void laterMembersStayInTheRackOfTheRunningOnes() {
     upstream(racks(2, 4)).with(in(RACK, group("g", 1))).running(pod("first").podGroupName("g").cpu("1").on("a0"))
         .arrives(members("g", 2)).after(SETTLE).then(bound("g", 1))
-        .then(stage -> assertThat(stage.pod("g-1")).isPendingBecause("no further member fits in rack=a")).run();
+        .then(stage -> assertThat(stage.pod("g-1")).isPendingBecause("no further member fits in rack=a; pod")).run();
   }
 
   @Test

@@ -131,7 +131,11 @@ final class ReclaimRound {
   private void openOrRefuse(List<Asker> members, List<Reclaim> planned, List<String> reasons) {
     if (planned.isEmpty()) {
       String reason = reasons.isEmpty() ? "too few of its pods wait" : reasons.get(0);
-      members.forEach(member -> refusals.accept(member.pod(), reason.isEmpty() ? "" : "its PodGroup cannot reach minMember: " + reason));
+      for (Asker member : members) {
+        boolean hasMinMember = accounting.minMember(member.counted()) > 1;
+        String what = hasMinMember ? "its PodGroup cannot reach minMember: " : "its gang cannot reach its minimum: ";
+        refusals.accept(member.pod(), reason.isEmpty() ? "" : what + reason);
+      }
     } else {
       open(planned, members.get(0).handle());
     }

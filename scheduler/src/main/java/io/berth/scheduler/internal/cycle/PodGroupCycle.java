@@ -294,7 +294,10 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
         break;
       }
     }
-    String message = (failure.message() + " " + String.join(", ", answers)).strip();
+    String message = failure.message();
+    for (int i = 0; i < answers.size(); i++) {
+      message = (message.endsWith(".") ? message.substring(0, message.length() - 1) : message) + (i == 0 ? ". " : ", ") + answers.get(i);
+    }
     return new CycleFailure(true, message, new Rejection(rejectors, failure.rejection().pendingPlugins()), null);
   }
 

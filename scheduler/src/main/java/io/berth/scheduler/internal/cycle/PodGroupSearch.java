@@ -42,6 +42,10 @@ final class PodGroupSearch {
   private boolean childByChild;
   private boolean careful;
   private String rootPlacement = "";
+
+  /** The number of domains among which the present one is tried. */
+  private int alternatives = 1;
+
   private @Nullable Result bestFailure;
 
   /**
@@ -156,7 +160,13 @@ final class PodGroupSearch {
         String unlabelled = parent.split(node.requiredKeys()).isEmpty() ? "no node has the label " + keys : "plugins propose none";
         failed(parent, describe(node) + " has no placement: " + (all.isEmpty() ? unlabelled : "its placed members are not in one domain"
             + (keys.isEmpty() ? "" : " of " + keys)), Rejection.NONE);
-      } else if (choose(node, domains, step)) {
+        continue;
+      }
+      int outer = alternatives;
+      alternatives = all.equals(List.of(parent)) ? outer : domains.size();
+      boolean chosen = choose(node, domains, step);
+      alternatives = outer;
+      if (chosen) {
         return true;
       }
     }
@@ -295,8 +305,8 @@ final class PodGroupSearch {
     return (node.equals(root) ? "" : node + " of ") + "gang " + root.name();
   }
 
-  private static String in(Domain domain) {
-    return domain.name.isEmpty() ? "" : " in " + domain.name;
+  private String in(Domain domain) {
+    return domain.name.isEmpty() ? "" : " in " + domain.name + (alternatives > 1 ? " (the best of " + alternatives + " domains)" : "");
   }
 
   /** A rejection by PreFilter, such as that of a quota, depends on no node, so only that plugin's events can help. */

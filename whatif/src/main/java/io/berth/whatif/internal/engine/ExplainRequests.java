@@ -6,6 +6,7 @@ import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.scheduler.Explanation;
 import io.berth.whatif.internal.input.ExplainTargets;
 import io.berth.whatif.internal.input.SimulationInput;
@@ -51,9 +52,13 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
     return keys.isEmpty() ? ofWorkload(given) : keys.stream();
   }
 
-  /** A workload is explained by one pending pod for each reason, or else by its first pod. */
+  /** A workload or a gang is explained by one pending pod for each reason, or else by its first pod. */
   private Stream<String> ofWorkload(String name) {
     List<Pod> pods = WorkloadNames.pods(name, world.cluster());
+    if (pods.isEmpty()) {
+      pods = world.cluster().list(ResourceKind.PODS).stream()
+          .filter(pod -> PodStates.isActive(pod) && world.gangs().isMember(pod, name)).toList();
+    }
     if (pods.isEmpty()) {
       if (WorkloadNames.find(name, world.cluster()).isEmpty()) {
         return Stream.of(name);
@@ -81,7 +86,10 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
 
   private Map<String, String> job(Pod pod) {
     Map<String, String> job = new LinkedHashMap<>(world.resizes().jobOf(pod));
-    world.gangs().describe(pod).ifPresent(gang -> job.put("gang", gang));
+    world.gangs().describe(pod).ifPresent(gang -> {
+      job.remove("group", "none"); // the queues know only KAI's groups
+      job.put("gang", gang);
+    });
     return job;
   }
 }

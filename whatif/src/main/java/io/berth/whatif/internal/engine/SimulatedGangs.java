@@ -12,6 +12,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.whatif.internal.input.WorkloadNames;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -54,6 +55,13 @@ public final class SimulatedGangs implements SimulationFeature {
   /** Returns the pod's group, if the scheduler knows one. */
   public Optional<PodGroupState> of(Pod pod) {
     return assembly.scheduler().podGroupOf(Workloads.key(pod));
+  }
+
+  /** Returns whether the pod is in a group that the name, as users give it, can mean. */
+  boolean isMember(Pod pod, String name) {
+    return of(pod).filter(group -> WorkloadNames.matches(name, group.root().kind(), group.root().name())).isPresent()
+        || (of(pod).isPresent() && pod.getSpec().getSchedulingGroup() != null && WorkloadNames.matches(
+            name, "PodGroup", pod.getMetadata().getNamespace() + "/" + pod.getSpec().getSchedulingGroup().getPodGroupName()));
   }
 
   /** Returns one of these pods for each group that they are in. */

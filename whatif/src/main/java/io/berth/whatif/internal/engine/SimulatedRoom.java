@@ -17,9 +17,11 @@ import io.berth.whatif.internal.report.Section;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -33,6 +35,7 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
   private final List<Reservation> reservations = new ArrayList<>();
   private final List<Entry> reported = new ArrayList<>();
   private final List<Entry> brakes = new ArrayList<>();
+  private final Map<String, RoomRequest> requestsByVictim = new HashMap<>();
   private Consumer<Note> notes = note -> {};
 
   /** A line of the report's table, and the same for JSON. */
@@ -65,6 +68,21 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
     RoomRequest request = reservation.request();
     List<String> preemptors = request.placements().stream().filter(each -> !each.standIn()).map(each -> each.pod().key()).toList();
     loops.evicts(victim.pod().uid(), request.plugin(), preemptors);
+  }
+
+  @Override
+  public void evicted(Reservation reservation, RoomRequest.Victim victim) {
+    requestsByVictim.put(victim.pod().uid(), reservation.request());
+  }
+
+  /** Returns the request for which the pod with this UID was evicted. */
+  Optional<RoomRequest> evictedFor(String uid) {
+    return Optional.ofNullable(requestsByVictim.get(uid));
+  }
+
+  /** Returns the number of pods that plans have evicted, with or without a new node. */
+  int evictedByPlans() {
+    return (int) requestsByVictim.values().stream().filter(request -> request.cause().isPlan()).count();
   }
 
   @Override

@@ -305,6 +305,7 @@ public final class Simulation {
         (int) initial.stream().filter(replica -> !replica.isLoaded()).count(),
         volumes,
         outcome.all(),
-        outcome.gone());
+        outcome.gone(),
+        world.evictedByPlans());
   }
 }

@@ -10,6 +10,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.NodeRanking;
@@ -27,6 +28,7 @@ import io.berth.whatif.internal.report.Loop;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.result.Preemption;
 import io.berth.whatif.result.Rejection;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,6 +69,7 @@ public final class World implements AutoCloseable {
   private final Controllers controllers;
   private final Preemptions preemptions;
   private final HeldDevices heldDevices;
+  private final SimulatedRoom room;
   private final SimulatedPlans plans;
   private final ResizeSimulation resizes;
   private final SimulatedGangs gangs;
@@ -92,7 +95,7 @@ public final class World implements AutoCloseable {
     controllers = assembly.join(new Controllers(assembly, loops, evictionLoops));
     preemptions = assembly.join(new Preemptions(cluster, time));
     heldDevices = assembly.join(new HeldDevices());
-    assembly.join(new SimulatedRoom(time, evictionLoops));
+    room = assembly.join(new SimulatedRoom(time, evictionLoops));
     assembly.join(new SimulatedVolumes(cluster));
     plans = new SimulatedPlans(cluster, time, loops, controllers);
     resizes = new ResizeSimulation(cluster, time, requests);
@@ -172,6 +175,15 @@ public final class World implements AutoCloseable {
   /** The pods that were evicted for others, in order. */
   public List<Preemption> preempted() {
     return preemptions.all();
+  }
+
+  /** Returns the request for room that has evicted the pod, if any. */
+  public Optional<RoomRequest> evictedFor(Pod pod) {
+    return room.evictedFor(pod.getMetadata().getUid());
+  }
+
+  int evictedByPlans() {
+    return room.evictedByPlans();
   }
 
   /** What is held for nominated pods now. */

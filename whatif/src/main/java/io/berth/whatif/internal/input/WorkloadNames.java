@@ -50,7 +50,8 @@ public final class WorkloadNames {
     return source.length == 2 && matches(name, source[0], object.getMetadata().getNamespace() + "/" + source[1]);
   }
 
-  private static boolean matches(String name, String kind, String key) {
+  /** Returns whether the name can mean the object of this kind and key. */
+  public static boolean matches(String name, String kind, String key) {
     int slash = name.indexOf('/');
     return ExplainTargets.matches(key, name)
         || (slash > 0 && ExplainTargets.matches(key, name.substring(slash + 1)) && isKind(name.substring(0, slash), kind));

@@ -7,14 +7,17 @@ import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.NodeTemplate;
+import io.berth.whatif.internal.report.TableReport;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -83,6 +86,19 @@ final class Displacement {
       }
     }
     return new Outcome(moved, pending, lost.stream().map(Replica::pod).toList());
+  }
+
+  /** Returns for whom plans have evicted pods, or gangs have lost members, by the key of the pod that has taken each victim's place. */
+  Map<String, String> evictedFor() {
+    Map<String, String> winners = new HashMap<>();
+    running.forEach((replica, before) -> simulation.world().evictedFor(before)
+        .filter(request -> request.cause().isPlan() || simulation.world().gangs().of(replica.pod()).isPresent())
+        .ifPresent(request -> winners.put(Workloads.key(replica.pod()), winners(request))));
+    return winners;
+  }
+
+  private static String winners(RoomRequest request) {
+    return TableReport.names(request.placements().stream().filter(each -> !each.standIn()).map(each -> each.pod().key()).toList());
   }
 
   private Map<String, List<Replica>> byDeployment() {

@@ -96,9 +96,13 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     Displacement.Outcome displaced = displacement.outcome();
     Drain drain = operations.drains().stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
     Map<String, List<String>> pods = new LinkedHashMap<>();
+    Map<String, String> evictedFor = displacement.evictedFor();
     for (PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {
-      String why = "would be pending: " + pod.message().replaceFirst("\\. (pod group )?preemption: .*", "");
-      pods.computeIfAbsent(why, unused -> new ArrayList<>()).add(pod.namespace() + "/" + pod.pod());
+      String key = pod.namespace() + "/" + pod.pod();
+      String winners = evictedFor.getOrDefault(key, "");
+      String fate = winners.isEmpty() ? "would be pending: " : "would be evicted for " + winners + " and then be pending: ";
+      String why = fate + pod.message().replaceFirst("\\. (pod group )?preemption: .*", "");
+      pods.computeIfAbsent(why, unused -> new ArrayList<>()).add(key);
     }
     List<Pod> lost = displaced.notReplaced();
     List<Shortfall> shortfalls = lost.isEmpty() ? List.of() : simulation.controlPlane().shortfalls();

@@ -55,6 +55,9 @@ public record Report(
    * @param volumesIgnored pods whose volumes were ignored
    * @param toPlace pods that were to be placed
    * @param gone how many of those were deleted again
+   * @param evictedByPlans pods that plans have evicted, also to move them
    */
-  public record Counts(int nodes, int running, int finished, int unknownNode, int fromWorkloads, int volumesIgnored, int toPlace, int gone) {}
+  public record Counts(
+      int nodes, int running, int finished, int unknownNode, int fromWorkloads, int volumesIgnored, int toPlace, int gone,
+      int evictedByPlans) {}
 }

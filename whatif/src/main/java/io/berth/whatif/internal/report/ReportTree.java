@@ -43,7 +43,7 @@ public final class ReportTree {
 
   private static Map<String, Object> summary(Report report) {
     var counts = report.counts();
-    return map(
+    Map<String, Object> summary = map(
         "nodes", counts.nodes(),
         "running", counts.running(),
         "finished", counts.finished(),
@@ -54,6 +54,10 @@ public final class ReportTree {
         "placed", report.placements().size(),
         "pending", report.pending().size(),
         "deleted", counts.gone());
+    if (counts.evictedByPlans() > 0) {
+      summary.put("evictedByPlans", counts.evictedByPlans());
+    }
+    return summary;
   }
 
   private static Map<String, Object> preempted(Preemption pod) {
@@ -76,9 +80,9 @@ public final class ReportTree {
         "pod", pod.pod(),
         "message", pod.message(),
         "rejections",
-            pod.rejections().stream()
-                .map(r -> map("plugin", r.plugin(), "code", r.code(), "reasons", r.reasons(), "nodes", r.nodes()))
-                .toList());
+        pod.rejections().stream()
+            .map(r -> map("plugin", r.plugin(), "code", r.code(), "reasons", r.reasons(), "nodes", r.nodes()))
+            .toList());
   }
 
   private static Map<String, Object> utilisation(Report report) {
