@@ -200,7 +200,6 @@ final class GangCommandsTest {
   @Test
   void theSummaryCountsThePodsThatPlansEvict() {
     String racks = "../examples/manifests/racks";
-    assertThat(Ran.berth("simulate", racks, "--config", GANGS, "--opsche", "periodic").out()).endsWith("; 2 evicted by plans\n");
     assertThat(simulate(QUEUE, racks, "--config", GANGS, "--opsche", "periodic").at("/summary/evictedByPlans").asInt()).isEqualTo(2);
   }
 

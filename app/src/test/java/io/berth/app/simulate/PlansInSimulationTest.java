@@ -27,8 +27,7 @@ class PlansInSimulationTest {
   })
   void runGoesOnUntilThePlanIsDone(String options, String start) {
     Ran ran = Ran.berth(("simulate " + FRAGMENTED + " " + options).split(" ", -1));
-    assertThat(ran.out()).contains("plan 1, " + start, ": done\n", "  place store/search-1 on ")
-        .endsWith("2 placed, 0 pending; 1 evicted by plans\n");
+    assertThat(ran.out()).contains("plan 1, " + start, ": done\n", "  place store/search-1 on ").endsWith("2 placed, 0 pending\n");
     assertThat(ran.err()).isEmpty();
   }
 
@@ -49,7 +48,7 @@ class PlansInSimulationTest {
   @Test
   void podsWithClaimsMoveWithoutAFeatureGate() {
     Ran ran = Ran.berth("simulate", "src/test/resources/plan/shared-gpus.yaml", ON_FAILURE);
-    assertThat(ran.out()).contains(": done\n", "  move ").endsWith(" 0 pending; 1 evicted by plans\n");
+    assertThat(ran.out()).contains(": done\n", "  move ").endsWith(" 0 pending\n");
   }
 
   /** Four nodes have one web pod each; each big pod needs a whole node. */
@@ -75,7 +74,7 @@ class PlansInSimulationTest {
 
     Ran ran = Ran.withStdin(node.repeat(4).formatted(1, 2, 3, 4) + web, "simulate", "-", ON_FAILURE, "--script=" + script);
 
-    assertThat(ran.out()).endsWith(" " + pending + " pending" + (plans == 0 ? "" : "; " + plans + " evicted by plans") + "\n");
+    assertThat(ran.out()).endsWith(" " + pending + " pending\n");
     assertThat(ran.out().lines()).filteredOn(line -> line.endsWith(": done")).hasSize(plans);
   }
 
