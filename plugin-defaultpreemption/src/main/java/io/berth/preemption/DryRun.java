@@ -56,7 +56,8 @@ final class DryRun {
 
   Found candidates(CycleState state, Attempt attempt, NodeToStatus statuses) {
     List<NodeInfo> potential = statuses.nodesForStatusCode(Code.UNSCHEDULABLE);
-    KnownTrials.OfPod earlier = known.of(state, attempt);
+    // Without such nodes PreFilter may have ended early, and later plugins have no state for a signature.
+    KnownTrials.OfPod earlier = potential.isEmpty() ? null : known.of(state, attempt);
     List<Candidate> violating = new ArrayList<>();
     List<NodeInfo> others = new ArrayList<>();
     List<Status> reasons = new ArrayList<>();

@@ -28,6 +28,8 @@ class KnownTrialsTest {
   private static final class Notes implements FilterPlugin {
     final Set<String> tried = new TreeSet<>();
     boolean tells = true;
+    boolean hopeless;
+    int signatures;
     @Nullable String error;
     @Nullable String errorBesideOthers;
 
@@ -38,6 +40,9 @@ class KnownTrialsTest {
 
     @Override
     public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      if (hopeless) {
+        return Status.unresolvable("hopeless");
+      }
       if (node.pods().isEmpty()) {
         tried.add(node.name());
         return error == null ? Status.SUCCESS : Status.error(error);
@@ -47,6 +52,7 @@ class KnownTrialsTest {
 
     @Override
     public @Nullable Object filterSignature(CycleState state, PodInfo pod) {
+      signatures++;
       return tells ? pod.labels().getOrDefault("kind", "") : null;
     }
   }
@@ -87,6 +93,15 @@ class KnownTrialsTest {
 
     assertThat(tried(bench, preemptor())).containsExactlyInAnyOrder("n1", "n2");
     assertThat(tried(bench, preemptor())).isEmpty();
+  }
+
+  @Test
+  void noSignatureIsAskedForIfNoNodeCanHelp() {
+    notes.hopeless = true;
+    var bench = new Bench(PreemptionRules.UPSTREAM, notes).nodes(node("n1").cpu("2"));
+
+    assertThat(bench.cycle(preemptor()).status().isSuccess()).isFalse();
+    assertThat(notes.signatures).isZero();
   }
 
   @Test
