@@ -33,9 +33,9 @@ final class CustomFields {
   private static final class StrictPodGroups extends JacksonAnnotationIntrospector {
     @Override
     public Boolean hasAnySetter(MapperConfig<?> config, Annotated part) {
-      return part instanceof AnnotatedMember member
-          && member.getDeclaringClass().getName().startsWith("io.fabric8.kubernetes.api.model.scheduling.")
-              ? Boolean.FALSE : super.hasAnySetter(config, part);
+      boolean strict = part instanceof AnnotatedMember member
+          && member.getDeclaringClass().getName().startsWith("io.fabric8.kubernetes.api.model.scheduling.");
+      return strict ? Boolean.FALSE : super.hasAnySetter(config, part);
     }
   }
 
