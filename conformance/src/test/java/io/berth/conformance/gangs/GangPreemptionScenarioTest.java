@@ -167,6 +167,15 @@ class GangPreemptionScenarioTest {
   }
 
   @Test
+  void aRestartedSchedulerHoldsTheRoomThatIsFreeAlready() {
+    upstream(nodes(1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(group("g", 2))
+        .running(running("quick", 1, "n0").terminationGracePeriodSeconds(1), running("slow", 1, "n1").terminationGracePeriodSeconds(30))
+        .arrives(high("g", 2)).after(Duration.ofSeconds(5))
+        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler()).after(Duration.ofSeconds(5))
+        .arrives(pod("thief").priority(1).cpu("1")).after(GONE).then(evicted("quick", "slow")).then(bound("g", 2)).run();
+  }
+
+  @Test
   void aRestartedSchedulerWaitsForTheVictimsOfTheLastOne() {
     upstream(nodes(1, 1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(group("g", 2))
         .running(running("v0", 1, "n0"), running("v1", 1, "n1"), running("v2", 5, "n2")).arrives(high("g", 2)).after(Duration.ofSeconds(5))

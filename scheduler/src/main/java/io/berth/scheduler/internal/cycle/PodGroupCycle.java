@@ -9,6 +9,7 @@ import io.berth.framework.NominationLoss;
 import io.berth.framework.PodWait;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Histogram;
 import io.berth.framework.model.PodInfo;
@@ -180,7 +181,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     } else {
       group.failed(failure.asStatus(), result.asFit().placed());
       CycleFailure told = failure.unschedulable() ? postFilter(group, members, failure) : failure;
-      attempts.values().forEach(attempt -> bindings.failures.failed(attempt, told, NominatingInfo.CLEAR));
+      attempts.values().forEach(attempt -> bindings.failures.failed(attempt, told, nominationAfterFailure(attempt.pod())));
       boolean hasRoom = members.stream().anyMatch(member -> context.room().reservationOf(member) != null);
       outcome = !failure.unschedulable() ? "error" : hasRoom ? "waiting_on_preemption" : "unschedulable";
     }
@@ -299,6 +300,14 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
       message = (message.endsWith(".") ? message.substring(0, message.length() - 1) : message) + (i == 0 ? ". " : ", ") + answers.get(i);
     }
     return new CycleFailure(true, message, new Rejection(rejectors, failure.rejection().pendingPlugins()), null);
+  }
+
+  /** After a restart only its nomination holds a member's room, so it stays while the earlier scheduler's victims leave. */
+  private NominatingInfo nominationAfterFailure(PodInfo member) {
+    Reservation held = context.room().reservationOf(member);
+    return (held != null && held.request().isResumed() && held.state() != Reservation.State.FREE)
+        ? NominatingInfo.NOOP
+        : NominatingInfo.CLEAR;
   }
 
   /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */
