@@ -20,8 +20,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract of a PlacementGenerate, PlacementFeasible or PlacementScore plugin: its answers are valid, may be asked for any number of
- * times, and each event that lets it accept a pod group wakes the members. The group's pods are random ones; see {@link #shapePod}.
+ * The contract of a PlacementGenerate, PlacementFeasible or PlacementScore plugin for pod groups. Its answers are valid, and it can be
+ * called repeatedly. If an event lets it accept a group, its queueing hints must retry the members. The group's pods are random; see
+ * {@link #shapePod}.
  */
 public abstract class PlacementContract<P extends Plugin> extends PluginContract<P> {
   private static final int MOST_MEMBERS = 4;

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract of a PodGroupPostFilter plugin: it returns a result, holds room for a whole minimum or for no member, and keeps that room
- * when the gang is tried again. The gang's pods are random ones; see {@link #shapePod}.
+ * The contract of a PodGroupPostFilter plugin. It never returns {@code null}. It holds room for enough members to reach the gang's minimum,
+ * or for none, and keeps that room when the gang is tried again. The gang's pods are random; see {@link #shapePod}.
  */
 public abstract class PodGroupPostFilterContract<P extends PodGroupPostFilterPlugin> extends PluginContract<P> {
   private static final int MOST_MEMBERS = 4;

@@ -17,8 +17,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract of a source of pod groups: its trees are well-formed, all members agree on their tree, and it reports each change of an
- * object that changes a pod's group. At least one random pod must be a member; see {@link #shapePod} and {@link #otherObjects}.
+ * The contract of a source of pod groups. Each group forms a well-formed tree with its subgroups, all members get the same tree, and the
+ * source reports each change of an object that changes a pod's group. Override {@link #shapePod} and {@link #otherObjects} so that at
+ * least one of the random pods belongs to a group.
  */
 public abstract class PodGroupSourceContract<P extends PodGroupSource> extends PluginContract<P> {
   private static final int PODS_PER_CASE = 6;
