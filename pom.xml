@@ -48,11 +48,11 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The root of the repository. Modules that lie one folder deeper set it themselves. -->
+    <berth.root>${project.basedir}/..</berth.root>
     <!-- Tests and Javadoc end before the optimising compiler pays off. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
     <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-
-    <!-- The version that the fabric8 client brings. -->
 
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -118,7 +118,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${project.basedir}/..</directory>
+        <directory>${berth.root}</directory>
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
@@ -356,7 +356,7 @@
                 </goals>
                 <configuration>
                   <target if="berth.module.name">
-                    <ant antfile="${project.basedir}/../.ci/lint.xml" inheritRefs="true"/>
+                    <ant antfile="${berth.root}/.ci/lint.xml" inheritRefs="true"/>
                   </target>
                 </configuration>
               </execution>

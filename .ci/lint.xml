@@ -3,11 +3,11 @@
 <project name="lint" default="lint">
   <target name="class-paths">
     <echo file="target/lint.classpath" message="${toString:maven.test.classpath}"/>
-    <echo file="../target/lint.tools" message="${toString:maven.plugin.classpath}"/>
+    <echo file="${berth.root}/target/lint.tools" message="${toString:maven.plugin.classpath}"/>
   </target>
 
   <target name="lint" depends="class-paths" unless="lint.later">
-    <exec executable="${java.home}/bin/java" dir=".." failonerror="true">
+    <exec executable="${java.home}/bin/java" dir="${berth.root}" failonerror="true">
       <arg line="@.ci/lint.options -cp"/>
       <arg pathref="maven.plugin.classpath"/>
       <arg value=".ci/Lint.java"/>

@@ -81,42 +81,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>house</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <searchTransitive>false</searchTransitive>
-                  <message>A module has the dependencies that its row in the architecture allows, and no others.</message>
-                  <excludes>
-                    <exclude>*</exclude>
-                  </excludes>
-                  <includes>
-                    <include>io.berth:berth-framework-api</include>
-                    <include>io.berth:berth-plugin-queues</include>
-                    <include>io.berth:berth-plugin-dynamicresources</include>
-                    <include>io.fabric8:kubernetes-model-*</include>
-                    <include>tools.jackson.core:jackson-core</include>
-                    <include>tools.jackson.core:jackson-databind</include>
-                    <include>org.apache.commons:commons-compress</include>
-                    <include>org.snakeyaml:snakeyaml-engine</include>
-                    <include>*:*:*:*:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -33,40 +33,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>house</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <searchTransitive>false</searchTransitive>
-                  <message>A module has the dependencies that its row in the architecture allows, and no others.</message>
-                  <excludes>
-                    <exclude>*</exclude>
-                  </excludes>
-                  <includes>
-                    <include>io.berth:berth-framework-api</include>
-                    <include>io.fabric8:kubernetes-model-*</include>
-                    <include>org.jspecify:jspecify</include>
-                    <include>org.slf4j:slf4j-api</include>
-                    <include>org.junit.jupiter:*:*:*:test</include>
-                    <include>org.assertj:*:*:*:test</include>
-                    <include>io.berth:berth-testkit:*:*:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

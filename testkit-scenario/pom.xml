@@ -63,47 +63,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>house</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <searchTransitive>false</searchTransitive>
-                  <message>A module has the dependencies that its row in the architecture allows, and no others.</message>
-                  <excludes>
-                    <exclude>*</exclude>
-                  </excludes>
-                  <includes>
-                    <include>io.berth:berth-framework-api</include>
-                    <include>io.berth:berth-testkit</include>
-                    <include>io.berth:berth-scheduler</include>
-                    <include>io.berth:berth-simulator</include>
-                    <include>io.berth:berth-plugins-default</include>
-                    <include>io.berth:berth-default-profile</include>
-                    <include>io.berth:berth-manifests</include>
-                    <include>io.berth:berth-config</include>
-                    <include>io.berth:berth-whatif</include>
-                    <include>io.fabric8:kubernetes-model-*</include>
-                    <include>org.jspecify:jspecify</include>
-                    <include>org.slf4j:slf4j-api</include>
-                    <include>org.assertj:assertj-core</include>
-                    <include>org.junit.jupiter:*</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

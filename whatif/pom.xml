@@ -85,44 +85,6 @@
           </ignoredUsedUndeclaredDependencies>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>house</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <searchTransitive>false</searchTransitive>
-                  <message>A module has the dependencies that its row in the architecture allows, and no others.</message>
-                  <excludes>
-                    <exclude>*</exclude>
-                  </excludes>
-                  <includes>
-                    <include>io.berth:berth-framework-api</include>
-                    <include>io.berth:berth-manifests</include>
-                    <include>io.berth:berth-config</include>
-                    <include>io.berth:berth-scheduler</include>
-                    <include>io.berth:berth-simulator</include>
-                    <include>io.berth:berth-plugins-default</include>
-                    <include>io.berth:berth-plugin-defaultpreemption</include>
-                    <include>io.berth:berth-plugin-dynamicresources</include>
-                    <include>io.berth:berth-plugin-opsche</include>
-                    <include>io.berth:berth-plugin-queues</include>
-                    <include>tools.jackson.core:jackson-databind</include>
-                    <include>dev.cel:cel</include>
-                    <include>*:*:*:*:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

@@ -16,7 +16,7 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${berth.root}</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>LICENSE</include>

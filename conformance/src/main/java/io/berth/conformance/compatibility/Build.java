@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -25,17 +24,13 @@ import javax.tools.ToolProvider;
  * @param classPath the modules and their dependencies
  */
 record Build(Path root, List<String> classPath) {
-  private static final Set<String> NOT_LIBRARIES = Set.of("benchmarks", "conformance", "examples");
-
   /** Returns the class files of the library modules by binary class name. */
   SortedMap<String, Path> classFiles() throws IOException {
     SortedMap<String, Path> files = new TreeMap<>();
-    try (Stream<Path> modules = Files.list(root)) {
-      for (Path module : modules.filter(folder -> !NOT_LIBRARIES.contains(folder.toFile().getName())).toList()) {
-        Path classes = module.resolve("target/classes");
-        for (Path file : filesUnder(classes, ".class")) {
-          files.put(className(classes.relativize(file)), file);
-        }
+    for (MavenModule module : MavenModule.allIn(root).stream().filter(MavenModule::isLibrary).toList()) {
+      Path classes = module.folder().resolve("target/classes");
+      for (Path file : filesUnder(classes, ".class")) {
+        files.put(className(classes.relativize(file)), file);
       }
     }
     return files;

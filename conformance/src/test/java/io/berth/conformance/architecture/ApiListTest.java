@@ -2,6 +2,7 @@ package io.berth.conformance.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.conformance.compatibility.MavenModule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code api.txt} names exactly the public types of the libraries, and agrees with their Javadoc on which are hidden. */
 class ApiListTest {
-  private static final Set<String> NO_LIBRARIES = Set.of("benchmarks", "conformance", "examples");
   private static final Pattern PUBLIC_TYPE = Pattern.compile("^(?![\\s/*]).*\\bpublic\\b", Pattern.MULTILINE);
   private static final Pattern HIDDEN_TYPE = Pattern.compile("^ \\* @hidden\\b", Pattern.MULTILINE);
   private static final String HIDDEN = " hidden";
@@ -32,6 +32,8 @@ class ApiListTest {
   void eachKindOfDifferenceIsReportedWithItsRemedy(@TempDir Path root) throws IOException {
     Files.writeString(root.resolve("api.txt"), "# A comment\na.Gone\na.Listed\na.Shown hidden\n");
     write(root, "a/Listed", "public class Listed {}");
+    Files.writeString(root.resolve("pom.xml"), "<project><modules><module>group/module</module></modules></project>");
+    Files.writeString(root.resolve("group/module/pom.xml"), "<project><artifactId>berth-module</artifactId></project>");
     write(root, "a/Shown", "public class Shown {}");
     write(root, "a/Added", "@Deprecated public record Added() {}");
     write(root, "a/Local", "/** Not public. */\nclass Local {\n  public class Nested {}\n}");
@@ -44,7 +46,7 @@ class ApiListTest {
   }
 
   private static void write(Path root, String type, String source) throws IOException {
-    Path file = root.resolve("module/src/main/java/" + type + ".java");
+    Path file = root.resolve("group/module/src/main/java/" + type + ".java");
     Files.createDirectories(file.getParent());
     Files.writeString(file, source);
   }
@@ -72,12 +74,10 @@ class ApiListTest {
 
   private static Set<String> expectedLines(Path root) throws IOException {
     Set<String> lines = new TreeSet<>();
-    try (Stream<Path> modules = Files.list(root)) {
-      for (Path module : modules.filter(folder -> !NO_LIBRARIES.contains(folder.getFileName().toString())).toList()) {
-        Path sources = module.resolve("src/main/java");
-        if (Files.isDirectory(sources)) {
-          addTypes(sources, lines);
-        }
+    for (MavenModule module : MavenModule.allIn(root)) {
+      Path sources = module.folder().resolve("src/main/java");
+      if (module.isLibrary() && Files.isDirectory(sources)) {
+        addTypes(sources, lines);
       }
     }
     return lines;

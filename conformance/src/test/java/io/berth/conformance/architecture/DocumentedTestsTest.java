@@ -2,6 +2,7 @@ package io.berth.conformance.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.conformance.compatibility.MavenModule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +25,10 @@ class DocumentedTestsTest {
   private final Map<String, String> tests = new TreeMap<>();
 
   DocumentedTestsTest() throws IOException {
-    try (Stream<Path> modules = Files.list(ROOT)) {
-      for (Path module : modules.map(folder -> folder.resolve("src/test/java")).filter(Files::isDirectory).toList()) {
-        for (Path file : files(module, "Test.java")) {
-          tests.merge(file.getFileName().toString().replace(".java", ""), Files.readString(file), String::concat);
-        }
+    for (MavenModule module : MavenModule.allIn(ROOT)) {
+      Path sources = module.folder().resolve("src/test/java");
+      for (Path file : Files.isDirectory(sources) ? files(sources, "Test.java") : List.<Path>of()) {
+        tests.merge(file.getFileName().toString().replace(".java", ""), Files.readString(file), String::concat);
       }
     }
   }

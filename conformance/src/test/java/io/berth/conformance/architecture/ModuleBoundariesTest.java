@@ -19,6 +19,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.berth.conformance.compatibility.MavenModule;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
 /** Who may see whom. */
 @AnalyzeClasses(packages = "io.berth", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ModuleBoundariesTest {
-  /** The folder of the module that has each package. Several modules have packages below {@code io.berth.app}. */
+  /** The name of the module that has each package. Several modules have packages below {@code io.berth.app}. */
   private static final Map<String, Set<String>> MODULES = modulesByPackage();
 
   /** For each module, the other modules that may use its internal packages. */
@@ -49,6 +50,11 @@ final class ModuleBoundariesTest {
   @ArchTest
   static void noPackageIsSplitBetweenModules(JavaClasses unused) {
     assertThat(MODULES).allSatisfy((name, modules) -> assertThat(modules).as(name).hasSize(1));
+  }
+
+  @ArchTest
+  static void everyClassBelongsToAModuleOfTheRootPom(JavaClasses classes) {
+    assertThat(classes.stream().map(JavaClass::getPackageName).distinct()).isNotEmpty().isSubsetOf(MODULES.keySet());
   }
 
   @ArchTest
@@ -176,8 +182,8 @@ final class ModuleBoundariesTest {
     }).should().beFreeOfCycles();
   }
 
-  private static DescribedPredicate<JavaClass> inModules(String... folders) {
-    return DescribedPredicate.describe("in " + List.of(folders), type -> List.of(folders).contains(module(type)));
+  private static DescribedPredicate<JavaClass> inModules(String... names) {
+    return DescribedPredicate.describe("in " + List.of(names), type -> List.of(names).contains(module(type)));
   }
 
   private static String module(JavaClass type) {
@@ -186,11 +192,11 @@ final class ModuleBoundariesTest {
 
   private static Map<String, Set<String>> modulesByPackage() {
     Map<String, Set<String>> modules = new TreeMap<>();
-    for (File module : new File("..").listFiles(folder -> new File(folder, "src/main/java").isDirectory())) {
-      Path sources = module.toPath().resolve("src/main/java");
-      try (Stream<Path> files = Files.walk(sources)) {
+    for (MavenModule module : MavenModule.allIn(Path.of(".."))) {
+      Path sources = module.folder().resolve("src/main/java");
+      try (Stream<Path> files = Files.isDirectory(sources) ? Files.walk(sources) : Stream.empty()) {
         files.filter(Files::isRegularFile).map(file -> sources.relativize(file.getParent()).toString().replace(File.separatorChar, '.'))
-            .forEach(name -> modules.computeIfAbsent(name, unused -> new TreeSet<>()).add(module.getName()));
+            .forEach(name -> modules.computeIfAbsent(name, unused -> new TreeSet<>()).add(module.name()));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -1,0 +1,106 @@
+package io.berth.conformance.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.conformance.compatibility.MavenModule;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The dependencies that each module's POM may declare. */
+class AllowedDependenciesTest {
+  /**
+   * A module, then what it may depend on. A name without a colon is a module of Berth, {@code *} matches any text, and {@code :test} limits
+   * an entry to tests. The first row applies to every module. An indented line continues the row above.
+   */
+  private static final String TABLE = """
+      (all)                     framework-api io.fabric8:kubernetes-model-* org.jspecify:jspecify org.slf4j:slf4j-api
+                                testkit:test org.junit.jupiter:*:test org.assertj:*:test
+      framework-api
+      testkit                   org.junit.jupiter:* org.assertj:assertj-core
+      scheduler
+      plugins-default
+      plugin-defaultpreemption
+      plugin-dynamicresources   dev.cel:cel com.google.protobuf:protobuf-java
+      plugin-opsche             tools.jackson.core:*
+      plugin-queues             tools.jackson.core:jackson-databind
+      default-profile           plugins-default plugin-defaultpreemption plugin-dynamicresources
+      cluster-fabric8           io.fabric8:kubernetes-client* io.fabric8:kubernetes-httpclient-vertx-5 io.vertx:vertx-core
+                                tools.jackson.core:* com.google.protobuf:protobuf-java io.fabric8:mockwebserver:test
+      admission-webhook         plugin-queues io.vertx:vertx-core tools.jackson.core:*
+      metrics-micrometer        io.micrometer:*
+      solver-cpsat              plugin-opsche com.google.ortools:ortools-java
+      manifests                 plugin-queues plugin-dynamicresources tools.jackson.core:*
+                                org.apache.commons:commons-compress org.snakeyaml:snakeyaml-engine io.fabric8:kubernetes-client-api:test
+      config                    manifests plugins-default default-profile plugin-opsche plugin-queues info.picocli:picocli
+      simulator                 de.siegmar:fastcsv tools.jackson.core:*
+      whatif                    manifests config scheduler simulator plugins-default plugin-*
+                                tools.jackson.core:jackson-databind dev.cel:cel
+      testkit-scenario          testkit scheduler simulator plugins-default default-profile manifests config whatif
+                                org.junit.jupiter:* org.assertj:assertj-core
+      admission-resize          plugin-queues
+      bom
+      bom-modules
+      distribution              app
+      app                       *:*
+      examples                  *:*
+      conformance               *:*
+      benchmarks                *:*
+      """;
+
+  private final Map<String, List<String>> rows = rows();
+  private final List<MavenModule> modules = MavenModule.allIn(Path.of(".."));
+
+  @Test
+  void everyModuleHasARow() {
+    assertThat(Stream.concat(Stream.of("(all)"), modules.stream().map(MavenModule::name)))
+        .containsExactlyInAnyOrderElementsOf(rows.keySet());
+  }
+
+  @Test
+  void everyDependencyIsInItsModulesRow() {
+    assertThat(modules).allSatisfy(module -> assertThat(refused(module)).as("not allowed in %s", module.name()).isEmpty());
+  }
+
+  @Test
+  void aPluginMayUseNeitherTheEngineNorTheClientNorTheTestkitOutsideTests() {
+    List<String> refused = List.of("io.berth:berth-scheduler", "io.fabric8:kubernetes-client:test", "io.berth:berth-testkit");
+    List<String> allowed = List.of("io.berth:berth-testkit:test", "dev.cel:cel", "dev.cel:cel:test");
+    var plugin = new MavenModule("plugin-dynamicresources", Path.of(""), Stream.concat(allowed.stream(), refused.stream()).toList());
+
+    assertThat(refused(plugin)).isEqualTo(refused);
+  }
+
+  @Test
+  void noModuleLiesInsideAnother() {
+    for (MavenModule outer : modules) {
+      assertThat(modules).filteredOn(module -> module.folder().startsWith(outer.folder())).containsExactly(outer);
+    }
+  }
+
+  private List<String> refused(MavenModule module) {
+    List<String> patterns = Stream.of("(all)", module.name())
+        .flatMap(name -> rows.getOrDefault(name, List.of()).stream())
+        .map(AllowedDependenciesTest::pattern)
+        .toList();
+    return module.dependencies().stream().filter(dependency -> patterns.stream().noneMatch(dependency::matches)).toList();
+  }
+
+  private static String pattern(String entry) {
+    boolean ofBerth = !entry.replace(":test", "").contains(":");
+    return ((ofBerth ? "io.berth:berth-" : "") + entry).replace(".", "\\.").replace("*", "[^:]*") + "(:test)?";
+  }
+
+  private static Map<String, List<String>> rows() {
+    Map<String, List<String>> rows = new TreeMap<>();
+    for (String row : TABLE.replace("\n ", " ").lines().toList()) {
+      List<String> words = new ArrayList<>(List.of(row.split(" +")));
+      rows.put(words.remove(0), words);
+    }
+    return rows;
+  }
+}
