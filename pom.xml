@@ -16,29 +16,30 @@
   </licenses>
 
   <modules>
-    <module>bom-modules</module>
-    <module>bom</module>
+    <module>packaging/bom-modules</module>
+    <module>packaging/bom</module>
     <module>framework-api</module>
     <module>testkit</module>
-    <module>scheduler</module>
-    <module>plugins-default</module>
+    <module>scheduler/engine</module>
+    <module>scheduler/plugins-default</module>
     <module>plugin-dynamicresources</module>
     <module>plugin-opsche</module>
-    <module>solver-cpsat</module>
-    <module>plugin-queues</module>
+    <module>integrations/solver-cpsat</module>
     <module>admission-resize</module>
+    <module>plugin-queues</module>
+    <module>packaging/admission-resize</module>
     <module>plugin-defaultpreemption</module>
-    <module>default-profile</module>
-    <module>simulator</module>
-    <module>manifests</module>
-    <module>config</module>
-    <module>whatif</module>
-    <module>testkit-scenario</module>
-    <module>cluster-fabric8</module>
-    <module>admission-webhook</module>
-    <module>metrics-micrometer</module>
+    <module>scheduler/default-profile</module>
+    <module>simulation/simulator</module>
+    <module>integrations/manifests</module>
+    <module>integrations/config</module>
+    <module>simulation/whatif</module>
+    <module>simulation/testkit-scenario</module>
+    <module>integrations/cluster-fabric8</module>
+    <module>integrations/admission-webhook</module>
+    <module>integrations/metrics-micrometer</module>
     <module>app</module>
-    <module>distribution</module>
+    <module>packaging/distribution</module>
     <module>examples</module>
     <module>conformance</module>
     <module>benchmarks</module>

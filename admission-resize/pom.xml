@@ -6,37 +6,36 @@
     <artifactId>berth-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>berth-admission-resize</artifactId>
-  <name>Berth admission-resize</name>
-  <description>The former name of berth-plugin-queues, which it brings.</description>
+  <artifactId>berth-resize-accounting</artifactId>
+  <name>Berth resize-accounting</name>
+  <description>KAI-Scheduler's types, the accounting of effective requests against queues, and the decision on an in-place resize.</description>
   <properties>
-    <berth.module.name>io.berth.admission.resize</berth.module.name>
-    <mdep.analyze.skip>true</mdep.analyze.skip>
+    <berth.module.name>io.berth.resize.accounting</berth.module.name>
   </properties>
   <dependencies>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-plugin-queues</artifactId>
+      <artifactId>berth-framework-api</artifactId>
+    </dependency>
+    <!-- For the annotations of the KAI types; fabric8's model depends on it already. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Maven Central requires this jar also of an artifact without classes. -->
-            <id>empty-javadoc</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>javadoc</classifier>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

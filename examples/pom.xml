@@ -49,7 +49,7 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-plugin-queues</artifactId>
+      <artifactId>berth-resize-accounting</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>berth-plugin-queues</artifactId>
   <name>Berth plugin-queues</name>
-  <description>KAI-Scheduler's queues: accounting, capacity checks and the admission of in-place resizes.</description>
+  <description>Scheduler plugins for KAI-Scheduler's queues: capacity, fair share, reclaim, and the formats of gangs.</description>
   <properties>
     <berth.module.name>io.berth.resize</berth.module.name>
   </properties>
@@ -17,7 +17,11 @@
       <groupId>io.berth</groupId>
       <artifactId>berth-framework-api</artifactId>
     </dependency>
-    <!-- For the annotations of the KAI types; fabric8's model depends on it already. -->
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-resize-accounting</artifactId>
+    </dependency>
+    <!-- For the annotations of the custom resources; fabric8's model depends on it already. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

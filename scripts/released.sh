@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Sourced by the scripts that compare the working tree with a release.
 
-# The oldest commit whose API, options and files every later version supports.
-first_release=94424ff
-# The newest release that CI compares with. It was itself compared with the one before it.
-latest_release=4f5c3e76
+# The commits whose API, options and files every later version supports, oldest first. CI compares with each.
+releases=(94424ff 4f5c3e76 2f600adb)
+first_release=${releases[0]}
+latest_release=${releases[${#releases[@]} - 1]}
 
 # Exits unless the repository has the commit. A shallow clone fetches its history first.
 require_commit() {

@@ -1,9 +1,9 @@
 # Sourced by conformance/cluster --chart and --gangs, after scratch-cluster.sh. Takes $archive, and sets $berth, $CHART and $server_flags.
 source "$here/upstream/chart-tools.sh"
 if [ -z "$archive" ]; then
-  rm -f "$root"/distribution/target/berth-*.tar.gz
-  mvn -f "$root/pom.xml" -q -B -ntp -Pquick -pl distribution -am package
-  archive=$(echo "$root"/distribution/target/berth-*.tar.gz)
+  rm -f "$root"/packaging/distribution/target/berth-*.tar.gz
+  mvn -f "$root/pom.xml" -q -B -ntp -Pquick -pl :berth-distribution -am package
+  archive=$(echo "$root"/packaging/distribution/target/berth-*.tar.gz)
 fi
 export CHART=$root/charts/berth
 case $archive in

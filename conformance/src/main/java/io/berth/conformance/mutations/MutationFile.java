@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * mutation binding-forgets-nothing
  * what after a failed binding the pod's room is not given back
  * with dra
- * in scheduler/src/main/java/io/berth/scheduler/internal/cycle/BindingCycles.java
+ * in scheduler/engine/src/main/java/io/berth/scheduler/internal/cycle/BindingCycles.java
  * -Status forgotten = context.cache().forget(assumed);
  * +Status forgotten = Status.SUCCESS;
  * }</pre>

@@ -27,18 +27,19 @@ class AllowedDependenciesTest {
       plugin-defaultpreemption
       plugin-dynamicresources   dev.cel:cel com.google.protobuf:protobuf-java
       plugin-opsche             tools.jackson.core:*
-      plugin-queues             tools.jackson.core:jackson-databind
+      resize-accounting         tools.jackson.core:jackson-databind
+      plugin-queues             resize-accounting tools.jackson.core:jackson-databind
       default-profile           plugins-default plugin-defaultpreemption plugin-dynamicresources
       cluster-fabric8           io.fabric8:kubernetes-client* io.fabric8:kubernetes-httpclient-vertx-5 io.vertx:vertx-core
                                 tools.jackson.core:* com.google.protobuf:protobuf-java io.fabric8:mockwebserver:test
-      admission-webhook         plugin-queues io.vertx:vertx-core tools.jackson.core:*
+      admission-webhook         resize-accounting plugin-queues io.vertx:vertx-core tools.jackson.core:*
       metrics-micrometer        io.micrometer:*
       solver-cpsat              plugin-opsche com.google.ortools:ortools-java
-      manifests                 plugin-queues plugin-dynamicresources tools.jackson.core:*
+      manifests                 resize-accounting plugin-queues plugin-dynamicresources tools.jackson.core:*
                                 org.apache.commons:commons-compress org.snakeyaml:snakeyaml-engine io.fabric8:kubernetes-client-api:test
       config                    manifests plugins-default default-profile plugin-opsche plugin-queues info.picocli:picocli
       simulator                 de.siegmar:fastcsv tools.jackson.core:*
-      whatif                    manifests config scheduler simulator plugins-default plugin-*
+      whatif                    manifests config scheduler simulator plugins-default plugin-* resize-accounting
                                 tools.jackson.core:jackson-databind dev.cel:cel
       testkit-scenario          testkit scheduler simulator plugins-default default-profile manifests config whatif
                                 org.junit.jupiter:* org.assertj:assertj-core

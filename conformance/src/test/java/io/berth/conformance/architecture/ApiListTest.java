@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code api.txt} names exactly the public types of the libraries, and agrees with their Javadoc on which are hidden. */
 class ApiListTest {
+  private static final String LIST = "packaging/api.txt";
   private static final Pattern PUBLIC_TYPE = Pattern.compile("^(?![\\s/*]).*\\bpublic\\b", Pattern.MULTILINE);
   private static final Pattern HIDDEN_TYPE = Pattern.compile("^ \\* @hidden\\b", Pattern.MULTILINE);
   private static final String HIDDEN = " hidden";
@@ -30,7 +31,8 @@ class ApiListTest {
 
   @Test
   void eachKindOfDifferenceIsReportedWithItsRemedy(@TempDir Path root) throws IOException {
-    Files.writeString(root.resolve("api.txt"), "# A comment\na.Gone\na.Listed\na.Shown hidden\n");
+    Files.createDirectories(root.resolve(LIST).getParent());
+    Files.writeString(root.resolve(LIST), "# A comment\na.Gone\na.Listed\na.Shown hidden\n");
     write(root, "a/Listed", "public class Listed {}");
     Files.writeString(root.resolve("pom.xml"), "<project><modules><module>group/module</module></modules></project>");
     Files.writeString(root.resolve("group/module/pom.xml"), "<project><artifactId>berth-module</artifactId></project>");
@@ -52,7 +54,7 @@ class ApiListTest {
   }
 
   private static List<String> differences(Path root) throws IOException {
-    Set<String> listed = new TreeSet<>(Files.readAllLines(root.resolve("api.txt")));
+    Set<String> listed = new TreeSet<>(Files.readAllLines(root.resolve(LIST)));
     listed.removeIf(line -> line.isBlank() || line.startsWith("#"));
     List<String> differences = new ArrayList<>();
     for (String line : expectedLines(root)) {

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 
-/** The webhook's decision with {@code berth-plugin-queues} alone. */
+/** The webhook's decision with {@code berth-resize-accounting} alone. */
 final class Resizes {
   private Resizes() {}
 

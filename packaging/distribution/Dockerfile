@@ -1,0 +1,7 @@
+# After mvn -Pquick package: docker build -t berth packaging/distribution
+FROM eclipse-temurin:17-jre
+ARG VERSION=0.1.0-SNAPSHOT
+ADD target/berth-$VERSION.tar.gz /opt
+RUN ln -s /opt/berth-$VERSION/bin/berth /usr/local/bin/berth
+USER 65532:65532
+ENTRYPOINT ["berth"]
