@@ -1,5 +1,9 @@
 package io.berth.simulator;
 
+import io.berth.framework.internal.admission.AdmissionLookups;
+import io.berth.framework.internal.admission.NodeDefaults;
+import io.berth.framework.internal.admission.PodAdmission;
+import io.berth.framework.internal.admission.RejectedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Namespace;
@@ -42,10 +46,11 @@ import org.jspecify.annotations.Nullable;
  * pkg/kubeapiserver/options/plugins.go (the order), v1.38.0-rc.0.
  */
 public final class Admission {
-  private final Classes classes;
+  private final AdmissionLookups classes;
 
   private Admission(Classes classes) {
-    this.classes = classes;
+    this.classes =
+        new AdmissionLookups(classes::priorityClasses, classes::priorityClass, classes::runtimeClass, classes::node, classes::limitRanges);
   }
 
   /** What admission looks up. */
@@ -118,20 +123,6 @@ public final class Admission {
       return new Result.Admitted<>(object);
     } catch (RejectedException rejected) {
       return new Result.Rejected<>(rejected.getMessage());
-    }
-  }
-
-  /** Ends admission. */
-  static final class RejectedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    RejectedException(String message) {
-      super(message, null, false, false);
-    }
-
-    @Override
-    public String getMessage() {
-      return String.valueOf(super.getMessage());
     }
   }
 }

@@ -3,7 +3,7 @@ package io.berth.simulator;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.simulator.internal.Beans;
+import io.berth.framework.internal.Beans;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;

@@ -1,8 +1,8 @@
 package io.berth.simulator;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Beans;
 import io.berth.simulator.DeviceDriverOptions.BindingReply;
-import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodClaims;
 import io.berth.simulator.internal.Session;

@@ -9,10 +9,13 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.admission.DeviceDefaults;
+import io.berth.framework.internal.admission.LimitRangeAdmission;
+import io.berth.framework.internal.admission.RejectedException;
 import io.berth.framework.model.PodInfo;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteRequest;
-import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.ObjectKey;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
@@ -127,7 +130,7 @@ public final class InMemoryCluster implements Cluster {
     try {
       ranges.forEach(range -> LimitRangeAdmission.setDefaults(defaulted.getSpec(), range));
       ranges.forEach(range -> LimitRangeAdmission.validate(defaulted, range));
-    } catch (Admission.RejectedException rejected) {
+    } catch (RejectedException rejected) {
       return Optional.of("LimitRange: " + rejected.getMessage());
     }
     return core.call(() -> quotas.resizeRefusal(old, defaulted));

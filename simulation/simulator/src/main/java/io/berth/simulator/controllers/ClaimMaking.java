@@ -4,9 +4,10 @@ import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
-import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodClaims;
@@ -14,20 +15,14 @@ import io.berth.simulator.internal.PodClaims.Entry;
 import io.berth.simulator.internal.PodRules;
 import io.berth.simulator.internal.Session;
 import io.berth.simulator.internal.WorkQueue.Next;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
-import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
-import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateSpec;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the claims of a pod, tells the pod their names, and reserves them for a pod that has its node. Lives on the executor. */
 final class ClaimMaking {
-  private static final int LONGEST_BASE = 57;
-
   private final Session session;
   private final KnownClaims claims;
   private final Mirror<ResourceClaimTemplate> templates;
@@ -74,7 +67,7 @@ final class ClaimMaking {
       found.put(podClaim.getName(), orphan.getMetadata().getName());
     }
     if (!found.isEmpty()) {
-      return new Next.Answered(session.cluster().updateStatus(ResourceKind.PODS, withNames(pod, found)), Duration.ZERO);
+      return new Next.Answered(session.cluster().updateStatus(ResourceKind.PODS, ClaimTemplates.withClaimNames(pod, found)), Duration.ZERO);
     }
     return PodRules.nodeName(pod).isEmpty() ? Next.DONE : reserve(pod);
   }
@@ -99,7 +92,7 @@ final class ClaimMaking {
   }
 
   private CompletionStage<WriteOutcome<?>> named(Pod pod, PodResourceClaim podClaim, ResourceClaim claim) {
-    Pod next = withNames(pod, Map.of(podClaim.getName(), claim.getMetadata().getName()));
+    Pod next = ClaimTemplates.withClaimNames(pod, Map.of(podClaim.getName(), claim.getMetadata().getName()));
     return session.cluster().updateStatus(ResourceKind.PODS, next).thenApply(written -> written);
   }
 
@@ -116,7 +109,7 @@ final class ClaimMaking {
     }
     return session
         .cluster()
-        .create(ResourceKind.RESOURCE_CLAIMS, claim(pod, podClaim, template))
+        .create(ResourceKind.RESOURCE_CLAIMS, ClaimTemplates.resourceClaim(pod, podClaim, template))
         .thenApplyAsync(
             outcome -> {
               if (outcome instanceof WriteOutcome.Done<ResourceClaim> done) {
@@ -135,62 +128,6 @@ final class ClaimMaking {
     session
         .cluster()
         .event(regarding, null, EventNote.warning("FailedResourceClaimCreation", "", note, "resource_claim"));
-  }
-
-  private static ResourceClaim claim(Pod pod, PodResourceClaim podClaim, ResourceClaimTemplate template) {
-    ResourceClaimTemplateSpec wanted = template.getSpec();
-    ObjectMeta given = wanted == null ? null : wanted.getMetadata();
-    Map<String, String> annotations = new LinkedHashMap<>();
-    if (given != null && given.getAnnotations() != null) {
-      annotations.putAll(given.getAnnotations());
-    }
-    annotations.put(PodClaims.ANNOTATION, podClaim.getName());
-    OwnerReference owner = new OwnerReference();
-    owner.setApiVersion("v1");
-    owner.setKind("Pod");
-    owner.setName(pod.getMetadata().getName());
-    owner.setUid(pod.getMetadata().getUid());
-    owner.setController(true);
-    ObjectMeta meta = new ObjectMeta();
-    meta.setNamespace(pod.getMetadata().getNamespace());
-    meta.setGenerateName(prefix(pod.getMetadata().getName(), podClaim.getName()));
-    meta.setAnnotations(annotations);
-    if (given != null) {
-      meta.setLabels(given.getLabels());
-    }
-    meta.setOwnerReferences(List.of(owner));
-    ResourceClaim claim = new ResourceClaim();
-    claim.setMetadata(meta);
-    claim.setSpec(wanted == null ? null : wanted.getSpec());
-    return claim;
-  }
-
-  /** Both names, each cut in proportion when they are too long together. */
-  static String prefix(String pod, String podClaim) {
-    int length = pod.length() + podClaim.length() + 2;
-    if (length <= LONGEST_BASE) {
-      return pod + "-" + podClaim + "-";
-    }
-    return pod.substring(0, pod.length() * LONGEST_BASE / length)
-        + "-"
-        + podClaim.substring(0, podClaim.length() * LONGEST_BASE / length);
-  }
-
-  private static Pod withNames(Pod pod, Map<String, String> found) {
-    TreeMap<String, String> all = new TreeMap<>();
-    for (PodResourceClaimStatus status : PodClaims.statuses(pod)) {
-      if (status.getResourceClaimName() != null) {
-        all.put(status.getName(), status.getResourceClaimName());
-      }
-    }
-    all.putAll(found);
-    List<PodResourceClaimStatus> statuses = new ArrayList<>();
-    all.forEach((name, claim) -> statuses.add(new PodResourceClaimStatus(name, claim)));
-    Pod next = Beans.shallow(pod);
-    PodStatus status = pod.getStatus() == null ? new PodStatus() : Beans.shallow(pod.getStatus());
-    status.setResourceClaimStatuses(statuses);
-    next.setStatus(status);
-    return next;
   }
 
   private Next reserve(Pod pod) {

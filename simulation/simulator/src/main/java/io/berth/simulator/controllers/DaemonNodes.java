@@ -1,6 +1,6 @@
 package io.berth.simulator.controllers;
 
-import io.berth.simulator.internal.Beans;
+import io.berth.framework.internal.Beans;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;

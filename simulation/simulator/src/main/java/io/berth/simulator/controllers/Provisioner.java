@@ -2,6 +2,7 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.Beans;
 import io.berth.framework.internal.volumes.Capacity;
 import io.berth.framework.internal.volumes.CapacityIndex;
 import io.berth.framework.internal.volumes.ClassInfo;
@@ -11,7 +12,6 @@ import io.berth.framework.internal.volumes.VolumeInfo;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.internal.volumes.ZoneLabel;
 import io.berth.framework.resource.ExactQuantity;
-import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.Session;

@@ -2,6 +2,7 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.framework.internal.volumes.ClassInfo;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.internal.volumes.VolumeIndex;
@@ -12,19 +13,16 @@ import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.Session;
 import io.berth.simulator.internal.WorkQueue;
 import io.berth.simulator.internal.WorkQueue.Next;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The binding of claims and volumes from one start to the next stop. Each reconciliation makes one write. Confined to its executor. */
@@ -172,17 +170,6 @@ final class VolumeSession {
   }
 
   private PersistentVolumeClaim withDefaultClass(PersistentVolumeClaim claim) {
-    boolean unset = claim.getSpec() != null && claim.getSpec().getStorageClassName() == null
-        && new VolumeClaimInfo(claim).className().isEmpty();
-    String name = unset ? defaultClass() : null;
-    return name == null ? claim : claim.edit().editSpec().withStorageClassName(name).endSpec().build();
-  }
-
-  /** Of several default classes the newest counts, then the first by name. */
-  private @Nullable String defaultClass() {
-    return classes.list().stream().map(StorageClass::getMetadata)
-        .filter(meta -> Stream.of("storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class")
-            .anyMatch(key -> "true".equals(Owned.orEmpty(meta.getAnnotations()).get(key))))
-        .max(Comparator.comparing(meta -> String.valueOf(meta.getCreationTimestamp()))).map(ObjectMeta::getName).orElse(null);
+    return ClaimTemplates.withDefaultClass(claim, classes.list());
   }
 }

@@ -4,6 +4,7 @@ import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.internal.volumes.VolumeKinds;
@@ -120,8 +121,7 @@ final class VolumeUsers {
     String namespace = pod.getMetadata().getNamespace();
     var claim = new PersistentVolumeClaimBuilder().withNewMetadata().withNamespace(namespace).withName(name).endMetadata();
     if (volume.getEphemeral() != null) {
-      return Optional.ofNullable(volume.getEphemeral().getVolumeClaimTemplate()).map(template -> claim.withSpec(template.getSpec())
-          .editMetadata().withOwnerReferences(Owned.reference(pod, ResourceKind.PODS)).endMetadata().build());
+      return Optional.ofNullable(ClaimTemplates.volumeClaim(pod, volume));
     }
     OwnerReference owner = Owned.controller(pod, ResourceKind.STATEFUL_SETS);
     return Stream.ofNullable(owner == null ? null : sets.get(new ObjectKey(namespace, owner.getName())))

@@ -1,5 +1,6 @@
 package io.berth.simulator.internal;
 
+import io.berth.framework.internal.admission.ClaimTemplates;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;
@@ -22,7 +23,7 @@ public final class PodClaims {
   public static final String FINALIZER = "resource.kubernetes.io/delete-protection";
 
   /** Says of a generated claim which of its pod's claims it is. */
-  public static final String ANNOTATION = "resource.kubernetes.io/pod-claim-name";
+  public static final String ANNOTATION = ClaimTemplates.POD_CLAIM_NAME;
 
   private PodClaims() {}
 

@@ -1,5 +1,6 @@
 package io.berth.simulator.internal;
 
+import io.berth.framework.internal.Beans;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;

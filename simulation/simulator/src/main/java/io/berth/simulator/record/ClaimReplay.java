@@ -1,7 +1,7 @@
 package io.berth.simulator.record;
 
+import io.berth.framework.internal.Beans;
 import io.berth.simulator.InMemoryCluster;
-import io.berth.simulator.internal.Beans;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package io.berth.simulator.record;
 
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Beans;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
-import io.berth.simulator.internal.Beans;
 import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;

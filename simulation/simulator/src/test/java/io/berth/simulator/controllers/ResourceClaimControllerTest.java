@@ -9,6 +9,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RecordedEvent;
 import io.berth.simulator.VirtualTime;
@@ -74,8 +75,8 @@ class ResourceClaimControllerTest {
 
   @Test
   void longNamesAreCutInProportion() {
-    assertThat(ClaimMaking.prefix("p", "c")).isEqualTo("p-c-");
-    assertThat(ClaimMaking.prefix("p".repeat(60), "c".repeat(40))).isEqualTo("p".repeat(33) + "-" + "c".repeat(22));
+    assertThat(ClaimTemplates.prefix("p", "c")).isEqualTo("p-c-");
+    assertThat(ClaimTemplates.prefix("p".repeat(60), "c".repeat(40))).isEqualTo("p".repeat(33) + "-" + "c".repeat(22));
   }
 
   @Test

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Beans;
 import io.berth.simulator.Controller;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
-import io.berth.simulator.internal.Beans;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;

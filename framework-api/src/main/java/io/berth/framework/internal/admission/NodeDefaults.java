@@ -1,6 +1,6 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
-import io.berth.simulator.internal.Beans;
+import io.berth.framework.internal.Beans;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSpec;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * number
  * of pods are the kubelet's.
  */
-final class NodeDefaults {
+public final class NodeDefaults {
   private static final String KUBELET_MAX_PODS = "110";
 
   private NodeDefaults() {}
 
-  static Node apply(Node original) {
+  public static Node apply(Node original) {
     Node node = Beans.shallow(original);
     node.setMetadata(withLabel(original.getMetadata(), "kubernetes.io/hostname", original.getMetadata().getName(), false));
     if (node.getSpec() == null) {
@@ -44,10 +44,10 @@ final class NodeDefaults {
     return node;
   }
 
-  static Namespace apply(Namespace original) {
+  public static Namespace apply(Namespace original) {
     Namespace namespace = Beans.shallow(original);
     ObjectMeta meta = original.getMetadata();
-    if (!ObjectApi.isEmpty(meta.getName())) {
+    if (!Beans.isEmpty(meta.getName())) {
       namespace.setMetadata(withLabel(meta, "kubernetes.io/metadata.name", meta.getName(), true));
     }
     return namespace;

@@ -1,6 +1,6 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
-import io.berth.simulator.internal.Beans;
+import io.berth.framework.internal.Beans;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClaim;
@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/apis/resource/v1/defaults.go, v1.38.0-rc.0.
  */
-final class DeviceDefaults {
+public final class DeviceDefaults {
   private DeviceDefaults() {}
 
   /** Sets what is missing, in a draft that is ours alone. */
-  static void apply(HasMetadata draft, String now) {
+  public static void apply(HasMetadata draft, String now) {
     if (draft instanceof ResourceClaim claim) {
       claim.setSpec(claim(claim.getSpec()));
     } else if (draft instanceof ResourceClaimTemplate template && template.getSpec() != null) {
@@ -79,7 +79,7 @@ final class DeviceDefaults {
   }
 
   private static String mode(@Nullable String mode) {
-    return ObjectApi.isEmpty(mode) ? "ExactCount" : mode;
+    return Beans.isEmpty(mode) ? "ExactCount" : mode;
   }
 
   private static @Nullable Long count(String mode, @Nullable Long count) {
@@ -91,7 +91,7 @@ final class DeviceDefaults {
         .map(
             toleration -> {
               DeviceToleration next = Beans.shallow(toleration);
-              next.setOperator(ObjectApi.isEmpty(next.getOperator()) ? "Equal" : next.getOperator());
+              next.setOperator(Beans.isEmpty(next.getOperator()) ? "Equal" : next.getOperator());
               return next;
             })
         .toList();
@@ -116,7 +116,7 @@ final class DeviceDefaults {
 
   private static DeviceTaint taint(DeviceTaint given, String now) {
     DeviceTaint taint = Beans.shallow(given);
-    taint.setTimeAdded(ObjectApi.isEmpty(given.getTimeAdded()) ? now : given.getTimeAdded());
+    taint.setTimeAdded(Beans.isEmpty(given.getTimeAdded()) ? now : given.getTimeAdded());
     return taint;
   }
 }

@@ -1,6 +1,6 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
-import io.berth.simulator.internal.Beans;
+import io.berth.framework.internal.Beans;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;

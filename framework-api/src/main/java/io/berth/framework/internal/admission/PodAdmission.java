@@ -1,6 +1,6 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
-import io.berth.simulator.internal.Beans;
+import io.berth.framework.internal.Beans;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.LimitRange;
@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of {@link Admission} for pods, in an API server's order. Pure. */
-final class PodAdmission {
+/** The defaults and admission steps for a new pod, in an API server's order. Pure. */
+public final class PodAdmission {
   private static final String NOT_READY = "node.kubernetes.io/not-ready";
   private static final String UNREACHABLE = "node.kubernetes.io/unreachable";
   private static final long TOLERATION_SECONDS = 300;
@@ -27,10 +27,11 @@ final class PodAdmission {
 
   private PodAdmission() {}
 
-  static Pod admit(Pod original, Admission.Classes classes) {
+  /** Returns the pod as an API server would store it, or throws {@link RejectedException}. */
+  public static Pod admit(Pod original, AdmissionLookups classes) {
     Pod pod = Beans.shallow(original);
     ObjectMeta meta = Beans.shallow(original.getMetadata());
-    if (ObjectApi.isEmpty(meta.getNamespace())) {
+    if (Beans.isEmpty(meta.getNamespace())) {
       meta.setNamespace("default");
     }
     pod.setMetadata(meta);
@@ -38,7 +39,7 @@ final class PodAdmission {
     pod.setSpec(spec);
 
     setDefaults(spec);
-    List<LimitRange> ranges = classes.limitRanges(meta.getNamespace());
+    List<LimitRange> ranges = classes.limitRanges().apply(meta.getNamespace());
     ranges.forEach(range -> LimitRangeAdmission.setDefaults(spec, range));
     PriorityAdmission.admit(spec, classes);
     addTolerations(spec);
@@ -51,10 +52,10 @@ final class PodAdmission {
   }
 
   private static void setDefaults(PodSpec spec) {
-    if (ObjectApi.isEmpty(spec.getSchedulerName())) {
+    if (Beans.isEmpty(spec.getSchedulerName())) {
       spec.setSchedulerName("default-scheduler");
     }
-    if (ObjectApi.isEmpty(spec.getRestartPolicy())) {
+    if (Beans.isEmpty(spec.getRestartPolicy())) {
       spec.setRestartPolicy("Always");
     }
     Long grace = spec.getTerminationGracePeriodSeconds();
@@ -108,20 +109,20 @@ final class PodAdmission {
   }
 
   private static boolean concerns(Toleration toleration, String key) {
-    boolean keyMatches = ObjectApi.isEmpty(toleration.getKey()) || key.equals(toleration.getKey());
-    return keyMatches && (ObjectApi.isEmpty(toleration.getEffect()) || "NoExecute".equals(toleration.getEffect()));
+    boolean keyMatches = Beans.isEmpty(toleration.getKey()) || key.equals(toleration.getKey());
+    return keyMatches && (Beans.isEmpty(toleration.getEffect()) || "NoExecute".equals(toleration.getEffect()));
   }
 
-  private static void copyTopologyLabels(Pod pod, Admission.Classes classes) {
+  private static void copyTopologyLabels(Pod pod, AdmissionLookups classes) {
     String nodeName = pod.getSpec().getNodeName();
-    Node node = ObjectApi.isEmpty(nodeName) ? null : classes.node(nodeName);
+    Node node = Beans.isEmpty(nodeName) ? null : classes.node().apply(nodeName);
     if (node != null) {
       copyTopologyLabels(node, pod.getMetadata());
     }
   }
 
   /** Gives the metadata, which are ours alone, the node's zone and region as labels. */
-  static void copyTopologyLabels(Node node, ObjectMeta meta) {
+  public static void copyTopologyLabels(Node node, ObjectMeta meta) {
     Map<String, String> from = node.getMetadata().getLabels();
     if (from == null) {
       return;

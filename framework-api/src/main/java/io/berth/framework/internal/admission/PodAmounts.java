@@ -1,4 +1,4 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.PodRequests;
@@ -15,21 +15,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests and limits of a pod or of one of its containers, sorted by resource. */
-record PodAmounts(Map<String, ExactQuantity> requests, Map<String, ExactQuantity> limits) {
-  static PodAmounts of(Pod pod, PodResourcesOptions options) {
+public record PodAmounts(Map<String, ExactQuantity> requests, Map<String, ExactQuantity> limits) {
+  public static PodAmounts of(Pod pod, PodResourcesOptions options) {
     return new PodAmounts(PodRequests.podRequests(pod, options), PodRequests.podLimits(pod, options));
   }
 
-  static PodAmounts of(@Nullable ResourceRequirements given) {
+  public static PodAmounts of(@Nullable ResourceRequirements given) {
     return given == null ? new PodAmounts(Map.of(), Map.of()) : new PodAmounts(exact(given.getRequests()), exact(given.getLimits()));
   }
 
   /** Returns the containers, then the init containers. */
-  static Stream<Container> containers(PodSpec spec) {
+  public static Stream<Container> containers(PodSpec spec) {
     return Stream.concat(spec.getContainers().stream(), spec.getInitContainers().stream());
   }
 
-  static SortedMap<String, ExactQuantity> exact(@Nullable Map<String, Quantity> amounts) {
+  public static SortedMap<String, ExactQuantity> exact(@Nullable Map<String, Quantity> amounts) {
     var exact = new TreeMap<String, ExactQuantity>();
     if (amounts != null) {
       amounts.forEach((name, amount) -> exact.put(name, ExactQuantity.of(amount)));

@@ -1,9 +1,9 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
+import io.berth.framework.internal.Beans;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.PodRequests;
 import io.berth.framework.resource.PodResourcesOptions;
-import io.berth.simulator.internal.Beans;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;

@@ -1,5 +1,6 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
+import io.berth.framework.internal.Beans;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.Map;
@@ -24,49 +25,49 @@ final class PriorityAdmission {
       return new Priority(
           found.getMetadata().getName(),
           found.getValue() == null ? 0 : found.getValue(),
-          ObjectApi.isEmpty(policy) ? PREEMPT_LOWER_PRIORITY : policy);
+          Beans.isEmpty(policy) ? PREEMPT_LOWER_PRIORITY : policy);
     }
   }
 
   /** Completes the spec, which is ours alone. */
-  static void admit(PodSpec spec, Admission.Classes classes) {
+  static void admit(PodSpec spec, AdmissionLookups classes) {
     Priority priority = find(spec.getPriorityClassName(), classes);
     spec.setPriorityClassName(priority.className());
     if (spec.getPriority() != null && spec.getPriority() != priority.value()) {
-      throw new Admission.RejectedException(
+      throw new RejectedException(
           "the integer value of priority (" + spec.getPriority() + ") must not be provided in pod spec; priority admission controller"
               + " computed " + priority.value() + " from the given PriorityClass name");
     }
     spec.setPriority(priority.value());
     String policy = spec.getPreemptionPolicy();
-    if (!ObjectApi.isEmpty(policy) && !policy.equals(priority.preemptionPolicy())) {
-      throw new Admission.RejectedException(
+    if (!Beans.isEmpty(policy) && !policy.equals(priority.preemptionPolicy())) {
+      throw new RejectedException(
           "the string value of PreemptionPolicy (" + policy + ") must not be provided in pod spec; priority admission controller"
               + " computed " + priority.preemptionPolicy() + " from the given PriorityClass name");
     }
     spec.setPreemptionPolicy(priority.preemptionPolicy());
   }
 
-  private static Priority find(@Nullable String name, Admission.Classes classes) {
-    if (ObjectApi.isEmpty(name)) {
+  private static Priority find(@Nullable String name, AdmissionLookups classes) {
+    if (Beans.isEmpty(name)) {
       PriorityClass byDefault = globalDefault(classes);
       return byDefault == null ? new Priority(null, 0, PREEMPT_LOWER_PRIORITY) : Priority.of(byDefault);
     }
-    PriorityClass found = classes.priorityClass(name);
+    PriorityClass found = classes.priorityClass().apply(name);
     if (found != null) {
       return Priority.of(found);
     }
     Integer system = SYSTEM_CLASSES.get(name);
     if (system == null) {
-      throw new Admission.RejectedException("no PriorityClass with name " + name + " was found");
+      throw new RejectedException("no PriorityClass with name " + name + " was found");
     }
     return new Priority(name, system, PREEMPT_LOWER_PRIORITY);
   }
 
   /** Of several, the one with the lowest value; of equal ones, the first. */
-  private static @Nullable PriorityClass globalDefault(Admission.Classes classes) {
+  private static @Nullable PriorityClass globalDefault(AdmissionLookups classes) {
     PriorityClass lowest = null;
-    for (PriorityClass candidate : classes.priorityClasses()) {
+    for (PriorityClass candidate : classes.priorityClasses().get()) {
       if (Boolean.TRUE.equals(candidate.getGlobalDefault())
           && (lowest == null || Priority.of(candidate).value() < Priority.of(lowest).value())) {
         lowest = candidate;

@@ -1,4 +1,4 @@
-package io.berth.simulator.internal;
+package io.berth.framework.internal;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -67,6 +67,11 @@ public final class Beans {
       }
       return fields.toArray(Field[]::new);
     }
+  }
+
+  /** Returns whether a text field is unset; the API does not tell an empty one from a missing one. */
+  public static boolean isEmpty(@Nullable String text) {
+    return text == null || text.isEmpty();
   }
 
   /** A copy that cannot change when the original does. */

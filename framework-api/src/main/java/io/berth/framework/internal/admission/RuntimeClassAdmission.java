@@ -1,5 +1,6 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
+import io.berth.framework.internal.Beans;
 import io.berth.framework.resource.ExactQuantity;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -23,7 +24,7 @@ final class RuntimeClassAdmission {
   private RuntimeClassAdmission() {}
 
   /** Completes the spec, which is ours alone. */
-  static void admit(PodSpec spec, Admission.Classes classes) {
+  static void admit(PodSpec spec, AdmissionLookups classes) {
     RuntimeClass runtimeClass = find(spec, classes);
     setOverhead(spec, runtimeClass);
     if (runtimeClass != null && runtimeClass.getScheduling() != null) {
@@ -32,14 +33,14 @@ final class RuntimeClassAdmission {
     }
   }
 
-  private static @Nullable RuntimeClass find(PodSpec spec, Admission.Classes classes) {
+  private static @Nullable RuntimeClass find(PodSpec spec, AdmissionLookups classes) {
     String name = spec.getRuntimeClassName();
-    if (ObjectApi.isEmpty(name)) {
+    if (Beans.isEmpty(name)) {
       return null;
     }
-    RuntimeClass found = classes.runtimeClass(name);
+    RuntimeClass found = classes.runtimeClass().apply(name);
     if (found == null) {
-      throw new Admission.RejectedException("pod rejected: RuntimeClass \"" + name + "\" not found");
+      throw new RejectedException("pod rejected: RuntimeClass \"" + name + "\" not found");
     }
     return found;
   }
@@ -49,14 +50,14 @@ final class RuntimeClassAdmission {
     boolean hasOwn = own != null && !own.isEmpty();
     if (runtimeClass == null || runtimeClass.getOverhead() == null) {
       if (hasOwn) {
-        throw new Admission.RejectedException(
+        throw new RejectedException(
             "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
       }
       return;
     }
     Map<String, Quantity> given = runtimeClass.getOverhead().getPodFixed();
     if (hasOwn && !exact(own).equals(exact(given))) {
-      throw new Admission.RejectedException("pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
+      throw new RejectedException("pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
     }
     spec.setOverhead(given);
   }
@@ -66,7 +67,7 @@ final class RuntimeClassAdmission {
     for (Map.Entry<String, String> entry : (more == null ? Map.<String, String>of() : more).entrySet()) {
       String own = merged.put(entry.getKey(), entry.getValue());
       if (own != null && !own.equals(entry.getValue())) {
-        throw new Admission.RejectedException(
+        throw new RejectedException(
             "conflict: runtimeClass.scheduling.nodeSelector[" + entry.getKey() + "] = " + entry.getValue()
                 + "; pod.spec.nodeSelector[" + entry.getKey() + "] = " + own);
       }

@@ -1,8 +1,8 @@
-package io.berth.simulator;
+package io.berth.framework.internal.admission;
 
+import io.berth.framework.internal.Beans;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.PodResourcesOptions;
-import io.berth.simulator.internal.Beans;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.LimitRangeItem;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: plugin/pkg/admission/limitranger, pkg/apis/core/v1/defaults.go (SetDefaults_LimitRangeItem), v1.38.
  */
-final class LimitRangeAdmission {
+public final class LimitRangeAdmission {
   private static final String CONTAINER = "Container";
   private static final PodResourcesOptions WITHOUT_OVERHEAD = PodResourcesOptions.SPEC.withExcludeOverhead(true);
 
   private LimitRangeAdmission() {}
 
   /** Fills in missing requests and limits. The spec's containers must be private copies. */
-  static void setDefaults(PodSpec spec, LimitRange range) {
+  public static void setDefaults(PodSpec spec, LimitRange range) {
     items(range).filter(item -> CONTAINER.equals(item.getType())).forEach(item -> PodAmounts.containers(spec).forEach(container -> {
       var resources = container.getResources() == null ? new ResourceRequirements() : Beans.shallow(container.getResources());
       resources.setLimits(firstOf(Stream.of(resources.getLimits(), item.getDefault(), item.getMax())));
@@ -45,12 +45,12 @@ final class LimitRangeAdmission {
   }
 
   /** Rejects the pod if it violates a bound, or if a default limit is below a request. */
-  static void validate(Pod pod, LimitRange range) {
+  public static void validate(Pod pod, LimitRange range) {
     PodAmounts.containers(pod.getSpec()).forEach(LimitRangeAdmission::requireRequestsWithinLimits);
     List<String> violations =
         items(range).flatMap(item -> bounded(pod, item.getType()).flatMap(amounts -> violations(item, amounts))).distinct().toList();
     if (!violations.isEmpty()) {
-      throw new Admission.RejectedException(violations.size() == 1 ? violations.get(0) : violations.toString());
+      throw new RejectedException(violations.size() == 1 ? violations.get(0) : violations.toString());
     }
   }
 
@@ -59,7 +59,7 @@ final class LimitRangeAdmission {
     amounts.requests().forEach((resource, request) -> {
       ExactQuantity limit = amounts.limits().get(resource);
       if (limit != null && request.compareTo(limit) > 0) {
-        throw new Admission.RejectedException("with the defaults of the LimitRange, the request of container " + container.getName()
+        throw new RejectedException("with the defaults of the LimitRange, the request of container " + container.getName()
             + " (" + request + ") must be less than or equal to " + resource + " limit of " + limit);
       }
     });
