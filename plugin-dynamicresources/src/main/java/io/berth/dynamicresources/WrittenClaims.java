@@ -2,6 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.claims.ClaimListener;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -76,11 +77,7 @@ final class WrittenClaims implements ClaimListener {
     if (annotations == null || !"true".equals(annotations.get(SpecialClaimTemplate.ANNOTATION))) {
       return null;
     }
-    for (OwnerReference owner : claim.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return owner.getUid();
-      }
-    }
-    return null;
+    OwnerReference owner = OwnerReferences.controllerOf(claim);
+    return owner == null ? null : owner.getUid();
   }
 }

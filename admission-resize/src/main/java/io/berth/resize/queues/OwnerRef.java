@@ -2,10 +2,12 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.internal.OwnerReferences;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,7 @@ public record OwnerRef(String apiVersion, String kind, String namespace, String 
     if (all == null || all.isEmpty()) {
       return null;
     }
-    OwnerReference chosen = all.stream().filter(ref -> Boolean.TRUE.equals(ref.getController())).findFirst().orElse(all.get(0));
+    OwnerReference chosen = Objects.requireNonNullElse(OwnerReferences.controllerOf(object), all.get(0));
     var ref = new OwnerRef(text(chosen.getApiVersion()), text(chosen.getKind()), text(object.getNamespace()), text(chosen.getName()),
         text(chosen.getUid()));
     return ref.kind.isBlank() || ref.name.isBlank() || ref.groupKind().equals("/Node") ? null : ref;

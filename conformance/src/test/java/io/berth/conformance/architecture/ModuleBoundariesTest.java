@@ -42,7 +42,8 @@ final class ModuleBoundariesTest {
   private static final Map<String, Set<String>> FRIENDS = Map.of(
       "framework-api", Set.of(
           "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
-          "resize-accounting", "simulator", "cluster-fabric8", "admission-webhook", "manifests", "config", "whatif", "app", "testkit"),
+          "resize-accounting", "simulator", "cluster-fabric8", "admission-webhook", "manifests", "config", "whatif", "app", "testkit",
+          "testkit-scenario"),
       "manifests", Set.of("whatif", "app"),
       "cluster-fabric8", Set.of("app"),
       "whatif", Set.of("testkit-scenario", "app", "conformance", "benchmarks"));

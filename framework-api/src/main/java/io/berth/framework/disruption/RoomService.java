@@ -1,10 +1,9 @@
 package io.berth.framework.disruption;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Status;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -103,11 +102,7 @@ public interface RoomService {
 
   /** Returns the pod's controller as {@code Kind/namespace/name}, or {@code Pod/namespace/name} for a standalone pod. */
   static String workloadOf(PodInfo pod) {
-    for (OwnerReference owner : requireNonNullElse(pod.pod().getMetadata().getOwnerReferences(), List.<OwnerReference>of())) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return owner.getKind() + "/" + pod.namespace() + "/" + owner.getName();
-      }
-    }
-    return "Pod/" + pod.key();
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+    return owner == null ? "Pod/" + pod.key() : owner.getKind() + "/" + pod.namespace() + "/" + owner.getName();
   }
 }

@@ -1,6 +1,6 @@
 package io.berth.dynamicresources.claims;
 
-import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.berth.framework.internal.OwnerReferences;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
@@ -76,13 +76,8 @@ public record ClaimReference(String entry, @Nullable String name, boolean genera
 
   /** What is wrong with a generated claim that is not the pod's own, in upstream's words; {@code null} if it is. */
   public static @Nullable String ownershipProblem(Pod pod, ClaimInfo claim) {
-    for (OwnerReference owner : claim.claim().getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        if (Objects.equals(owner.getUid(), pod.getMetadata().getUid())) {
-          return null;
-        }
-        break;
-      }
+    if (OwnerReferences.isControlledBy(claim.claim(), pod)) {
+      return null;
     }
     String podKey = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
     return "ResourceClaim " + claim.key() + " was not created for Pod " + podKey + " (Pod is not owner)";

@@ -1,5 +1,6 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Instant;
@@ -24,7 +25,7 @@ record PodFacts(PodInfo pod, @Nullable OwnerReference controller, List<Pin> pins
     PodFacts of(PodInfo pod) {
       PodFacts known = byUid.get(pod.uid());
       if (known == null || !known.pod.equals(pod)) {
-        OwnerReference controller = Pods.controller(pod);
+        OwnerReference controller = OwnerReferences.controllerOf(pod.pod());
         int ordinal = controller != null && "StatefulSet".equals(controller.getKind()) ? OrderedSets.ordinal(pod) : OrderedSets.NONE;
         known = new PodFacts(pod, controller, pod.nodeName().isEmpty() ? List.of() : Pods.pins(pod), Pods.protectedUntil(pod), ordinal);
         byUid.put(pod.uid(), known);

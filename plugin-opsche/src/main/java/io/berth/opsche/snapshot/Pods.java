@@ -1,6 +1,7 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.config.GoDurations;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -53,7 +54,7 @@ public final class Pods {
 
   /** Returns the pod's controller as {@code Kind/namespace/name}, or {@code null} for a standalone pod. */
   public static @Nullable String workload(PodInfo pod) {
-    OwnerReference owner = controller(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     return owner == null ? null : owner.getKind() + "/" + pod.namespace() + "/" + owner.getName();
   }
 
@@ -72,7 +73,7 @@ public final class Pods {
       return List.of(Pin.GPU_FRACTION);
     }
     List<Pin> pins = new ArrayList<>();
-    OwnerReference owner = controller(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     if (owner == null) {
       pins.add(Pin.STANDALONE);
     } else if ("Job".equals(owner.getKind())) {
@@ -160,7 +161,7 @@ public final class Pods {
 
   /** Returns whether the pod belongs to its node: it is a DaemonSet pod or a static pod. */
   public static boolean isNodeAgent(PodInfo pod) {
-    OwnerReference owner = controller(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     return (owner != null && ("DaemonSet".equals(owner.getKind()) || "Node".equals(owner.getKind())))
         || !annotation(pod, "kubernetes.io/config.mirror").isEmpty();
   }
@@ -172,14 +173,5 @@ public final class Pods {
   static String annotation(@Nullable ObjectMeta metadata, String key) {
     Map<String, String> annotations = metadata == null ? null : metadata.getAnnotations();
     return annotations == null ? "" : Objects.requireNonNullElse(annotations.get(key), "");
-  }
-
-  static @Nullable OwnerReference controller(PodInfo pod) {
-    for (OwnerReference owner : pod.pod().getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return owner;
-      }
-    }
-    return null;
   }
 }

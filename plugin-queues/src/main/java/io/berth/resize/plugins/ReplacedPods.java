@@ -1,7 +1,6 @@
 package io.berth.resize.plugins;
 
-import static java.util.Objects.requireNonNullElse;
-
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -96,10 +95,9 @@ final class ReplacedPods {
   /** Returns the pod's controller, else its PodGroup, else its own name. */
   private static String workload(PodInfo pod) {
     ObjectMeta meta = pod.pod().getMetadata();
-    for (OwnerReference owner : requireNonNullElse(meta.getOwnerReferences(), List.<OwnerReference>of())) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return pod.namespace() + "/" + owner.getKind() + "/" + owner.getName();
-      }
+    OwnerReference owner = OwnerReferences.controllerOf(meta);
+    if (owner != null) {
+      return pod.namespace() + "/" + owner.getKind() + "/" + owner.getName();
     }
     String group = meta.getAnnotations() == null ? null : meta.getAnnotations().get(KaiPodGroup.ANNOTATION);
     return group == null ? pod.key() : pod.namespace() + "/PodGroup/" + group;

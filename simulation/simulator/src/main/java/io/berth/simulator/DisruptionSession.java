@@ -4,6 +4,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
@@ -199,7 +200,7 @@ final class DisruptionSession {
   private void assumeScales(List<Pod> covered) {
     Map<String, Integer> counts = new HashMap<>();
     for (Pod pod : covered) {
-      OwnerReference owner = controller(pod).orElse(null);
+      OwnerReference owner = OwnerReferences.controllerOf(pod);
       if (owner != null && !WITHOUT_SCALE.contains(owner.getKind()) && !PodRules.isTerminating(pod) && !PodRules.isFinished(pod)) {
         counts.merge(owner.getUid(), 1, Integer::sum);
       }
@@ -211,7 +212,7 @@ final class DisruptionSession {
     Set<Scale> scales = new HashSet<>();
     Set<String> owners = new HashSet<>();
     for (Pod pod : covered) {
-      OwnerReference owner = controller(pod).orElse(null);
+      OwnerReference owner = OwnerReferences.controllerOf(pod);
       if (owner != null && owners.add(owner.getUid())) {
         scales.add(scale(owner, pod));
       }
@@ -223,7 +224,7 @@ final class DisruptionSession {
   private Scale scale(OwnerReference owner, Pod pod) throws UnknownScaleException {
     HasMetadata found = find(owner, pod);
     if (found != null) {
-      return Scale.of(controller(found).map(parent -> find(parent, pod)).orElse(found));
+      return Scale.of(Optional.ofNullable(OwnerReferences.controllerOf(found)).map(parent -> find(parent, pod)).orElse(found));
     }
     Integer assumed = assumedScales.get(owner.getUid());
     if (assumed == null) {
@@ -243,15 +244,6 @@ final class DisruptionSession {
           default -> null;
         };
     return found != null && found.getMetadata().getUid().equals(owner.getUid()) ? found : null;
-  }
-
-  private static Optional<OwnerReference> controller(HasMetadata object) {
-    for (OwnerReference owner : object.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return Optional.of(owner);
-      }
-    }
-    return Optional.empty();
   }
 
   /** A number, or a share of the whole rounded up. */

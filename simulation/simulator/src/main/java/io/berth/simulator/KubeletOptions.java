@@ -1,7 +1,7 @@
 package io.berth.simulator;
 
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.resource.EffectiveRequests;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.Optional;
@@ -104,13 +104,6 @@ public record KubeletOptions(
 
   /** Pods that a Job controls run so long, all others for ever. */
   public static Function<Pod, Optional<Duration>> ofJobs(Duration duration) {
-    return pod -> {
-      for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
-        if (Boolean.TRUE.equals(owner.getController()) && "Job".equals(owner.getKind())) {
-          return Optional.of(duration);
-        }
-      }
-      return Optional.empty();
-    };
+    return pod -> OwnerReferences.hasControllerOfKind(pod, "Job") ? Optional.of(duration) : Optional.empty();
   }
 }

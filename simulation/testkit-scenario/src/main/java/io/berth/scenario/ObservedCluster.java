@@ -1,6 +1,5 @@
 package io.berth.scenario;
 
-import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.EventSink;
@@ -9,6 +8,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.ForwardingCluster;
 import io.berth.framework.model.PodInfo;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as one scheduler sees it; what it hears and does is told to the story and to the observers. */
-final class ObservedCluster implements Cluster {
+final class ObservedCluster extends ForwardingCluster {
   private static final String NO_NODE_FITS = "0/";
 
   private final SchedulerProcess process;
@@ -27,6 +27,7 @@ final class ObservedCluster implements Cluster {
   private final InMemoryCluster cluster;
 
   ObservedCluster(SchedulerProcess process, InMemoryCluster cluster) {
+    super(cluster);
     this.process = process;
     this.world = process.world;
     this.cluster = cluster;
@@ -61,7 +62,7 @@ final class ObservedCluster implements Cluster {
 
   @Override
   public CompletionStage<WriteOutcome<Pod>> patchPodStatus(ObjectRef<Pod> pod, PodStatusPatch patch) {
-    return whileAlive(
+    return send(
         () ->
             cluster.patchPodStatus(pod, patch).thenApply(
                 outcome -> {
@@ -75,7 +76,7 @@ final class ObservedCluster implements Cluster {
 
   @Override
   public CompletionStage<EvictionOutcome> evict(ObjectRef<Pod> pod, @Nullable Long gracePeriodSeconds) {
-    return whileAlive(
+    return send(
         () -> {
           world.story().tell("scheduler evicts " + pod.name());
           world.observe(observer -> observer.evicting(world, pod, process.known));
@@ -94,7 +95,7 @@ final class ObservedCluster implements Cluster {
 
   @Override
   public <T extends HasMetadata> CompletionStage<WriteOutcome<T>> delete(ObjectRef<T> object, @Nullable Long gracePeriodSeconds) {
-    return whileAlive(
+    return send(
         () -> {
           world.story().tell("scheduler deletes " + object.name());
           return cluster.delete(object, gracePeriodSeconds).thenApply(
@@ -105,11 +106,6 @@ final class ObservedCluster implements Cluster {
                 return outcome;
               });
         });
-  }
-
-  @Override
-  public <T extends HasMetadata> CompletionStage<WriteOutcome<T>> get(ObjectRef<T> object) {
-    return whileAlive(() -> cluster.get(object));
   }
 
   @Override
@@ -145,14 +141,15 @@ final class ObservedCluster implements Cluster {
   }
 
   private <T extends HasMetadata> CompletionStage<WriteOutcome<T>> writing(T object, Supplier<CompletionStage<WriteOutcome<T>>> request) {
-    return whileAlive(
+    return send(
         () -> {
           world.observe(observer -> observer.writing(world, object, process.known));
           return request.get();
         });
   }
 
-  private <R> CompletionStage<R> whileAlive(Supplier<CompletionStage<R>> request) {
+  @Override
+  protected <R> CompletionStage<R> send(Supplier<CompletionStage<R>> request) {
     return process.isAlive() ? request.get() : new CompletableFuture<>();
   }
 }

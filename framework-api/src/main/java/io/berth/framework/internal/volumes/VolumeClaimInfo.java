@@ -1,5 +1,6 @@
 package io.berth.framework.internal.volumes;
 
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.selector.Selector;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -95,8 +96,7 @@ public final class VolumeClaimInfo {
 
   /** Returns whether the pod controls the claim, as it must for an ephemeral volume. */
   public boolean isOwnedBy(Pod pod) {
-    return Metadata.list(claim.getMetadata().getOwnerReferences()).stream()
-        .anyMatch(owner -> Boolean.TRUE.equals(owner.getController()) && Objects.equals(owner.getUid(), pod.getMetadata().getUid()));
+    return OwnerReferences.isControlledBy(claim, pod);
   }
 
   PersistentVolumeClaimSpec spec() {

@@ -3,6 +3,7 @@ package io.berth.plugins.podtopologyspread;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.Selector;
 import io.berth.framework.selector.SelectorException;
@@ -13,7 +14,6 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ final class DefaultSelector {
         labels.putAll(selector);
       }
     }
-    OwnerReference owner = controllerOf(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     if (owner == null) {
       return Selector.ofLabels(labels);
     }
@@ -92,18 +92,5 @@ final class DefaultSelector {
       }
     }
     return true;
-  }
-
-  private static @Nullable OwnerReference controllerOf(PodInfo pod) {
-    List<OwnerReference> owners = pod.pod().getMetadata() == null ? null : pod.pod().getMetadata().getOwnerReferences();
-    if (owners == null) {
-      return null;
-    }
-    for (OwnerReference owner : owners) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return owner;
-      }
-    }
-    return null;
   }
 }

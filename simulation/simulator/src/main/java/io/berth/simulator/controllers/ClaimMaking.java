@@ -5,6 +5,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
@@ -56,7 +57,7 @@ final class ClaimMaking {
         if (known == null) {
           return lookUp(pod, podClaim, named.claim());
         }
-        if (PodClaims.isFor(pod, known)) {
+        if (OwnerReferences.isControlledBy(known, pod)) {
           continue;
         }
       }
@@ -80,7 +81,7 @@ final class ClaimMaking {
   }
 
   private CompletionStage<WriteOutcome<?>> lookedUp(Pod pod, PodResourceClaim podClaim, WriteOutcome<ResourceClaim> outcome) {
-    boolean there = outcome instanceof WriteOutcome.Done<ResourceClaim> done && PodClaims.isFor(pod, done.object());
+    boolean there = outcome instanceof WriteOutcome.Done<ResourceClaim> done && OwnerReferences.isControlledBy(done.object(), pod);
     if (there || !outcome.isDone() && !(outcome instanceof WriteOutcome.NotFound)) {
       return CompletableFuture.completedStage(outcome);
     }
@@ -137,7 +138,7 @@ final class ClaimMaking {
         if (claim == null) {
           return Next.DONE;
         }
-        if ((!named.generated() || PodClaims.isFor(pod, claim)) && mustReserve(pod, claim)) {
+        if ((!named.generated() || OwnerReferences.isControlledBy(claim, pod)) && mustReserve(pod, claim)) {
           return new Next.Answered(session.cluster().updateStatus(ResourceKind.RESOURCE_CLAIMS, reserved(claim, pod)));
         }
       }

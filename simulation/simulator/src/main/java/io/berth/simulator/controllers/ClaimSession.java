@@ -1,6 +1,7 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodClaims;
@@ -120,7 +121,7 @@ final class ClaimSession {
       if (claim == null && named.generated()) {
         return true;
       }
-      boolean foreign = claim != null && named.generated() && !PodClaims.isFor(pod, claim);
+      boolean foreign = claim != null && named.generated() && !OwnerReferences.isControlledBy(claim, pod);
       if (claim != null && !foreign && ClaimMaking.mustReserve(pod, claim)) {
         return true;
       }

@@ -1,6 +1,7 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
@@ -75,7 +76,7 @@ final class DaemonNodes {
   }
 
   boolean owns(Pod pod) {
-    return Owned.isControlledBy(pod, set);
+    return OwnerReferences.isControlledBy(pod, set);
   }
 
   void markDirty(String node) {

@@ -5,6 +5,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.framework.selector.TolerationSet;
 import io.berth.simulator.controllers.NodeDrain.Wish;
@@ -16,7 +17,6 @@ import io.berth.simulator.internal.WorkQueue;
 import io.berth.simulator.internal.WorkQueue.Next;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSpec;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,10 +126,8 @@ final class NodeDrainSession {
   }
 
   private static boolean mustGo(Pod pod) {
-    for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController()) && "DaemonSet".equals(owner.getKind())) {
-        return false;
-      }
+    if (OwnerReferences.hasControllerOfKind(pod, "DaemonSet")) {
+      return false;
     }
     return !PodRules.isFinished(pod) && !Owned.orEmpty(pod.getMetadata().getAnnotations()).containsKey("kubernetes.io/config.mirror");
   }

@@ -1,6 +1,7 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -26,29 +27,14 @@ final class Owned {
 
   /** The reference to the controller of an object, if it is of this kind; otherwise {@code null}. */
   static @Nullable OwnerReference controller(@Nullable HasMetadata object, ResourceKind<?> kind) {
-    if (object != null) {
-      for (OwnerReference owner : object.getMetadata().getOwnerReferences()) {
-        if (Boolean.TRUE.equals(owner.getController()) && kind.kind().equals(owner.getKind())) {
-          return kind.apiVersion().equals(owner.getApiVersion()) ? owner : null;
-        }
-      }
-    }
-    return null;
+    OwnerReference owner = object == null ? null : OwnerReferences.controllerOf(object);
+    return owner != null && kind.kind().equals(owner.getKind()) && kind.apiVersion().equals(owner.getApiVersion()) ? owner : null;
   }
 
   /** Returns the UID of the object's controller if it is of this kind; otherwise the empty string. */
   static String controllerUid(HasMetadata object, ResourceKind<?> kind) {
     OwnerReference owner = controller(object, kind);
     return owner == null ? "" : Objects.toString(owner.getUid(), "");
-  }
-
-  static boolean isControlledBy(HasMetadata object, HasMetadata owner) {
-    for (OwnerReference reference : object.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(reference.getController())) {
-        return owner.getMetadata().getUid().equals(reference.getUid());
-      }
-    }
-    return false;
   }
 
   static OwnerReference reference(HasMetadata owner, ResourceKind<?> kind) {

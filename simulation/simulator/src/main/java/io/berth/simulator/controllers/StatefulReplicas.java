@@ -2,6 +2,7 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.IntOrString;
@@ -185,7 +186,7 @@ final class StatefulReplicas {
   }
 
   private boolean mayDelete(Pod pod) {
-    return !PodRules.isTerminating(pod) && Owned.isControlledBy(pod, set);
+    return !PodRules.isTerminating(pod) && OwnerReferences.isControlledBy(pod, set);
   }
 
   private boolean isCondemned(Pod pod) {

@@ -4,6 +4,7 @@ import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
@@ -88,7 +89,7 @@ final class VolumeUsers {
     use(key, pod == null || PodRules.isFinished(pod) || PodRules.nodeName(pod).isEmpty() ? List.of() : slots(pod));
     for (ObjectKey name : ephemeral.getOrDefault(key, Set.of())) {
       PersistentVolumeClaim claim = claims.get(name);
-      if (claim != null && !claim.isMarkedForDeletion() && (pod == null || !Owned.isControlledBy(claim, pod))) {
+      if (claim != null && !claim.isMarkedForDeletion() && (pod == null || !OwnerReferences.isControlledBy(claim, pod))) {
         return new Next.Answered(cluster.delete(ObjectRef.of(VolumeKinds.CLAIMS, claim)), Duration.ofMillis(1));
       }
     }
@@ -105,7 +106,7 @@ final class VolumeUsers {
       }
       var claimKey = new ObjectKey(key.namespace(), name);
       PersistentVolumeClaim known = claims.get(claimKey);
-      if (volume.getEphemeral() != null && (known == null || Owned.isControlledBy(known, pod))) {
+      if (volume.getEphemeral() != null && (known == null || OwnerReferences.isControlledBy(known, pod))) {
         ephemeral.computeIfAbsent(key, unused -> new TreeSet<>()).add(claimKey);
       }
       if (known == null && volume.getEphemeral() == null && !PodRules.nodeName(pod).isEmpty()) {

@@ -1,5 +1,6 @@
 package io.berth.simulator.internal;
 
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.admission.ClaimTemplates;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -111,24 +112,10 @@ public final class PodClaims {
     return !entries(pod).isEmpty() || pod.getStatus() != null && pod.getStatus().getExtendedResourceClaimStatus() != null;
   }
 
-  /** Whether the pod controls the claim. */
-  public static boolean isFor(Pod pod, ResourceClaim claim) {
-    for (OwnerReference owner : claim.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return pod.getMetadata().getUid().equals(owner.getUid());
-      }
-    }
-    return false;
-  }
-
   /** The pod that the claim was made for, or {@code null}. */
   public static @Nullable OwnerReference owningPod(ResourceClaim claim) {
-    for (OwnerReference owner : claim.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController()) && "v1".equals(owner.getApiVersion()) && "Pod".equals(owner.getKind())) {
-        return owner;
-      }
-    }
-    return null;
+    OwnerReference owner = OwnerReferences.controllerOf(claim);
+    return owner != null && "v1".equals(owner.getApiVersion()) && "Pod".equals(owner.getKind()) ? owner : null;
   }
 
   /** Whether devices have been allocated for the claim. */

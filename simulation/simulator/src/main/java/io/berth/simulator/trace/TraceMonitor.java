@@ -4,6 +4,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
@@ -149,12 +150,8 @@ public final class TraceMonitor {
   }
 
   private static String workload(Pod pod) {
-    for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return owner.getName();
-      }
-    }
-    return pod.getMetadata().getName();
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
+    return owner == null ? pod.getMetadata().getName() : owner.getName();
   }
 
   private final class Sink implements EventSink<Pod> {

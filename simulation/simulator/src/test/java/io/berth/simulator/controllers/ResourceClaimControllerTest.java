@@ -9,6 +9,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RecordedEvent;
@@ -67,7 +68,7 @@ class ResourceClaimControllerTest {
     assertThat(one.getMetadata().getName()).startsWith("p-one-");
     assertThat(one.getMetadata().getLabels()).containsEntry("team", "blue");
     assertThat(one.getMetadata().getAnnotations()).containsEntry("note", "kept").containsEntry(PodClaims.ANNOTATION, "one");
-    assertThat(PodClaims.isFor(p, one)).isTrue();
+    assertThat(OwnerReferences.isControlledBy(one, p)).isTrue();
     assertThat(one.getSpec()).isEqualTo(template("t").getSpec().getSpec());
     assertThat(nameIn("p", "two")).startsWith("p-two-");
     assertThat(cluster.pod("p").getStatus().getResourceClaimStatuses()).hasSize(2);

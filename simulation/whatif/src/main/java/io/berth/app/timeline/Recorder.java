@@ -10,6 +10,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -246,12 +247,8 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
   }
 
   private static String owner(Pod pod) {
-    for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return owner.getKind() + "/" + owner.getName();
-      }
-    }
-    return "";
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
+    return owner == null ? "" : owner.getKind() + "/" + owner.getName();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.berth.app.workload.internal;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
@@ -61,7 +62,7 @@ public final class IdleWorkloads {
   private static @Nullable String reason(HasMetadata workload, boolean fromDump) {
     if (Objects.equals(Fields.get(workload, "spec.suspend"), true)) {
       return "the Job is suspended; set spec.suspend to false to see whether they fit";
-    } else if (fromDump || Workloads.controllerOf(workload) != null) {
+    } else if (fromDump || OwnerReferences.controllerOf(workload) != null) {
       return null;
     } else if (workload instanceof DaemonSet) {
       int nodes = Fields.number(workload, "status.desiredNumberScheduled", 0);

@@ -3,6 +3,7 @@ package io.berth.app.workload.internal;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -50,7 +51,7 @@ final class InjectedContainers {
   void learn(List<Manifest> input) {
     Map<String, List<Pod>> byOwner = new LinkedHashMap<>();
     for (Manifest manifest : input) {
-      OwnerReference owner = Workloads.controllerOf(manifest.object());
+      OwnerReference owner = OwnerReferences.controllerOf(manifest.object());
       if (manifest.object() instanceof Pod pod && owner != null) {
         String key = owner.getKind() + " " + pod.getMetadata().getNamespace() + "/" + owner.getName();
         byOwner.computeIfAbsent(key, unused -> new ArrayList<>()).add(pod);

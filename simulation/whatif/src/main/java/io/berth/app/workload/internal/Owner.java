@@ -1,7 +1,7 @@
 package io.berth.app.workload.internal;
 
+import io.berth.framework.internal.OwnerReferences;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +10,8 @@ public record Owner(@Nullable String apiVersion, String kind, String namespace, 
 
   /** Returns the object's controller, if it has one. */
   public static Optional<Owner> of(HasMetadata object) {
-    return object.getMetadata().getOwnerReferences().stream()
-        .filter(reference -> Objects.equals(reference.getController(), true))
-        .map(ref -> new Owner(ref.getApiVersion(), ref.getKind(), object.getMetadata().getNamespace(), ref.getName(), ref.getUid()))
-        .findFirst();
+    return Optional.ofNullable(OwnerReferences.controllerOf(object))
+        .map(ref -> new Owner(ref.getApiVersion(), ref.getKind(), object.getMetadata().getNamespace(), ref.getName(), ref.getUid()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.berth.app.workload.internal;
 
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -38,7 +39,7 @@ final class Ownership {
   /** Records the UIDs that these objects have or refer to. */
   void learn(List<HasMetadata> objects) {
     for (HasMetadata object : objects) {
-      OwnerReference owner = Workloads.controllerOf(object);
+      OwnerReference owner = OwnerReferences.controllerOf(object);
       if (owner != null && owner.getUid() != null && Workloads.kind(owner).isPresent()) {
         uids.putIfAbsent(subject(owner, object), owner.getUid());
       }
@@ -54,7 +55,7 @@ final class Ownership {
   <T extends HasMetadata> T link(T object) {
     boolean workload = Workloads.isWorkload(object);
     T linked = workload && !Workloads.hasUid(object) ? Fields.with(object, "metadata.uid", uid(Workloads.subject(object))) : object;
-    OwnerReference owner = Workloads.controllerOf(object);
+    OwnerReference owner = OwnerReferences.controllerOf(object);
     if (owner == null || !(workload || object instanceof Pod)) {
       return linked;
     }
@@ -92,11 +93,11 @@ final class Ownership {
   }
 
   private static OwnerReference replicaSetOf(Pod pod) {
-    return Objects.requireNonNull(Workloads.controllerOf(pod));
+    return Objects.requireNonNull(OwnerReferences.controllerOf(pod));
   }
 
   private static @Nullable Deployment deploymentOfOrphan(Pod pod, InMemoryCluster cluster) {
-    OwnerReference owner = Workloads.controllerOf(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
     if (owner == null || !owner.getKind().equals("ReplicaSet") || Workloads.owner(pod, cluster) != null) {
       return null;
     }

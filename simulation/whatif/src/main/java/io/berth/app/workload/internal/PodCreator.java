@@ -2,6 +2,7 @@ package io.berth.app.workload.internal;
 
 import io.berth.app.manifest.GeneratedNames;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -43,7 +44,7 @@ final class PodCreator {
 
   /** Returns the stored pod, or null if it is refused. */
   @Nullable Pod create(Pod draft) {
-    String owner = Objects.requireNonNull(Workloads.controllerOf(draft)).getUid();
+    String owner = Objects.requireNonNull(OwnerReferences.controllerOf(draft)).getUid();
     String prefix = draft.getMetadata().getNamespace() + "/" + draft.getMetadata().getGenerateName();
     String name = Objects.requireNonNullElseGet(draft.getMetadata().getName(), () -> unusedNames.computeIfAbsent(prefix, p -> name(draft)));
     String refusal = PodStates.isBound(draft) ? checkNodeName(draft, owner) : null;

@@ -2,6 +2,7 @@ package io.berth.app.workload.internal;
 
 import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.selector.RequiredNodeAffinity;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -117,7 +118,7 @@ public final class PodHistory {
 
   /** Returns what a pod shares with its replacement: the name, the controller and the node, or just the controller. */
   private static String slot(Pod pod) {
-    OwnerReference owner = Workloads.controllerOf(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
     if (owner == null || PodStates.keepsName(pod)) {
       return Workloads.key(pod);
     }

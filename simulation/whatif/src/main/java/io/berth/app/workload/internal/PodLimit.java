@@ -3,6 +3,7 @@ package io.berth.app.workload.internal;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.framework.internal.OwnerReferences;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ final class PodLimit {
       return true;
     }
     int pods = Workloads.replicas(object);
-    boolean countedWithOwner = object instanceof ReplicaSet && Workloads.controllerOf(object) != null;
+    boolean countedWithOwner = object instanceof ReplicaSet && OwnerReferences.controllerOf(object) != null;
     long others = countedWithOwner ? 0 : total - byWorkload.getOrDefault(manifest.subject(), 0);
     if (others + pods > MOST) {
       String what = "stands for " + pods + " pods, but the workloads of an input may add no more than " + MOST + " altogether";

@@ -1,5 +1,6 @@
 package io.berth.app.workload.internal;
 
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.volumes.ClassInfo;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
@@ -42,7 +43,7 @@ public final class PodStates {
 
   /** Returns whether a replacement of the pod would have the same name. */
   static boolean keepsName(Pod pod) {
-    OwnerReference owner = Workloads.controllerOf(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
     return owner == null
         || owner.getKind().equals("StatefulSet")
         || (Workloads.kind(owner).isEmpty() && pod.getMetadata().getGenerateName() == null);

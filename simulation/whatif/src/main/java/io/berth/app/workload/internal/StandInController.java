@@ -3,6 +3,7 @@ package io.berth.app.workload.internal;
 import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -48,7 +49,7 @@ final class StandInController {
   }
 
   private void replace(Pod pod) {
-    OwnerReference owner = Workloads.controllerOf(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
     if (owner == null || BOUND_TO_NODE.contains(owner.getKind()) || Workloads.owner(pod, cluster) != null || PodStates.isFinished(pod)) {
       return;
     }
@@ -63,7 +64,7 @@ final class StandInController {
   }
 
   private boolean endsForGood(Pod pod) {
-    OwnerReference owner = Workloads.controllerOf(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
     return RUN_ONCE.contains(String.valueOf(pod.getSpec().getRestartPolicy())) && owner != null && Workloads.kind(owner).isEmpty()
         && PodStates.isBound(pod) && nodes.isTakenAway(PodStates.node(pod));
   }

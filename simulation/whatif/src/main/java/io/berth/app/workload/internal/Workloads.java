@@ -2,6 +2,7 @@ package io.berth.app.workload.internal;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -55,18 +56,9 @@ public final class Workloads {
     return kind(owner.getKind()).filter(kind -> owner.getApiVersion() == null || owner.getApiVersion().equals(kind.apiVersion()));
   }
 
-  static @Nullable OwnerReference controllerOf(HasMetadata object) {
-    for (OwnerReference reference : object.getMetadata().getOwnerReferences()) {
-      if (Objects.requireNonNullElse(reference.getController(), false)) {
-        return reference;
-      }
-    }
-    return null;
-  }
-
   /** Returns the simulated workload that has the kind and name of the object's controller. */
   public static @Nullable HasMetadata owner(HasMetadata object, InMemoryCluster cluster) {
-    OwnerReference owner = controllerOf(object);
+    OwnerReference owner = OwnerReferences.controllerOf(object);
     ResourceKind<?> kind = owner == null ? null : kind(owner).orElse(null);
     return owner == null || kind == null ? null : cluster.get(kind, object.getMetadata().getNamespace(), owner.getName());
   }

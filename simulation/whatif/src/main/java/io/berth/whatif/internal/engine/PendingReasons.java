@@ -5,6 +5,7 @@ import io.berth.dynamicresources.DynamicResources;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.Status;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.opsche.plan.Verdict;
 import io.berth.plugins.schedulinggates.SchedulingGates;
@@ -137,12 +138,8 @@ public final class PendingReasons {
   }
 
   private static String controller(Pod pod, String key) {
-    for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return pod.getMetadata().getNamespace() + "/" + owner.getKind() + "/" + owner.getName();
-      }
-    }
-    return key;
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
+    return owner == null ? key : pod.getMetadata().getNamespace() + "/" + owner.getKind() + "/" + owner.getName();
   }
 
   /** The first objection on each node, nodes with the same together. */

@@ -6,6 +6,7 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pin;
@@ -196,12 +197,8 @@ final class Rehearsal {
 
   /** Returns a part of the {@link #owner} that is cheap enough to read for all pods after each step. */
   private static String ownerName(Pod pod) {
-    for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
-      if (Boolean.TRUE.equals(owner.getController())) {
-        return owner.getName();
-      }
-    }
-    return pod.getMetadata().getName();
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
+    return owner == null ? pod.getMetadata().getName() : owner.getName();
   }
 
   private static String owner(SnapshotPod pod) {
