@@ -18,6 +18,9 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
       - uses: actions/setup-go@v5
         with:
           go-version-file: conformance/upstream/go.mod

@@ -22,7 +22,7 @@ class PlanWithCpSatTest {
   @Test
   void theGuideShowsTheRealOutput() throws IOException {
     String arguments = "examples/manifests/fragmented --solver cpsat --time-limit 1m";
-    assertThat(Files.readString(Path.of("../docs/features/plans.md"))).contains(arguments + "\n" + plan("../" + arguments) + "```");
+    assertThat(Files.readString(Path.of("../docs/features/solvers.md"))).contains(arguments + "\n" + plan("../" + arguments) + "```");
   }
 
   @Test
