@@ -64,6 +64,9 @@ final class CompatibilityTest {
     Path root = Files.createTempDirectory(folder, "version");
     Files.writeString(root.resolve("Api.java"), "package library; public interface Api { " + members + " }");
     Path classes = root.resolve("module/target/classes");
+    Files.createDirectories(classes);
+    Files.writeString(root.resolve("pom.xml"), "<project><modules><module>module</module></modules></project>");
+    Files.writeString(root.resolve("module/pom.xml"), "<project><artifactId>berth-module</artifactId></project>");
     var build = new Build(root, List.of(classes.toString()));
     build.compile(root, classes);
     return build;
