@@ -1,5 +1,6 @@
 package io.berth.framework;
 
+import io.berth.framework.internal.PluginExceptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,7 @@ final class PeriodicTask implements Timers.Timer {
         task.run();
       }
     } catch (RuntimeException e) {
+      PluginExceptions.report(e);
       LOG.error("a periodic task failed; it runs again in {}", period, e);
     }
     scheduleNext();

@@ -29,8 +29,11 @@ public interface PreFilterPlugin extends Plugin {
     return false;
   }
 
-  /** How prepared state follows when pods are added to or taken from a node in a simulation, or {@code null}. */
+  /**
+   * How prepared state follows when pods are added to or taken from a node in a simulation, or {@code null}. By default the plugin itself,
+   * if it implements that interface.
+   */
   default @Nullable PreFilterExtensions preFilterExtensions() {
-    return null;
+    return this instanceof PreFilterExtensions extensions ? extensions : null;
   }
 }

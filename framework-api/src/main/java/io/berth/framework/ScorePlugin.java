@@ -19,9 +19,12 @@ public interface ScorePlugin extends Plugin {
   /** The node's raw score. Called for each node that passed, possibly for several at once; should not allocate. */
   long score(CycleState state, PodInfo pod, NodeInfo node);
 
-  /** How raw scores become scores from 0 to 100, or {@code null} when they are that already. */
+  /**
+   * How raw scores become scores from 0 to 100, or {@code null} when they are that already. By default the plugin itself, if it implements
+   * that interface.
+   */
   default @Nullable ScoreExtensions scoreExtensions() {
-    return null;
+    return this instanceof ScoreExtensions extensions ? extensions : null;
   }
 
   /**

@@ -14,8 +14,10 @@ import io.berth.framework.event.PreQueueingHintFn;
 import io.berth.framework.event.QueueingHintFn;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.guard.ThreadConfinement;
+import io.berth.framework.internal.PluginExceptions;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.lang.StackWalker.StackFrame;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,10 +49,13 @@ final class FakeChecks {
           .toList();
 
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
+  private final Set<String> printed = new HashSet<>();
   private final Set<ResourceKind<?>> requestedByConstructors = ConcurrentHashMap.newKeySet();
   final ThreadConfinement thread = new ThreadConfinement();
   final HandleGuard guard = HandleGuard.failing("a plugin", thread, failure -> failures.add(String.valueOf(failure.getMessage())));
   final BorrowedObjects borrowed = new BorrowedObjects();
+
+  boolean strict;
 
   FakeChecks() {
     thread.claim();
@@ -125,5 +130,17 @@ final class FakeChecks {
           }
         });
     return informer;
+  }
+
+  /** Prints an exception that a scheduler would only log, and makes it a failure if the handle is strict. */
+  void pluginThrew(Throwable exception) {
+    String description = PluginExceptions.describe("", exception);
+    if (printed.add(description)) {
+      System.err.println("FakeHandle: " + description + (strict ? "" : ". Call strict() on the handle to fail for this."));
+      System.err.print(PluginExceptions.trace(exception));
+    }
+    if (strict) {
+      failures.add(description);
+    }
   }
 }

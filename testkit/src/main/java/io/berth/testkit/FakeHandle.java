@@ -1,15 +1,21 @@
 package io.berth.testkit;
 
+import io.berth.framework.Cancellation;
+import io.berth.framework.CycleState;
 import io.berth.framework.EventPublisher;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
+import io.berth.framework.NodeToStatus;
+import io.berth.framework.NominatingInfo;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginsRunner;
 import io.berth.framework.PodActivator;
 import io.berth.framework.PodInPreBind;
 import io.berth.framework.PodNominator;
 import io.berth.framework.PodWait;
+import io.berth.framework.PostFilterPlugin;
+import io.berth.framework.PostFilterResult;
 import io.berth.framework.Profile;
 import io.berth.framework.QueueOrder;
 import io.berth.framework.Snapshot;
@@ -40,6 +46,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -96,6 +103,7 @@ public final class FakeHandle implements Handle {
     cache.onNodeChange(checks.borrowed::lend);
     cache.onPodChange(pod -> checks.borrowed.lend(pod.pod()));
     time.aroundSteps(checks.thread::claim, checks::verify);
+    time.onException(checks::pluginThrew);
     groups = new FakePodGroups(this, plugins, changes);
   }
 
@@ -113,6 +121,52 @@ public final class FakeHandle implements Handle {
    */
   public void verify() {
     checks.verify();
+  }
+
+  /** Makes an exception in a task of {@link #every} fail {@link #verify}. Otherwise it is only printed. */
+  public FakeHandle strict() {
+    checks.strict = true;
+    return this;
+  }
+
+  /**
+   * Adds pods as a scheduler would know them: all to the informer of pods, and those with a node also to the {@link #cache()}. PostFilter
+   * plugins and the room service read both. The snapshot is brought up to date.
+   */
+  public FakeHandle pods(PodFixture... pods) {
+    for (PodFixture fixture : pods) {
+      PodInfo pod = fixture.info(requests);
+      objects(ResourceKind.PODS).add(pod.pod());
+      if (!pod.nodeName().isEmpty()) {
+        cache.put(pod);
+      }
+    }
+    cache.snapshot();
+    return this;
+  }
+
+  /**
+   * Calls a PostFilter plugin as a cycle does, with the state and the rejections of the {@link #running} PreFilter and Filter plugins, and
+   * runs the tasks that follow. A node that the result names becomes the pod's nomination.
+   *
+   * @param podKey {@code namespace/name} of a pending pod that {@link #pods} has added
+   * @throws IllegalArgumentException if there is no such pod, or it fits a node, so that a cycle would call no PostFilter plugin
+   */
+  public CompletableFuture<PostFilterResult> postFilter(PostFilterPlugin plugin, String podKey) {
+    PodInfo pod = podKey.contains("/") ? pod(podKey) : null;
+    if (pod == null || !pod.nodeName().isEmpty()) {
+      throw new IllegalArgumentException("there is no pending pod " + podKey + "; add it with pods(...), and name it as namespace/name");
+    }
+    var state = new CycleState();
+    NodeToStatus rejections = new FakePlanning(this, plugins, checks.guard).rejections(state, pod);
+    CompletableFuture<PostFilterResult> result = plugin.postFilter(state, pod, rejections, Cancellation.NEVER).thenApply(answer -> {
+      if (answer.nominating().mode() != NominatingInfo.Mode.NOOP) {
+        nominator.addNominatedPod(pod, answer.nominating());
+      }
+      return answer;
+    }).toCompletableFuture();
+    time.run();
+    return result;
   }
 
   /** Sets the gates. */

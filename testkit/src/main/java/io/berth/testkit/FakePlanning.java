@@ -1,6 +1,8 @@
 package io.berth.testkit;
 
+import io.berth.framework.Code;
 import io.berth.framework.CycleState;
+import io.berth.framework.NodeToStatus;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.Plugin;
 import io.berth.framework.PreFilterDecision;
@@ -16,6 +18,7 @@ import io.berth.framework.planning.TrialExtensions;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,6 +100,33 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
     }
     if (nodeName.equals(handle.nominator().nominatedNode(pod.uid()))) {
       handle.nominator().deleteNominatedPodIfExists(pod);
+    }
+  }
+
+  /** Returns why each node rejects the pod. Throws if one does not. */
+  NodeToStatus rejections(CycleState state, PodInfo pod) {
+    List<NodeInfo> nodes = currentSnapshot().nodes();
+    Map<String, Status> statuses = new HashMap<>();
+    for (NodeInfo node : nodes) {
+      Status status = filter(state, pod, node.name());
+      if (status.isSuccess()) {
+        throw new IllegalArgumentException(
+            "pod " + pod.key() + " fits node " + node.name() + "; give running(...) the Filter plugins that reject it");
+      }
+      statuses.put(node.name(), status);
+    }
+    return new Rejections(nodes, statuses);
+  }
+
+  private record Rejections(List<NodeInfo> nodes, Map<String, Status> statuses) implements NodeToStatus {
+    @Override
+    public Status get(String nodeName) {
+      return statuses.getOrDefault(nodeName, unknownNode(nodeName));
+    }
+
+    @Override
+    public List<NodeInfo> nodesForStatusCode(Code code) {
+      return nodes.stream().filter(node -> get(node.name()).code() == code).toList();
     }
   }
 

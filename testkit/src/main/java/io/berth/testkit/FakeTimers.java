@@ -1,6 +1,7 @@
 package io.berth.testkit;
 
 import io.berth.framework.Timers;
+import io.berth.framework.internal.PluginExceptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -8,6 +9,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Time that stands still until a test moves it, and an executor whose tasks run when the test says so. Timers run in the order of their
@@ -32,6 +34,7 @@ public final class FakeTimers implements Timers, Executor {
   private int fired;
   private Runnable beforeStep = () -> {};
   private Runnable afterStep = () -> {};
+  private Consumer<Throwable> onException = thrown -> {};
 
   @Override
   public Instant now() {
@@ -59,9 +62,14 @@ public final class FakeTimers implements Timers, Executor {
   public void run() {
     beforeStep.run();
     while (!tasks.isEmpty()) {
-      tasks.remove().run();
+      PluginExceptions.reportingTo(onException, tasks.remove());
     }
     afterStep.run();
+  }
+
+  /** Sets the listener for the exceptions that tasks catch, such as those of {@code Handle.every}. */
+  void onException(Consumer<Throwable> listener) {
+    onException = listener;
   }
 
   /** Sets what is done around each {@link #run}. */

@@ -89,7 +89,15 @@ final class HouseRulesTest {
 
   @ArchTest
   static final ArchRule librariesDoNotPrint =
-      noClasses().that().resideInAnyPackage(LIBRARIES).should().accessField(System.class, "out").orShould().accessField(System.class, "err");
+      noClasses()
+          .that()
+          .resideInAnyPackage(LIBRARIES)
+          .and()
+          .haveNameNotMatching(".*\\.(PluginFaults|FakeChecks)\\b.*") // a test must show a plugin's exception without a logging backend
+          .should()
+          .accessField(System.class, "out")
+          .orShould()
+          .accessField(System.class, "err");
 
   private static ArchCondition<JavaClass> liveInANullMarkedPackage() {
     return new ArchCondition<>("live in a package that is @NullMarked") {

@@ -19,12 +19,17 @@ import java.util.UUID;
 
 /** Device allocation with {@code berth-plugin-dynamicresources} alone. */
 final class Devices {
-  private Devices() {}
+  private final Allocator allocator;
+  private final DevicePools pools;
+
+  /** Keep both: the allocator has the compiled selectors, and the pools remember which devices match them. */
+  Devices(List<ResourceSlice> slices, Map<String, DeviceClass> classes) {
+    allocator = new Allocator(Features.ALL, classes::get, new CelCompiler(CelFeatures.STORED), () -> UUID.randomUUID().toString());
+    pools = DevicePools.of(Features.ALL, slices);
+  }
 
   /** Finds devices for a claim on a node whose devices are all free. */
-  static AllocationOutcome allocate(ResourceClaim claim, Node node, List<ResourceSlice> slices, Map<String, DeviceClass> classes) {
-    var allocator = new Allocator(Features.ALL, classes::get, new CelCompiler(CelFeatures.STORED), () -> UUID.randomUUID().toString());
-    var pools = DevicePools.of(Features.ALL, slices);
+  AllocationOutcome allocate(ResourceClaim claim, Node node) {
     return allocator.allocate(pools, AllocatedState.empty(), NodeInfo.of(node), List.of(allocator.parse(claim)), Cancellation.NEVER);
   }
 }

@@ -44,7 +44,7 @@ final class ModulesAloneTest {
 
   @Test
   void theSolverMovesAPodToMakeRoomForALargeOne() {
-    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3"))
+    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict()
         .running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").zeroTerminationGracePeriod().on("n1"))
         .using(Opsche.NAME, OneMove.plugin())
         .arrives(pod("large").cpu("4"))
@@ -67,6 +67,6 @@ final class ModulesAloneTest {
         .withNewSpec().withNewDevices().addNewRequest().withName("gpus")
         .withNewExactly().withDeviceClassName("gpu").withAllocationMode("ExactCount").withCount(count).endExactly()
         .endRequest().endDevices().endSpec().build();
-    return Devices.allocate(claim, node("n1").obj(), List.of(slice), Map.of("gpu", gpu));
+    return new Devices(List.of(slice), Map.of("gpu", gpu)).allocate(claim, node("n1").obj());
   }
 }

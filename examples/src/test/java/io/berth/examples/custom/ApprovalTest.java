@@ -27,7 +27,7 @@ final class ApprovalTest {
   }
 
   private Scenario scenario() {
-    return Scenario.withNodes(node("n1").cpu("4")).using("Approval", this::plugin).inThisOrderOnly();
+    return Scenario.withNodes(node("n1").cpu("4")).strict().using("Approval", this::plugin).inThisOrderOnly();
   }
 
   @Test

@@ -19,7 +19,7 @@ final class GpuReserveTest {
 
   @Test
   void aGpuPodGoesToTheFullerNode() {
-    var outcome = Scenario.withNodes(node("empty").cpu("64").resource(GPU, "4"), node("used").cpu("64").resource(GPU, "4"))
+    var outcome = Scenario.withNodes(node("empty").cpu("64").resource(GPU, "4"), node("used").cpu("64").resource(GPU, "4")).strict()
         .running(pod("first").cpu("4").request(GPU, "2").on("used"))
         .using(new GpuReserve())
         .schedule(pod("second").cpu("1").request(GPU, "1"));

@@ -46,7 +46,7 @@ class TrainingRunsTest {
   @Test
   void aRunWaitsUntilItFitsWholeAndTakesTheFewestNodes() {
     Scenario.withNodes(node("a1").label("switch", "a").cpu("2"), node("a2").label("switch", "a").cpu("2"),
-        node("b1").label("switch", "b").cpu("5"))
+        node("b1").label("switch", "b").cpu("5")).strict()
         .with(run("bert", 3))
         .using("TrainingRuns", TrainingRuns::new)
         .arrives(worker("w1"), worker("w2"), worker("w3"))

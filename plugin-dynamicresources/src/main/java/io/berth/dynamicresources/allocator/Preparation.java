@@ -62,7 +62,8 @@ final class Preparation {
     WishState state = claim.start(wish, deviceClass, candidates.size());
     if (wish.mode == Wish.Mode.UNKNOWN) {
       throw new SearchAborted(
-          "claim " + claim.claim().key() + ", request " + wish.name + ": unsupported count mode " + wish.modeText);
+          "claim " + claim.claim().key() + ", request " + wish.name + ": unsupported count mode " + wish.modeText
+              + (wish.modeText.isEmpty() ? "(none); set allocationMode and count, as an API server does by default" : ""));
     }
     if (wish.mode == Wish.Mode.ALL) {
       collectAll(claim, state, candidates);

@@ -1,6 +1,7 @@
 package io.berth.dynamicresources.cel;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class CelExpression permits CompiledSelector, DerivedAttribute {
 
+  private static final AtomicLong COMPILED = new AtomicLong();
+
+  private final long serial = COMPILED.getAndIncrement();
   private final int id;
   private final String expression;
   private final ExpressionCompiler.Compiled compiled;
@@ -28,6 +32,11 @@ public abstract sealed class CelExpression permits CompiledSelector, DerivedAttr
    */
   public final int id() {
     return id;
+  }
+
+  /** Returns a number that no other expression of this process has. Unlike {@link #id}, it can key results that compilers share. */
+  public final long serial() {
+    return serial;
   }
 
   /** The text that was compiled. */

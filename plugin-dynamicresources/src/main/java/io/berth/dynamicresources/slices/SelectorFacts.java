@@ -18,7 +18,7 @@ final class SelectorFacts {
   private final Device bean;
   private final SelectorMemo memo = new SelectorMemo();
   private volatile @Nullable CelDevice cel;
-  private volatile PersistentMap<Integer, Attribute> derived = PersistentMap.empty();
+  private volatile PersistentMap<Long, Attribute> derived = PersistentMap.empty();
 
   SelectorFacts(String driver, Device bean) {
     this.driver = driver;
@@ -35,23 +35,23 @@ final class SelectorFacts {
   }
 
   boolean matches(CompiledSelector selector) throws CelEvaluationException {
-    int known = memo.get(selector.id());
+    int known = memo.get(selector.serial());
     if (known >= 0) {
       return known == 1;
     }
     boolean matches = selector.matches(cel());
-    memo.put(selector.id(), matches);
+    memo.put(selector.serial(), matches);
     return matches;
   }
 
   Attribute derived(DerivedAttribute expression) throws CelEvaluationException {
-    Attribute known = derived.get(expression.id());
+    Attribute known = derived.get(expression.serial());
     if (known != null) {
       return known;
     }
     Attribute attribute = Attribute.of(expression.evaluate(cel()));
-    PersistentMap<Integer, Attribute> others = derived;
-    derived = (others.size() < MOST_DERIVED ? others : PersistentMap.<Integer, Attribute>empty()).with(expression.id(), attribute);
+    PersistentMap<Long, Attribute> others = derived;
+    derived = (others.size() < MOST_DERIVED ? others : PersistentMap.<Long, Attribute>empty()).with(expression.serial(), attribute);
     return attribute;
   }
 }

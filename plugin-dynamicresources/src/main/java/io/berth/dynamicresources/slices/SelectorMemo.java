@@ -16,17 +16,18 @@ final class SelectorMemo {
   private volatile int[] table = NOTHING;
 
   /** -1 if it is not known, 0 for no, 1 for yes. */
-  int get(int selector) {
+  int get(long selector) {
     int[] current = table;
-    int entry = current[selector & (current.length - 1)];
+    int entry = current[(int) selector & (current.length - 1)];
     return entry >>> 2 == selector && (entry & 3) != 0 ? (entry & 3) - 1 : -1;
   }
 
   /** Remembers it; but for numbers for which an entry has no room. */
-  void put(int selector, boolean matches) {
-    if (selector < 0 || selector > HIGHEST_SELECTOR) {
+  void put(long serial, boolean matches) {
+    if (serial < 0 || serial > HIGHEST_SELECTOR) {
       return;
     }
+    int selector = (int) serial;
     int[] current = table;
     int slot = selector & (current.length - 1);
     if (current == NOTHING || current[slot] != 0 && current[slot] >>> 2 != selector && current.length < LARGEST) {

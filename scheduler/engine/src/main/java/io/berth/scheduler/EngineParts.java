@@ -90,6 +90,8 @@ record EngineParts(
     nominator.pinBy(room::pinnedNode);
     pods.afterChange(room::podChanged);
     var lifecycle = new Lifecycle(thread);
+    SchedulingObserver observer = builder.observer;
+    thread.onException(thrown -> observer.pluginThrew(lifecycle.thrower(thrown), thrown));
     return new EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,

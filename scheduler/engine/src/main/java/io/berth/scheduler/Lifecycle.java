@@ -3,7 +3,9 @@ package io.berth.scheduler;
 import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.Plugin;
 import io.berth.framework.cluster.ClusterSession;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.scheduler.internal.events.Health;
+import io.berth.scheduler.internal.runtime.PluginClasses;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,11 @@ final class Lifecycle implements Executor {
     if (plugins.stream().noneMatch(known -> known == plugin)) {
       plugins.add(plugin);
     }
+  }
+
+  /** Returns the name of the plugin that threw the exception, or the empty string if its stack does not show that. */
+  String thrower(Throwable thrown) {
+    return new PluginClasses(plugins).thrower(thrown);
   }
 
   @Override
@@ -98,6 +105,7 @@ final class Lifecycle implements Executor {
           extensions.start();
         }
       } catch (RuntimeException e) {
+        PluginExceptions.report(e);
         health.startFailed(plugin.name(), e);
         return;
       }
@@ -141,6 +149,7 @@ final class Lifecycle implements Executor {
         try {
           closeable.close();
         } catch (Exception e) {
+          PluginExceptions.report(e);
           LOG.error("plugin {} failed to close", plugins.get(i).name(), e);
         }
       }

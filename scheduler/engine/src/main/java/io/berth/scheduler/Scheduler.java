@@ -63,11 +63,13 @@ public final class Scheduler implements AutoCloseable {
 
   /**
    * Returns why the scheduler's view of the cluster is incomplete or out of date: the kinds that are not listed yet, a kind that is missing
-   * or forbidden, an unreachable API server. Meant for a readiness probe; unlike a {@link #problem()}, it ends without a restart. A
-   * closed scheduler is never ready. Any thread.
+   * or forbidden, an unreachable API server. It also names a PostFilter plugin that has kept all cycles waiting for 30 seconds. Meant for
+   * a readiness probe; unlike a {@link #problem()}, it ends without a restart. A closed scheduler is never ready. Any thread.
    */
   public Optional<String> notReadyReason() {
-    return engine.parts().lifecycle().isClosed() ? Optional.of("the scheduler is closed") : engine.watches().notReadyReason();
+    return engine.parts().lifecycle().isClosed()
+        ? Optional.of("the scheduler is closed")
+        : engine.watches().notReadyReason().or(() -> Optional.ofNullable(engine.parts().health().stall()));
   }
 
   /** Returns the failures of the watches that are interrupted now, including those of optional kinds. Any thread. */

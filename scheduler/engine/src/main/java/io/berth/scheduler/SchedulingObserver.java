@@ -41,4 +41,12 @@ public interface SchedulingObserver {
    * @param message what the pod's condition says
    */
   default void attemptFailed(PodInfo pod, boolean unschedulable, String message) {}
+
+  /**
+   * Called when a plugin, or a task that it has posted, throws an exception or fails a stage with one. The scheduler goes on. A status
+   * that a plugin returns is no exception, even if it is an error.
+   *
+   * @param plugin the plugin's name, or empty if the exception's stack does not show it
+   */
+  default void pluginThrew(String plugin, Throwable exception) {}
 }

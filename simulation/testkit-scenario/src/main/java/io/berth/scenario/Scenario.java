@@ -58,11 +58,15 @@ public final class Scenario {
   private final List<Node> nodes = new ArrayList<>();
   private final List<Pod> running = new ArrayList<>();
   private final List<Consumer<Stage>> steps = new ArrayList<>();
+  private final PluginFaults faults = new PluginFaults();
   private WorldSettings settings = WorldSettings.defaults().withSeed(Long.getLong(SeededCases.SEED_PROPERTY, 1));
   private boolean shuffled = true;
   private List<Path> manifests = List.of();
+  private boolean played;
 
-  private Scenario() {}
+  private Scenario() {
+    ScenarioExtension.built(this);
+  }
 
   /** A cluster with these nodes; none for an empty one. */
   public static Scenario withNodes(NodeFixture... nodes) {
@@ -161,6 +165,16 @@ public final class Scenario {
     return this;
   }
 
+  /**
+   * Makes the scenario fail if a plugin throws an exception, or has a wrong {@code victimSignature}. Without this call an exception is only
+   * printed, and a Filter that throws leaves its pod pending, as a rejection does. With the {@link ScenarioExtension}, a strict scenario
+   * also fails if it has steps and is never run.
+   */
+  public Scenario strict() {
+    faults.beStrict();
+    return this;
+  }
+
   /** The scenario depends on the order in which nodes and running pods are there, and is run in this order only. */
   public Scenario inThisOrderOnly() {
     shuffled = false;
@@ -243,10 +257,18 @@ public final class Scenario {
     return new Outcome(key, sights);
   }
 
+  void checkThatItRan() {
+    if (!played && !steps.isEmpty()) {
+      faults.neverRan();
+    }
+  }
+
   private void play(Order order, Consumer<Stage> end) {
+    played = true;
     ManifestCluster input = manifests.isEmpty() ? null : ManifestCluster.read(manifests, settings);
     try (World world = input == null ? new World(settings) : World.forManifests(settings, input)) {
       ScenarioExtension.opened(world, order.toString());
+      faults.watch(world);
       if (input == null) {
         createObjects(order, world);
         world.startScheduler();

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells with a failing test the seed and what happened in the world that was looked at last, whatever made the test fail; as a suppressed
- * exception, so that it stands in every report. {@code -Dberth.seed=N} runs scenarios with that seed.
+ * exception, so that it stands in every report. {@code -Dberth.seed=N} runs scenarios with that seed. It also reports a scenario that a test
+ * builds and never runs.
  *
  * <pre>{@code
  * @ExtendWith(ScenarioExtension.class)
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScenarioExtension implements BeforeEachCallback, AfterEachCallback, TestExecutionExceptionHandler {
   private static final ThreadLocal<@Nullable List<Opened>> WORLDS = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable List<Scenario>> BUILT = new ThreadLocal<>();
 
   private record Opened(World world, String order) {}
 
@@ -36,6 +38,14 @@ public final class ScenarioExtension implements BeforeEachCallback, AfterEachCal
     }
   }
 
+  /** Notes a scenario that the current test has built. */
+  static void built(Scenario scenario) {
+    List<Scenario> scenarios = BUILT.get();
+    if (scenarios != null) {
+      scenarios.add(scenario);
+    }
+  }
+
   /** A scenario has made a world on this thread. */
   static void opened(World world, String order) {
     List<Opened> worlds = WORLDS.get();
@@ -47,15 +57,22 @@ public final class ScenarioExtension implements BeforeEachCallback, AfterEachCal
   @Override
   public void beforeEach(ExtensionContext context) {
     WORLDS.set(new ArrayList<>());
+    BUILT.set(new ArrayList<>());
   }
 
   @Override
   public void afterEach(ExtensionContext context) {
+    List<Scenario> scenarios = BUILT.get();
     WORLDS.remove();
+    BUILT.remove();
+    if (scenarios != null) {
+      scenarios.forEach(Scenario::checkThatItRan);
+    }
   }
 
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
+    BUILT.remove(); // the failure may be why a scenario did not run
     List<Opened> worlds = WORLDS.get();
     if (worlds != null && !worlds.isEmpty()) {
       Opened last = worlds.get(worlds.size() - 1);

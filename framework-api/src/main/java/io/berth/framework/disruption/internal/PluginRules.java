@@ -31,6 +31,7 @@ final class PluginRules implements VictimRules {
   private final PodInfo preemptor;
   private final List<Rule> rules = new ArrayList<>(0);
   private final Groups groups;
+  private final SignatureCheck signatures;
   private final Set<String> refusedBy = new TreeSet<>();
 
   private record Rule(PreemptionExtensions plugin, VictimEligibility victims) {}
@@ -43,6 +44,7 @@ final class PluginRules implements VictimRules {
     this.cause = cause;
     this.preemptor = preemptor;
     this.groups = new Groups(plugins);
+    this.signatures = SignatureCheck.of(room.handle());
     for (PreemptionExtensions plugin : plugins) {
       VictimEligibility victims = requireNonNull(plugin.victimsOf(preemptor, cause), () -> plugin.name() + ".victimsOf returned null");
       if (victims != VictimEligibility.ALL) {
@@ -67,6 +69,9 @@ final class PluginRules implements VictimRules {
     for (Rule rule : rules) {
       PreemptionEligibility answer =
           requireNonNull(rule.victims.eligibleAsVictim(preemptor, victim, node), "a rule for victims returned null");
+      if (cause == EvictionCause.PREEMPTION) {
+        signatures.answered(rule.plugin.name(), rule.victims, preemptor, victim, node, answer);
+      }
       if (answer instanceof PreemptionEligibility.NotEligible not) {
         return noted(rule.plugin, not);
       }
@@ -112,7 +117,7 @@ final class PluginRules implements VictimRules {
     List<Object> parts = new ArrayList<>(rules.size());
     for (Rule rule : rules) {
       Object part = rule.victims.victimSignature(preemptor);
-      if (part == null) {
+      if (part == null || signatures.isOn()) {
         return null;
       }
       parts.add(List.of(rule.plugin.name(), rule.victims.getClass(), part));

@@ -7,6 +7,7 @@ import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.Collection;
@@ -73,6 +74,7 @@ public final class Takeover {
       Set<String> fitting = fitting(nominees, pods);
       nominees.forEach(nominee -> resume(nominee, fitting.contains(nominee.pod.uid())));
     } catch (RuntimeException e) {
+      PluginExceptions.report(e);
       LOG.error("a plugin failed while the holds of nominated pods were rebuilt; the remaining pods keep only their nominations", e);
     }
   }

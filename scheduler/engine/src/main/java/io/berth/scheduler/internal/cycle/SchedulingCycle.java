@@ -6,6 +6,7 @@ import io.berth.framework.NominatingInfo;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
@@ -15,6 +16,7 @@ import io.berth.scheduler.internal.runtime.FailedSearch;
 import io.berth.scheduler.internal.runtime.NodeResultCache;
 import io.berth.scheduler.internal.runtime.PermitOutcome;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -31,6 +33,7 @@ import org.slf4j.event.Level;
 public final class SchedulingCycle {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulingCycle.class);
   private static final int PLUGIN_METRICS_SAMPLE = 10;
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
   private final CycleContext context;
   private final Map<String, ProfileRunner> profiles;
@@ -43,11 +46,12 @@ public final class SchedulingCycle {
   private final ResizeOutcomes resizes;
   private final PodStatusWriter statuses;
   private @Nullable Occupation occupation;
+  private Timers.@Nullable Timer stallTimer;
   private boolean running;
   private long cycles;
 
   /** A cycle that waits for PostFilter. */
-  private record Occupation(Attempt attempt, CancellationSource cancellation) {}
+  private record Occupation(Attempt attempt, Unfit unfit, CancellationSource cancellation) {}
 
   /** No cycle yet. */
   public SchedulingCycle(
@@ -177,7 +181,7 @@ public final class SchedulingCycle {
   }
 
   private void postFilter(Attempt attempt, Unfit unfit) {
-    Occupation mine = new Occupation(attempt, new CancellationSource());
+    Occupation mine = new Occupation(attempt, unfit, new CancellationSource());
     occupation = mine;
     attempt.profile().runPostFilterPlugins(
         unfit,
@@ -185,9 +189,34 @@ public final class SchedulingCycle {
         mine.cancellation,
         result -> {
           occupation = null;
+          endStall();
           postFiltered(attempt, unfit.diagnosis, unfit.snapshot.nodes().size(), prepareNomination(attempt, unfit.state, result));
           attempt.profile().nominations().discardPrepared(attempt.pod());
         });
+    if (mine.equals(occupation)) {
+      stallTimer = context.timers().schedule(STALLED_AFTER, () -> context.thread().execute(() -> reportStall(mine)));
+    }
+  }
+
+  /** Returns the pod and the plugin of the cycle that waits for PostFilter, as a clause, or {@code null} if no cycle waits. */
+  public @Nullable String awaited() {
+    Occupation occupied = occupation;
+    return occupied == null ? null : "the cycle of pod " + occupied.attempt.pod().key() + " waits for PostFilter of " + occupied.unfit.plugin;
+  }
+
+  private void reportStall(Occupation stalled) {
+    if (stalled.equals(occupation)) {
+      context.health().stalled(
+          awaited() + ", for " + STALLED_AFTER.toSeconds() + " s or more; no other pod is scheduled until the plugin completes its stage");
+    }
+  }
+
+  private void endStall() {
+    if (stallTimer != null) {
+      stallTimer.cancel();
+      stallTimer = null;
+      context.health().resumed();
+    }
   }
 
   /** Prepares a new nomination that PostFilter made without a preemption. Returns the result, or an error if a plugin failed. */
@@ -272,6 +301,7 @@ public final class SchedulingCycle {
   /** No cycle begins any more; what is under way is told to stop. */
   public void close() {
     failures.close();
+    endStall();
     Occupation occupied = occupation;
     if (occupied != null) {
       occupied.cancellation.cancel("the scheduler is closed");
@@ -285,6 +315,7 @@ public final class SchedulingCycle {
     private CycleState state;
     private Diagnosis diagnosis;
     private ClusterSnapshot snapshot;
+    private String plugin = "";
 
     Unfit(Attempt attempt, Diagnosis diagnosis, ClusterSnapshot snapshot) {
       this.attempt = attempt;
@@ -311,6 +342,11 @@ public final class SchedulingCycle {
       diagnosis = search.diagnosis();
       snapshot = current;
       return true;
+    }
+
+    @Override
+    public void calling(String name) {
+      plugin = name;
     }
 
     @Override

@@ -9,6 +9,7 @@ public final class Health {
   private static final Logger LOG = LoggerFactory.getLogger(Health.class);
 
   private volatile @Nullable String problem;
+  private volatile @Nullable String stall;
 
   /** What is wrong, or {@code null}. */
   public @Nullable String problem() {
@@ -30,6 +31,25 @@ public final class Health {
   public void startFailed(String plugin, RuntimeException cause) {
     LOG.error("plugin {} failed to start; no pod is placed", plugin, cause);
     problem = "plugin " + plugin + " failed to start: " + cause;
+  }
+
+  /** Returns what has kept all cycles from running for long, or {@code null}. Unlike a problem, it may end. */
+  public @Nullable String stall() {
+    return stall;
+  }
+
+  /** Records and logs that no cycle can run. */
+  public void stalled(String reason) {
+    LOG.warn("{}", reason);
+    stall = reason;
+  }
+
+  /** Records that cycles can run again. */
+  public void resumed() {
+    if (stall != null) {
+      LOG.info("the plugin has answered, and scheduling goes on");
+    }
+    stall = null;
   }
 
   /** A watch has ended for good: what the scheduler knows is no longer what is. */

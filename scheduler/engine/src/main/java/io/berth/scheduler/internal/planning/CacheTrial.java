@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.planning;
 import io.berth.framework.CycleState;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
@@ -227,6 +228,7 @@ final class CacheTrial implements SearchTrial {
       try {
         plugin.trialEnded();
       } catch (RuntimeException e) {
+        PluginExceptions.report(e);
         LOG.error("plugin {} failed to discard the changes of a trial", plugin.name(), e);
       }
     }

@@ -1,5 +1,6 @@
 package io.berth.scheduler.internal.planning;
 
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Usage;
 import io.berth.framework.usage.UsageBooks;
@@ -72,6 +73,7 @@ public final class UsageFeed {
       try {
         change.accept(each);
       } catch (RuntimeException e) {
+        PluginExceptions.report(e);
         LOG.error("a plugin's usage function or listener failed for pod {}, which may not be counted", pod.key(), e);
       }
     }

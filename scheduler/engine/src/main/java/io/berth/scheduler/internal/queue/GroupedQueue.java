@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.queue;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.GroupSortPlugin;
+import io.berth.framework.internal.PluginExceptions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -228,6 +229,7 @@ final class GroupedQueue<K> implements ActiveQueue {
   }
 
   private void failed(String method, RuntimeException cause) {
+    PluginExceptions.report(cause);
     LOG.error("{} of plugin {} failed; pods may be scheduled out of order", method, plugin.name(), cause);
   }
 

@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.queue;
 import io.berth.framework.Timers;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -73,6 +74,7 @@ final class HintRunner {
       answer = hint.ask(pod, oldObject, newObject);
       label = answer == QueueingHint.QUEUE ? "Queue" : "QueueSkip";
     } catch (RuntimeException e) {
+      PluginExceptions.report(e);
       LOG.warn("hint of {} for {} failed; pod {} is tried again", hint.plugin(), event, pod.key(), e);
       answer = QueueingHint.QUEUE;
       label = "Error";

@@ -2,6 +2,7 @@ package io.berth.scheduler.internal.queue;
 
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.PreQueueingHint;
+import io.berth.framework.internal.PluginExceptions;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,7 @@ final class Narrowing {
       metrics.preHint(hint.plugin(), answer instanceof PreQueueingHint.Only);
       return answer instanceof PreQueueingHint.Only only ? only.keys() : null;
     } catch (RuntimeException e) {
+      PluginExceptions.report(e);
       metrics.preHintFailed(hint.plugin());
       LOG.warn("pre-hint of {} for {} failed; all its pods are looked at", hint.plugin(), event, e);
       return null;

@@ -4,6 +4,7 @@ import io.berth.framework.GroupSortPlugin;
 import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.Timers;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulingObserver;
@@ -64,6 +65,7 @@ final class Places {
     try {
       return sort.less(a, b) ? -1 : sort.less(b, a) ? 1 : 0;
     } catch (RuntimeException e) {
+      PluginExceptions.report(e);
       LOG.error("plugin {} failed to say which of pods {} and {} goes first", sort.name(), a.pod().key(), b.pod().key(), e);
       return 0;
     }

@@ -6,6 +6,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.PostBindPlugin;
 import io.berth.framework.Status;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
 import java.util.function.Consumer;
@@ -86,6 +87,7 @@ final class BindRunner {
       try {
         plugin.postBind(state, pod, nodeName);
       } catch (Exception e) {
+        PluginExceptions.report(e);
         LOG.error("plugin {} failed after pod {} was bound to node {}", plugin.name(), pod.key(), nodeName, e);
       }
       if (state.recordPluginMetrics()) {

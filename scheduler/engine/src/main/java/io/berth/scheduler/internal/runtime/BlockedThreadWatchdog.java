@@ -8,8 +8,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -33,7 +31,7 @@ public final class BlockedThreadWatchdog {
   private final SchedulingThread thread;
   private final Timers timers;
   private final Consumer<String> log;
-  private final Map<String, Set<String>> pluginsByClass = new HashMap<>();
+  private final PluginClasses plugins;
   private final Map<String, Instant> quietUntil = new HashMap<>();
   private final Map<String, Integer> stacksInTask = new HashMap<>();
   private long task;
@@ -46,11 +44,7 @@ public final class BlockedThreadWatchdog {
     this.thread = thread;
     this.timers = timers;
     this.log = log;
-    for (Plugin plugin : plugins) {
-      for (Class<?> type = plugin.getClass(); Plugin.class.isAssignableFrom(type); type = type.getSuperclass()) {
-        pluginsByClass.computeIfAbsent(type.getName(), name -> new TreeSet<>()).add(plugin.name());
-      }
-    }
+    this.plugins = new PluginClasses(plugins);
   }
 
   /** Starts sampling. */
@@ -88,19 +82,13 @@ public final class BlockedThreadWatchdog {
   /** Blames the innermost plugin: a PostFilter plugin may be running another plugin's Filter. */
   private void inspect(List<StackTraceElement> stack) {
     for (int i = 0; i < stack.size(); i++) {
-      Set<String> plugins = pluginsOf(stack.get(i).getClassName());
-      if (!plugins.isEmpty()) {
-        report("plugin " + String.join(" or ", plugins), STACKS_FOR_A_PLUGIN, stack.subList(0, i + 1));
+      String plugin = plugins.pluginOf(stack.get(i));
+      if (!plugin.isEmpty()) {
+        report("plugin " + plugin, STACKS_FOR_A_PLUGIN, stack.subList(0, i + 1));
         return;
       }
     }
     report("a task", STACKS_FOR_OTHER_CODE, stack);
-  }
-
-  private Set<String> pluginsOf(String className) {
-    Set<String> plugins = pluginsByClass.getOrDefault(className, Set.of());
-    int nested = className.lastIndexOf('$');
-    return plugins.isEmpty() && nested > 0 ? pluginsOf(className.substring(0, nested)) : plugins;
   }
 
   private void report(String culprit, int threshold, List<StackTraceElement> stack) {

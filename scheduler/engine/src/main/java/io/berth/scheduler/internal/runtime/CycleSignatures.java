@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.runtime;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.SnapshotListener;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +34,7 @@ final class CycleSignatures {
         signatures[i] = plugins[i].filterSignature(state, pod);
         pure[i] = signatures[i] != null && plugins[i].isFilterPure();
       } catch (RuntimeException e) {
+        PluginExceptions.report(e);
         LOG.error("filterSignature of plugin {} failed; its results are not cached", plugins[i].name(), e);
       }
       firstUnsigned += firstUnsigned == i && signatures[i] != null ? 1 : 0;

@@ -17,4 +17,7 @@ public interface FailedSearch {
 
   /** Returns each node's rejection in the latest search. */
   NodeToStatus statuses();
+
+  /** Called before each PostFilter plugin. */
+  default void calling(String plugin) {}
 }

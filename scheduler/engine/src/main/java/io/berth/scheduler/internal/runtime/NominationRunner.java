@@ -139,8 +139,9 @@ public final class NominationRunner {
         call.accept(plugin);
       } catch (Exception e) {
         LOG.error("{} of plugin {} failed for pod {}", step, plugin.name(), pod.key(), e);
+        Status failure = PluginFailure.of(e);
         if (result.isSuccess()) {
-          result = PluginFailure.wrap("running " + step + " of plugin \"" + plugin.name() + "\"", PluginFailure.of(e), plugin.name());
+          result = PluginFailure.wrap("running " + step + " of plugin \"" + plugin.name() + "\"", failure, plugin.name());
         }
       }
     }

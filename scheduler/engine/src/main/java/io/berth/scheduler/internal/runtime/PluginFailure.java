@@ -3,7 +3,9 @@ package io.berth.scheduler.internal.runtime;
 import io.berth.framework.Code;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Status;
+import io.berth.framework.internal.PluginExceptions;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ public final class PluginFailure {
     }
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();
+    }
+    if (!(cause instanceof PluginFailedException || cause instanceof CancellationException)) {
+      PluginExceptions.report(cause);
     }
     if (cause instanceof UnsupportedOperationException && cause.getMessage() == null) {
       return Status.error(cause).withReason(READ_ONLY);

@@ -75,6 +75,7 @@ final class PostFilterRunner {
       long pluginStart = state.recordPluginMetrics() ? meter.start() : 0;
       int called = i;
       waited = false;
+      search.calling(names[i]);
       thread.whenDone(
           PluginStage.call(() -> plugins[i].postFilter(state, pod, search.statuses(), cancellation)),
           (result, thrown) -> {

@@ -5,6 +5,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.ReservePlugin;
 import io.berth.framework.Status;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
 import org.slf4j.Logger;
@@ -75,6 +76,7 @@ final class ReserveRunner {
     try {
       plugins[i].unreserve(state, pod, nodeName);
     } catch (Exception e) {
+      PluginExceptions.report(e);
       LOG.error("plugin {} failed to unreserve pod {} on node {}", names[i], pod.key(), nodeName, e);
     }
   }

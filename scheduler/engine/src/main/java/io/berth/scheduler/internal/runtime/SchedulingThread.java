@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.guard.ThreadConfinement;
+import io.berth.framework.internal.PluginExceptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -27,6 +28,7 @@ public final class SchedulingThread implements Executor {
   private volatile @Nullable Thread busyThread;
   private Runnable afterTask = () -> {};
   private Consumer<Error> onError = error -> {};
+  private Consumer<Throwable> onException = thrown -> {};
 
   /**
    * Wraps the executor.
@@ -47,6 +49,11 @@ public final class SchedulingThread implements Executor {
     onError = action;
   }
 
+  /** Sets the listener for the exceptions that a task throws or {@linkplain PluginExceptions reports}, before the first task. */
+  public void onException(Consumer<Throwable> listener) {
+    onException = listener;
+  }
+
   @Override
   public void execute(Runnable task) {
     executor.execute(() -> run(task));
@@ -61,8 +68,9 @@ public final class SchedulingThread implements Executor {
     tasksStarted.incrementAndGet();
     busyThread = Thread.currentThread();
     try {
-      task.run();
+      PluginExceptions.reportingTo(onException, task);
     } catch (RuntimeException e) {
+      onException.accept(e);
       LOG.error("a task of the scheduler failed", e);
       if (failures.size() < KEPT_FAILURES) {
         failures.add(e);

@@ -131,6 +131,11 @@ public final class Assembly implements AutoCloseable {
     }
 
     @Override
+    public void pluginThrew(String plugin, Throwable exception) {
+      features.forEach(feature -> feature.pluginThrew(plugin, exception));
+    }
+
+    @Override
     public void cycleBegins(PodInfo pod, int attempt) {
       features.forEach(feature -> feature.cycleBegins(pod, attempt));
     }
