@@ -208,6 +208,9 @@ final class OwnPluginsScenarioTest {
     Berth berth = Berth.command().plugin("Ask", handle -> new Ask("Ask", handle, () -> {
       throw new IOException("connection refused");
     }));
-    assertThat(files.run(berth, "simulate cluster.yaml").clean()).contains("Ask", "connection refused", "1 pending");
+    Workspace.Result result = files.run(berth, "simulate cluster.yaml");
+    assertThat(result.status()).isZero();
+    assertThat(result.out()).contains("Ask", "connection refused", "1 pending");
+    assertThat(result.err()).startsWith("warning: the answer may be wrong: a plugin threw java.io.IOException: connection refused");
   }
 }

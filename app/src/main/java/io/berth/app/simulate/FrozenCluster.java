@@ -7,6 +7,8 @@ import io.berth.app.internal.dump.ClusterDump;
 import io.berth.app.manifest.Problems;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.internal.report.Renderer;
+import io.berth.whatif.internal.report.Wording;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,7 +44,8 @@ public final class FrozenCluster {
   public static @Nullable FrozenCluster read(@Nullable Path kubeconfig, List<String> files, List<Path> ruleFiles,
       SchedulerConfiguration configuration, Console console, Problems problems) {
     var request = new InputReader.Request(ClusterDump.of(kubeconfig), files, ruleFiles, console.in());
-    var cluster = io.berth.whatif.internal.plan.FrozenCluster.read(request, configuration, new TerminalProgress(console), problems);
+    var cluster = io.berth.whatif.internal.plan.FrozenCluster.read(
+        request, configuration, new TerminalProgress(console), problems, new Renderer(Wording.COMMAND, problems));
     return cluster == null ? null : new FrozenCluster(cluster);
   }
 

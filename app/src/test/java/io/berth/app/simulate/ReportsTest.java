@@ -52,7 +52,7 @@ class ReportsTest {
         Devices.NONE,
         explanations.stream().map(explanation -> new Explained(explanation, Map.of(), "", Map.of(), List.of())).toList(),
         List.of("be warned"),
-        ControllerReport.EMPTY);
+        ControllerReport.EMPTY, true);
   }
 
   private static List<PendingPod> pending(int count) {
@@ -306,7 +306,7 @@ class ReportsTest {
     }
     var many = new Utilisation(nodes);
     var report = new Report(new Counts(30, 30, 0, 0, 0, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of(), many, many,
-        Devices.NONE, Devices.NONE, List.of(), List.of(), ControllerReport.EMPTY);
+        Devices.NONE, Devices.NONE, List.of(), List.of(), ControllerReport.EMPTY, true);
     assertThat(TableReport.of(report))
         .contains("n24 ")
         .doesNotContain("n25 ")

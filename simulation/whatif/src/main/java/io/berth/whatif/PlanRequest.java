@@ -20,8 +20,12 @@ public final class PlanRequest {
   private final int maxMoves;
   private final Set<Pin> alsoMove;
   private final @Nullable Savings savings;
+  final boolean afterScheduling;
 
-  private PlanRequest(Goal goal, @Nullable Solver solver, Duration timeLimit, int maxMoves, Set<Pin> alsoMove, @Nullable Savings savings) {
+  private PlanRequest(
+      Goal goal, @Nullable Solver solver, Duration timeLimit, int maxMoves, Set<Pin> alsoMove, @Nullable Savings savings,
+      boolean afterScheduling) {
+    this.afterScheduling = afterScheduling;
     this.savings = savings;
     this.goal = goal;
     this.solver = solver;
@@ -32,12 +36,23 @@ public final class PlanRequest {
 
   /** Returns a request for this goal. */
   public static PlanRequest of(Goal goal) {
-    return new PlanRequest(goal, null, Problem.DEFAULT_TIME_LIMIT, Integer.MAX_VALUE, Set.of(), null);
+    return new PlanRequest(goal, null, Problem.DEFAULT_TIME_LIMIT, Integer.MAX_VALUE, Set.of(), null, false);
   }
 
-  /** Returns a copy with another solver than the local search. */
+  /**
+   * Returns a copy whose plan starts where {@link WhatIf#run} ends. Use it for manifests whose workloads have no pods yet. The plan then
+   * names simulated pods, so its steps suit no real cluster.
+   */
+  public PlanRequest afterScheduling() {
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, savings, true);
+  }
+
+  /**
+   * Returns a copy with another solver than the local search. It may answer from a thread of its own. It is then asked to stop a second
+   * after the time limit, and without an answer two seconds later the result is a {@code failure()}.
+   */
   public PlanRequest withSolver(Solver other) {
-    return new PlanRequest(goal, other, timeLimit, maxMoves, alsoMove, savings);
+    return new PlanRequest(goal, other, timeLimit, maxMoves, alsoMove, savings, afterScheduling);
   }
 
   /** Returns a copy with this positive limit for one run of the solver. */
@@ -45,7 +60,7 @@ public final class PlanRequest {
     if (limit.isNegative() || limit.isZero()) {
       throw new IllegalArgumentException("the time limit " + limit + " is not positive");
     }
-    return new PlanRequest(goal, solver, limit, maxMoves, alsoMove, savings);
+    return new PlanRequest(goal, solver, limit, maxMoves, alsoMove, savings, afterScheduling);
   }
 
   /** Returns a copy whose plan moves or evicts at most so many running pods. */
@@ -53,7 +68,7 @@ public final class PlanRequest {
     if (moves < 0) {
       throw new IllegalArgumentException("the number of moves " + moves + " is negative");
     }
-    return new PlanRequest(goal, solver, timeLimit, moves, alsoMove, savings);
+    return new PlanRequest(goal, solver, timeLimit, moves, alsoMove, savings, afterScheduling);
   }
 
   /**
@@ -63,7 +78,7 @@ public final class PlanRequest {
    * @param reasons the reasons to disregard, out of {@link Pin#LIFTABLE}; they replace those of an earlier call
    */
   public PlanRequest alsoMoving(Set<Pin> reasons) {
-    return new PlanRequest(goal, solver, timeLimit, maxMoves, Set.copyOf(reasons), savings);
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, Set.copyOf(reasons), savings, afterScheduling);
   }
 
   /** Returns a copy that empties the nodes with the most capacity in total, instead of the most nodes. The goal must empty nodes. */
@@ -84,7 +99,7 @@ public final class PlanRequest {
     if (goal.equals(Goal.PLACE_PENDING)) {
       throw new IllegalStateException("only a goal that empties nodes can prefer a saving");
     }
-    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, measure);
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, measure, afterScheduling);
   }
 
   Question question(boolean ignoreVolumes) {

@@ -5,29 +5,44 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
+import io.berth.resize.admission.ResizePolicy;
 import io.berth.whatif.internal.Session;
 import io.berth.whatif.internal.Setup;
 import io.berth.whatif.internal.input.Input;
+import io.berth.whatif.internal.plan.Question;
 import io.berth.whatif.internal.questions.CapacityQuestion;
 import io.berth.whatif.internal.questions.DrainQuestion;
 import io.berth.whatif.internal.questions.HeadroomQuestion;
 import io.berth.whatif.internal.questions.NodesNeededQuestion;
+import io.berth.whatif.internal.questions.QueuesQuestion;
+import io.berth.whatif.internal.questions.ResizeQuestion;
 import io.berth.whatif.internal.questions.Subject;
 import io.berth.whatif.internal.questions.ZoneLossQuestion;
 import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.Wording;
 import io.berth.whatif.result.Answer;
 import io.berth.whatif.result.DrainResult;
 import io.berth.whatif.result.Headroom;
 import io.berth.whatif.result.NodesNeeded;
 import io.berth.whatif.result.PlanResult;
 import io.berth.whatif.result.PodExplanation;
+import io.berth.whatif.result.QueueShares;
+import io.berth.whatif.result.ResizeCheck;
 import io.berth.whatif.result.SimulationResult;
 import io.berth.whatif.result.ZoneLoss;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -43,11 +58,13 @@ import java.util.stream.Stream;
  * int replicas = shop.headroom("deployment/shop/web").replicas();
  * }</pre>
  *
- * <p>Instances are immutable and can be shared between threads. Each question reads the files again and runs on the calling thread; it
- * creates its own plugins and closes them before it returns. The same input gives the same answer.
+ * <p>Instances are immutable and can be shared between threads. Each question loads the whole cluster again, from files or objects, and
+ * runs on the calling thread; it creates its own plugins and closes them before it returns. The same input gives the same answer. For a
+ * reconcile loop, {@code berth-fit-check} keeps a cluster loaded.
  *
  * <p>Each question throws {@link InvalidInputException} if the input cannot be used. Pods that stay pending are an answer, not an error.
- * Errors and warnings are the commands' own, and may name their options.
+ * A question throws a {@link CancellationException} soon after its thread is interrupted, and leaves the thread's flag set. An exception of
+ * a plugin does not end a question; see {@link Answer#pluginExceptions}.
  */
 public final class WhatIf {
   private final Setup setup;
@@ -66,8 +83,45 @@ public final class WhatIf {
     return of(Input.ofObjects(objects));
   }
 
+  /**
+   * Returns the cluster in this stream, which holds what a file may hold, such as a resource of the class path. The stream is read to its
+   * end at once, and is not closed.
+   *
+   * @throws UncheckedIOException if it cannot be read
+   */
+  public static WhatIf of(InputStream manifests) {
+    return of(read(manifests));
+  }
+
+  /** Returns the cluster in this YAML or JSON. */
+  public static WhatIf ofText(String manifests) {
+    return of(text(manifests));
+  }
+
   private static WhatIf of(Input input) {
-    return new WhatIf(new Setup()).with(copy -> copy.input = List.of(input));
+    var setup = new Setup();
+    setup.input = List.of(input);
+    setup.wording = Wording.JAVA;
+    setup.progress = text -> obeyInterrupt();
+    return new WhatIf(setup);
+  }
+
+  private static Input read(InputStream manifests) {
+    try {
+      return Input.ofBytes("stream", Objects.requireNonNull(manifests, "the stream is null; is the resource missing?").readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Input text(String manifests) {
+    return Input.ofBytes("text", manifests.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void obeyInterrupt() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CancellationException("the question was interrupted");
+    }
   }
 
   /**
@@ -86,12 +140,26 @@ public final class WhatIf {
    * scheduled in between.
    */
   public WhatIf apply(Path... manifests) {
-    return with(copy -> copy.apply = plus(copy.apply, List.of(Input.ofPaths(List.of(manifests)))));
+    return apply(Input.ofPaths(List.of(manifests)));
   }
 
   /** Returns a copy in which these objects are applied, in the same way as by {@link #apply(Path...)}. */
   public WhatIf apply(List<? extends HasMetadata> objects) {
-    return with(copy -> copy.apply = plus(copy.apply, List.of(Input.ofObjects(objects))));
+    return apply(Input.ofObjects(objects));
+  }
+
+  /** Returns a copy in which the manifests of this stream are applied. It is read as by {@link #of(InputStream)}. */
+  public WhatIf apply(InputStream manifests) {
+    return apply(read(manifests));
+  }
+
+  private WhatIf apply(Input input) {
+    return with(copy -> copy.apply = plus(copy.apply, List.of(input)));
+  }
+
+  /** Returns a copy in which the manifests of this YAML or JSON are applied. */
+  public WhatIf applyText(String manifests) {
+    return apply(text(manifests));
   }
 
   /**
@@ -119,14 +187,19 @@ public final class WhatIf {
   public WhatIf withConfiguration(Path file, PluginRegistry plugins) {
     return with(copy -> {
       copy.configuration = problems -> SchedulerConfiguration.read(file, plugins, problems);
+      copy.configured = true;
       copy.configurationName = file.toString();
     });
   }
 
-  /** Returns a copy whose scheduler has these profiles and feature gates. */
+  /**
+   * Returns a copy whose scheduler has these profiles and feature gates. {@code SchedulerConfiguration.ofDefaults(names)} gives the default
+   * profile to pods with other scheduler names.
+   */
   public WhatIf withConfiguration(SchedulerConfiguration configuration) {
     return with(copy -> {
       copy.configuration = unused -> configuration;
+      copy.configured = true;
       copy.configurationName = "the scheduler configuration";
     });
   }
@@ -174,7 +247,7 @@ public final class WhatIf {
   public List<PodExplanation> explain(String podOrWorkload) {
     Report report = with(copy -> copy.explain = List.of(podOrWorkload)).answer(Session::run).report();
     if (report.explanations().isEmpty()) {
-      throw new InvalidInputException(plus(List.of(podOrWorkload + " has no pod to explain"), report.warnings()));
+      throw new InvalidInputException(plus(List.of(podOrWorkload + " has no pod to explain"), setup.wording.of(report.warnings())));
     }
     return List.copyOf(report.explanations());
   }
@@ -185,22 +258,40 @@ public final class WhatIf {
    * @param podOrWorkload {@code [KIND/][NAMESPACE/]NAME}, with the kind written as for kubectl
    */
   public Headroom headroom(String podOrWorkload) {
-    return ask(new HeadroomQuestion(new Subject(podOrWorkload, false)));
+    return ask(new HeadroomQuestion(new Subject(podOrWorkload, null)));
   }
 
   /** Returns how many replicas of the one pod or workload in this file fit. */
   public Headroom headroom(Path manifest) {
-    return ask(new HeadroomQuestion(new Subject(Input.nameOf(manifest), true)));
+    return ask(new HeadroomQuestion(subject(manifest)));
+  }
+
+  /** Returns how many replicas of this pod or workload fit. It need not be one of the cluster. */
+  public Headroom headroom(HasMetadata podOrWorkload) {
+    return ask(new HeadroomQuestion(subject(podOrWorkload)));
   }
 
   /** Returns how many more nodes like this one of the cluster the pending pods need. */
   public NodesNeeded nodesNeeded(String likeNode) {
-    return ask(new NodesNeededQuestion(new Subject(likeNode, false)));
+    return ask(new NodesNeededQuestion(new Subject(likeNode, null)));
   }
 
   /** Returns how many nodes like the one in this file the pending pods need. */
   public NodesNeeded nodesNeeded(Path nodeManifest) {
-    return ask(new NodesNeededQuestion(new Subject(Input.nameOf(nodeManifest), true)));
+    return ask(new NodesNeededQuestion(subject(nodeManifest)));
+  }
+
+  /** Returns how many nodes like this one the pending pods need. The cluster may have no node at all. */
+  public NodesNeeded nodesNeeded(Node node) {
+    return ask(new NodesNeededQuestion(subject(node)));
+  }
+
+  private static Subject subject(Path file) {
+    return new Subject(Input.nameOf(file), Input.ofPaths(List.of(file)));
+  }
+
+  private static Subject subject(HasMetadata object) {
+    return new Subject(object.getKind(), Input.ofObjects(List.of(object)));
   }
 
   /** Returns which of these nodes can be drained, and in which order. */
@@ -217,10 +308,52 @@ public final class WhatIf {
     return ask(new ZoneLossQuestion(atLeastOne(zones, "zone")));
   }
 
-  /** Seeks the pod moves that place pending pods or empty nodes. */
+  /**
+   * Seeks the pod moves that place pending pods or empty nodes. Unlike the other questions, a plan does not run the scheduler first. The
+   * pods of a workload that has none in the input are pending, occupy no node, and give a warning. For such manifests, ask with {@link
+   * PlanRequest#afterScheduling}.
+   */
   public PlanResult plan(PlanRequest request) {
     requireUntimed();
-    return answer(session -> session.plan(request.question(setup.ignoreVolumes)));
+    Question question = request.question(setup.ignoreVolumes);
+    return answer(session -> request.afterScheduling ? session.planAfterRun(question) : session.plan(question));
+  }
+
+  /**
+   * Returns each queue's share and the reclaims that follow, as {@code berth queues} does. Without {@code withConfiguration}, the scheduler
+   * has queues and fair share, and also serves the pods of {@code kai-scheduler}.
+   */
+  public QueueShares queues() {
+    requireUntimed();
+    List<String> names = List.of(Profile.DEFAULT_SCHEDULER_NAME);
+    WhatIf asked = setup.configured
+        ? this
+        : with(copy -> copy.configuration = unused -> SchedulerConfiguration.ofDefaults(names, QueuesQuestion.withQueues(setup.plugins)));
+    return asked.answer(Session::queues);
+  }
+
+  /**
+   * Returns whether the API server and the webhook would allow an in-place resize, as {@code berth resize check} does. The webhook has the
+   * settings of the input's {@code kai-config}, or else its defaults. No scheduler runs, so the pods count as the input has them.
+   *
+   * @param resized a pod of the cluster as it is to be; only its resources may differ
+   * @throws IllegalStateException if manifests are applied
+   */
+  public ResizeCheck checkResize(Pod resized) {
+    return checkResize(new ResizeQuestion(Input.ofObjects(List.of(resized)), null));
+  }
+
+  /** Does the same as {@link #checkResize(Pod)} for a webhook with these settings. */
+  public ResizeCheck checkResize(Pod resized, ResizePolicy policy) {
+    return checkResize(new ResizeQuestion(Input.ofObjects(List.of(resized)), policy));
+  }
+
+  private ResizeCheck checkResize(ResizeQuestion question) {
+    requireUntimed();
+    if (!setup.apply.isEmpty()) {
+      throw new IllegalStateException("checkResize runs no simulation, so it cannot apply manifests; give them to of() instead");
+    }
+    return answer(session -> session.checkResize(question));
   }
 
   private <A extends Answer> A ask(CapacityQuestion<A> question) {
@@ -235,8 +368,9 @@ public final class WhatIf {
   }
 
   private <A> A answer(Function<Session, Optional<A>> question) {
+    obeyInterrupt();
     Problems problems = setup.problems.get();
-    return question.apply(new Session(setup, problems)).orElseThrow(() -> new InvalidInputException(problems.errors()));
+    return question.apply(new Session(setup, problems)).orElseThrow(() -> new InvalidInputException(setup.wording.of(problems.errors())));
   }
 
   private WhatIf with(Consumer<Setup> change) {

@@ -9,12 +9,9 @@ import io.berth.app.internal.dump.ClusterDump;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
-import io.berth.framework.QueueSortPlugin;
-import io.berth.framework.QueuedPodInfo;
-import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.plugins.volumes.VolumePlugins;
-import io.berth.resize.plugins.FairShare;
 import io.berth.whatif.internal.Setup;
+import io.berth.whatif.internal.engine.SharedOrder;
 import io.berth.whatif.internal.input.Input;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -116,27 +112,9 @@ public final class ProfileOptions {
     }
     Map<String, Profile> byName = new LinkedHashMap<>();
     Stream<Profile> further = SchedulerConfiguration.ofDefaults(schedulerNames, plugins).profiles().stream();
-    Stream.concat(read.profiles().stream(), further.map(profile -> beside(read.profiles().get(0), profile)))
+    Stream.concat(read.profiles().stream(), further.map(profile -> SharedOrder.beside(read.profiles().get(0), profile)))
         .forEach(profile -> byName.putIfAbsent(profile.schedulerName(), profile));
     return read.withProfiles(List.copyOf(byName.values()));
-  }
-
-  /**
-   * Returns a default profile in the form in which it can follow the first profile. A simulation has one scheduling queue, which the first
-   * profile sorts. FairShare orders the pods without a queue by priority.
-   */
-  public static Profile beside(Profile first, Profile other) {
-    Set<String> names = first.plugins().stream().map(plugin -> plugin.name()).collect(Collectors.toSet());
-    return names.contains(FairShare.NAME) && !names.contains(PrioritySort.NAME)
-        ? other.toBuilder().disable(PrioritySort.NAME).enable(FairShare.NAME, handle -> new SortedElsewhere(FairShare.NAME)).build()
-        : other;
-  }
-
-  private record SortedElsewhere(String name) implements QueueSortPlugin {
-    @Override
-    public boolean less(QueuedPodInfo a, QueuedPodInfo b) {
-      throw new IllegalStateException("the first profile sorts the scheduling queue");
-    }
   }
 
   /** Returns the settings for a {@code WhatIf} with this scheduler, which reads these files and reports to {@code problems}. */
@@ -147,6 +125,8 @@ public final class ProfileOptions {
     setup.ruleFiles = ruleFiles;
     setup.configuration = found -> read(plugins, found);
     setup.configurationName = Objects.toString(config, setup.configurationName);
+    setup.plugins = plugins;
+    setup.configured = config != null;
     setup.ignoreVolumes = ignoreVolumes;
     setup.progress = new TerminalProgress(console);
     setup.problems = () -> problems;

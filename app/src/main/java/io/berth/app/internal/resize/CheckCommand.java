@@ -5,33 +5,24 @@ import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.Output;
-import io.berth.app.internal.resize.ProposalOptions.Proposal;
 import io.berth.app.manifest.IoReason;
-import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.Sources;
 import io.berth.app.page.HtmlPage;
 import io.berth.app.resize.internal.CheckInput;
 import io.berth.app.resize.internal.QueueReport;
-import io.berth.app.resize.internal.ResizeValidation;
+import io.berth.app.resize.internal.ResizeReview;
 import io.berth.app.resize.internal.Verdict;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.webhook.ResizePolicyOptions;
-import io.berth.framework.Profile;
-import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
-import io.berth.resize.plugins.QueueCapacity;
-import io.berth.resize.queues.JobRules;
-import io.berth.resize.queues.QueueAccounting;
-import io.berth.simulator.InMemoryCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -99,72 +90,27 @@ final class CheckCommand implements Callable<Integer> {
   }
 
   private int check() {
-    CheckInput input = CheckInput.read(inputs, console.in(), problems);
+    CheckInput input = CheckInput.read(Sources.of(inputs, console.in(), problems), problems);
     SchedulerConfiguration scheduler = config == null ? null : SchedulerConfiguration.read(config, plugins, problems);
-    EffectiveRequests rule = scheduler == null ? EffectiveRequests.perContainer() : scheduler.effectiveRequests();
-    JobRules jobRules = jobRules(scheduler);
+    var rules = ResizeReview.Rules.of(scheduler, String.valueOf(config), problems);
     ResizePolicy policy = policy(input);
-    if (problems.hasErrors()) {
+    ResizeReview review = problems.hasErrors()
+        ? null
+        : ResizeReview.of(input, rules, policy, () -> proposalOptions.read(input, console, problems), problems).orElse(null);
+    if (review == null) {
       return ExitCodes.UNUSABLE;
     }
-    QueueAccounting accounting = input.accounting(rule, jobRules, problems);
-    Proposal proposal = proposal(input);
-    if (problems.hasErrors()) {
-      return ExitCodes.UNUSABLE;
-    }
-    Verdict verdict = null;
-    if (proposal != null) {
-      InMemoryCluster cluster = input.cluster();
-      verdict = Verdict.of(proposal.old(), proposal.proposed(), cluster, accounting, rule, policy)
-          .deferredBecause(ResizeValidation.deferral(proposal.old(), proposal.proposed(), cluster, rule));
-      verdict.decision().warnings().forEach(warning -> problems.warning(warning, new Problem(null, "", "", warning, "")));
-    }
-    var queues = new QueueReport(accounting.tree(), verdict);
-    print(queues, verdict);
+    output.print(review::text, () -> review.tree(problems.warnings()), console);
+    Verdict verdict = review.verdict();
     if (html != null) {
-      writePage(html, queues, verdict);
+      writePage(html, review.queues(), verdict);
     }
     return verdict == null || verdict.allowed() ? ExitCodes.OK : REFUSED;
-  }
-
-  private JobRules jobRules(@Nullable SchedulerConfiguration scheduler) {
-    List<Profile> profiles = scheduler == null ? List.of() : scheduler.profiles();
-    try {
-      boolean configured = profiles.stream().flatMap(it -> it.plugins().stream()).anyMatch(it -> it.name().equals(QueueCapacity.NAME));
-      return configured ? QueueCapacity.jobRules(profiles) : JobRules.defaults();
-    } catch (IllegalArgumentException e) {
-      problems.error(Problem.ofFile(String.valueOf(config), String.valueOf(e.getMessage()), ""));
-      return JobRules.defaults();
-    }
   }
 
   private ResizePolicy policy(CheckInput input) {
     ResizePolicy given = policyOptions.policy(problems);
     return policyOptions.hasFile() ? given : input.named(KaiConfig.class, KaiConfig.NAME).map(given::with).orElse(given);
-  }
-
-  private @Nullable Proposal proposal(CheckInput input) {
-    try {
-      return proposalOptions.read(input, console, problems).orElse(null);
-    } catch (IllegalArgumentException e) {
-      problems.error(new Problem(null, "", "", String.valueOf(e.getMessage()), ""));
-      return null;
-    }
-  }
-
-  private void print(QueueReport queues, @Nullable Verdict verdict) {
-    String message = verdict == null ? "" : "\n" + Printable.line(verdict.message()) + "\n";
-    output.print(() -> queues.table() + message, () -> tree(queues, verdict), console);
-  }
-
-  private Map<String, Object> tree(QueueReport queues, @Nullable Verdict verdict) {
-    Map<String, Object> tree = new LinkedHashMap<>();
-    if (verdict != null) {
-      tree.put("resize", verdict.tree());
-    }
-    tree.put("queues", queues.entries());
-    tree.put("warnings", problems.warnings());
-    return tree;
   }
 
   private void writePage(Path file, QueueReport queues, @Nullable Verdict verdict) {

@@ -2,11 +2,11 @@ package io.berth.app.internal.resize;
 
 import io.berth.app.Console;
 import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.Sources;
 import io.berth.app.resize.internal.CheckInput;
+import io.berth.app.resize.internal.Proposal;
 import io.berth.app.resize.internal.ResizeRequest;
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +35,6 @@ final class ProposalOptions {
       description = "The pod as it is to be, instead of the four options above: for several containers, or pod-level resources.")
   private @Nullable String file;
 
-  /** A pod before and after its resize. */
-  record Proposal(Pod old, Pod proposed) {}
-
   Stream<String> files() {
     return Stream.ofNullable(file);
   }
@@ -51,7 +48,7 @@ final class ProposalOptions {
     boolean hasAmounts = !requests.isEmpty() || !limits.isEmpty();
     if (pod == null && !hasAmounts && container.isEmpty()) {
       return Optional.ofNullable(file)
-          .map(name -> CheckInput.read(List.of(name), console.in(), problems).all(Pod.class).toList())
+          .map(name -> CheckInput.read(Sources.of(List.of(name), console.in(), problems), problems).all(Pod.class).toList())
           .filter(pods -> !problems.hasErrors())
           .map(pods -> fromFile(input, pods));
     }
@@ -67,23 +64,10 @@ final class ProposalOptions {
     }
   }
 
-  /** Takes only the resources from the proposed pod, as the resize subresource does. */
   private static Proposal fromFile(CheckInput input, List<Pod> pods) {
     if (pods.size() != 1) {
       throw new IllegalArgumentException("--proposed needs a file with one pod, not " + pods.size());
     }
-    Pod wanted = pods.get(0);
-    Pod old = input.pod(ResizeRequest.key(wanted));
-    if (!names(old).equals(names(wanted))) {
-      throw new IllegalArgumentException("the proposed pod has the containers " + names(wanted) + "; it must keep " + names(old));
-    }
-    Pod proposed = new PodBuilder(old).editSpec().withResources(wanted.getSpec().getResources()).endSpec().build();
-    var sources = ResizeRequest.containers(wanted).iterator();
-    ResizeRequest.containers(proposed).forEach(target -> target.setResources(sources.next().getResources()));
-    return new Proposal(old, proposed);
-  }
-
-  private static List<String> names(Pod pod) {
-    return ResizeRequest.containers(pod).stream().map(Container::getName).toList();
+    return Proposal.of(input, pods.get(0));
   }
 }

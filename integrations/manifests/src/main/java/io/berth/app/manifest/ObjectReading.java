@@ -39,6 +39,7 @@ final class ObjectReading {
   private final BitSet seen = new BitSet();
   private final @Nullable BiConsumer<Origin, Tokens> ifUntyped;
   private @Nullable UntypedItems untypedItems;
+  private @Nullable IgnoredObject ignored;
 
   /** Creates a reading; {@code ifUntyped} takes the fields of an object that names no kind, which is otherwise an error. */
   ObjectReading(
@@ -101,6 +102,8 @@ final class ObjectReading {
       }
       before.add(tokens, Token.KEY);
       before.record(tokens, tokens.next());
+    } else if (ignored != null) {
+      ignored.read(name, tokens);
     } else {
       tokens.skip(tokens.next());
     }
@@ -147,8 +150,14 @@ final class ObjectReading {
       reader.recognize();
       reader.binder().begin(bean, apiVersion);
       replay(bean, schema);
+    } else if (Kinds.isList(kind)) {
+      mode = Mode.LIST;
     } else {
-      mode = Kinds.isList(kind) ? Mode.LIST : Mode.IGNORED;
+      mode = Mode.IGNORED;
+      ignored = new IgnoredObject();
+      while (before != null && !before.isOverfull() && before.next() == Token.KEY) {
+        ignored.read(before.text(), before);
+      }
     }
     before = null;
   }
@@ -238,6 +247,9 @@ final class ObjectReading {
     if (mode == Mode.IGNORED && kind != null && apiVersion != null) {
       reader.problems().warning(
           "kind " + apiVersion + " " + kind, new Problem(origin, "", "", reader.kinds().whyIgnored(apiVersion, kind), ""));
+      if (ignored != null && ignored.isWorkload(kind)) {
+        reader.sink().unknownWorkload(ignored.subject(kind, reader.defaultNamespace()));
+      }
     } else if (bean != null && usable) {
       reader.sink().accept(new Manifest(bean, origin));
     } else if (bean != null && bean.getMetadata() != null && bean.getMetadata().getName() != null) {

@@ -64,9 +64,14 @@ final class RecordedTokens implements Tokens {
     return entries.size();
   }
 
+  /** Returns whether there were too many tokens to keep, so that none can be read. */
+  boolean isOverfull() {
+    return entries.size() > limit;
+  }
+
   @Override
   public Token next() {
-    if (entries.size() > limit) {
+    if (isOverfull()) {
       String what = "has more than " + limit + " keys and values before its kind";
       throw new MalformedException(entries.get(0).line(), what, "put apiVersion and kind first");
     }

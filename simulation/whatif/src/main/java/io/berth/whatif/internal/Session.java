@@ -3,6 +3,8 @@ package io.berth.whatif.internal;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.Source;
+import io.berth.app.resize.internal.ResizeReview;
 import io.berth.app.script.Script;
 import io.berth.app.script.ScriptReader;
 import io.berth.framework.Profile;
@@ -11,6 +13,7 @@ import io.berth.whatif.internal.engine.ClusterReasons;
 import io.berth.whatif.internal.engine.Plan;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.Input;
 import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.input.StartTime;
@@ -18,27 +21,41 @@ import io.berth.whatif.internal.plan.PlanAnswer;
 import io.berth.whatif.internal.plan.Question;
 import io.berth.whatif.internal.questions.CapacityQuestion;
 import io.berth.whatif.internal.questions.Inquiry;
+import io.berth.whatif.internal.questions.QueuesQuestion;
+import io.berth.whatif.internal.questions.ResizeQuestion;
+import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Report;
 import io.berth.whatif.internal.report.RunReport;
 import io.berth.whatif.result.Answer;
+import io.berth.whatif.result.QueueShares;
+import io.berth.whatif.result.ResizeCheck;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The work for one question: reads configuration and input, simulates, and closes what it has created. Empty results follow errors. */
 public final class Session {
   private final Setup setup;
   private final Problems problems;
+  private final Renderer renderer;
 
   public Session(Setup setup, Problems problems) {
     this.setup = setup;
     this.problems = problems;
+    this.renderer = new Renderer(setup.wording, problems);
   }
 
   /** Returns the scheduler's configuration with the changes to its profiles. */
   public Optional<SchedulerConfiguration> configuration() {
-    return Optional.ofNullable(setup.configuration.apply(problems))
-        .map(read -> read.withProfiles(read.profiles().stream().map(this::changed).toList()))
-        .map(changed -> setup.ignoreVolumes ? changed.without(VolumePlugins.GUARD) : changed);
+    return Optional.ofNullable(setup.configuration.apply(problems)).map(this::changed);
+  }
+
+  private SchedulerConfiguration changed(SchedulerConfiguration read) {
+    SchedulerConfiguration changed = read.withProfiles(read.profiles().stream().map(this::changed).toList());
+    return setup.ignoreVolumes ? changed.without(VolumePlugins.GUARD) : changed;
   }
 
   private Profile changed(Profile profile) {
@@ -51,7 +68,7 @@ public final class Session {
   public Optional<World> world(Function<SchedulerConfiguration, World> factory) {
     return configuration().flatMap(configuration -> {
       try {
-        return Optional.of(factory.apply(configuration));
+        return Optional.of(factory.apply(configuration).reportingTo(renderer));
       } catch (IllegalArgumentException e) {
         problems.error(Problem.ofFile(setup.configurationName, String.valueOf(e.getMessage()), ""));
         return Optional.empty();
@@ -83,11 +100,17 @@ public final class Session {
 
   /** Applies the changes, follows the script, and reports the state at the end. */
   public Optional<RunReport> run() {
+    return run(world -> {});
+  }
+
+  private Optional<RunReport> run(Consumer<World> atEnd) {
     return inWorld(empty -> {
       Script script = setup.script == null ? Script.EMPTY : ScriptReader.read(setup.script, StartTime.EARLIEST, empty.kinds(), problems);
       return read(empty, script).flatMap(input -> {
-        try (World world = empty.withClockFor(input)) {
-          return run(input, script, world);
+        try (World world = empty.withClockFor(input).reportingTo(renderer)) {
+          Optional<RunReport> report = run(input, script, world);
+          atEnd.accept(world);
+          return report;
         }
       });
     });
@@ -102,21 +125,55 @@ public final class Session {
       return Optional.empty();
     }
     setup.listener.ends();
-    return Optional.of(RunReport.of(report, ClusterReasons.of(input).section(report).and(world.sections())));
+    return Optional.of(RunReport.of(report, ClusterReasons.of(input).section(report).and(world.sections()), renderer));
   }
 
   /** Answers a capacity question. */
   public <A extends Answer> Optional<A> ask(CapacityQuestion<A> question) {
     return inWorld(empty -> read(empty, Script.EMPTY).flatMap(input -> {
       empty.close();
-      return Inquiry.ask(question, input, empty.configuration(), setup.progress, problems);
+      return Inquiry.ask(question, input, empty.configuration(), setup.progress, problems, renderer);
     }));
   }
 
   /** Seeks a plan. */
   public Optional<PlanAnswer> plan(Question question) {
+    return plan(question, setup.request());
+  }
+
+  /** Seeks a plan for the cluster as it is at the end of a run. */
+  public Optional<PlanAnswer> planAfterRun(Question question) {
+    List<HasMetadata> dump = new ArrayList<>();
+    return run(world -> dump.addAll(world.objects())).flatMap(
+        report -> plan(question, new InputReader.Request(null, List.of(Input.ofObjects(dump)), List.of(), List.of(), setup.namespace)));
+  }
+
+  private Optional<PlanAnswer> plan(Question question, InputReader.Request request) {
     return configuration()
-        .map(configuration -> question.answer(setup.request(), configuration, setup.progress, problems))
-        .map(report -> PlanAnswer.of(report, problems.warnings()));
+        .map(configuration -> question.answer(request, configuration, setup.progress, problems, renderer))
+        .map(report -> PlanAnswer.of(report, problems.warnings(), renderer));
+  }
+
+  /** Divides the cluster among its queues. Without a given configuration, the setup's must have queues by default. */
+  public Optional<QueueShares> queues() {
+    var plain = SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME), setup.plugins);
+    var question = new QueuesQuestion(setup.configured ? null : changed(plain).profiles().get(0));
+    return world(configuration -> World.of(question.withKaiProfile(configuration), setup.pace)).flatMap(empty -> {
+      try (empty) {
+        if (!empty.resizes().shares().isEnabled()) {
+          problems.error(Problem.ofFile(setup.configurationName, "disables FairShare", "enable it, or leave out --config"));
+          return Optional.empty();
+        }
+        return read(empty, Script.EMPTY)
+            .flatMap(input -> question.answer(input, empty.configuration(), setup.progress, problems, renderer));
+      }
+    });
+  }
+
+  /** Judges a resize. The default profile counts only if it has been given queues, since without any the rules are KAI's. */
+  public Optional<ResizeCheck> checkResize(ResizeQuestion question) {
+    SchedulerConfiguration scheduler = configuration().filter(read -> setup.configured || ResizeReview.hasQueues(read)).orElse(null);
+    List<Source> sources = setup.input.stream().flatMap(input -> input.sources(problems).stream()).toList();
+    return question.answer(sources, ResizeReview.Rules.of(scheduler, setup.configurationName, problems), problems, renderer);
   }
 }

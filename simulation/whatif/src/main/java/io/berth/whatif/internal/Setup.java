@@ -1,5 +1,6 @@
 package io.berth.whatif.internal;
 
+import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
@@ -8,6 +9,7 @@ import io.berth.whatif.internal.input.Input;
 import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.LiveCluster;
 import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.report.Wording;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +33,10 @@ public final class Setup implements Cloneable {
   public Function<Problems, @Nullable SchedulerConfiguration> configuration =
       unused -> SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME));
 
+  /** True if the caller has given the configuration. */
+  public boolean configured;
+  /** The plugins of a default profile. */
+  public PluginRegistry plugins = PluginRegistry.builtIn();
   /** The configuration's name in messages. */
   public String configurationName = "the default profile";
 
@@ -46,6 +52,7 @@ public final class Setup implements Cloneable {
 
   public Pace pace = Pace.FLAT_OUT;
   public Progress progress = Progress.NONE;
+  public Wording wording = Wording.COMMAND;
   public RunListener listener = new RunListener() {};
 
   /** Gives each question the collector of its errors and warnings. */

@@ -13,4 +13,12 @@ public interface Answer {
 
   /** Returns a new tree of maps, lists, strings, numbers and booleans with the content of {@link #toJson}. */
   Map<String, Object> toMap();
+
+  /**
+   * Returns the first exception of each plugin that threw one. Such an answer may be wrong: a Filter that throws, for example, leaves its
+   * pods pending. The {@link #warnings} and the first line of the text say so too.
+   */
+  default List<Throwable> pluginExceptions() {
+    return List.of();
+  }
 }

@@ -16,4 +16,9 @@ public interface NodesNeeded extends Answer {
 
   /** Returns the workloads that still lack pods or have outdated ones, each with the reason. */
   Map<String, String> incomplete();
+
+  /** Returns the running pods that the scheduler evicts for the pending ones. The number of nodes rests on these evictions. */
+  default List<Preemption> preemptions() {
+    return List.of();
+  }
 }

@@ -18,8 +18,9 @@ public interface SimulationResult extends Answer {
   List<PodChange> changes();
 
   /**
-   * Returns the workloads that lack pods or have outdated ones, such as {@code Deployment shop/web}, each with the reason. A pod that a
-   * quota refuses is never created, so it shows here and not among the {@link #pending} ones.
+   * Returns the workloads that lack pods or have outdated ones, such as {@code Deployment shop/web}, each with the reason. What never
+   * reaches the scheduler shows here, and not among the {@link #pending} pods: an object that admission or a kubelet refuses, an applied
+   * object of an unknown kind that holds a pod template, and a call of {@code apply} that had nothing to apply.
    */
   Map<String, String> incomplete();
 
@@ -29,5 +30,13 @@ public interface SimulationResult extends Answer {
   /** Returns whether no pod is pending and no workload is incomplete. */
   default boolean everythingRuns() {
     return pending().isEmpty() && incomplete().isEmpty();
+  }
+
+  /**
+   * Returns whether all that was applied runs, and has cost no other pod its place. Unlike {@link #everythingRuns}, this disregards the
+   * cluster's own pods and workloads that did not run before either. True if {@code apply} was not called.
+   */
+  default boolean changesRun() {
+    return everythingRuns();
   }
 }

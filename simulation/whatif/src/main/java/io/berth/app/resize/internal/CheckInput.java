@@ -5,7 +5,7 @@ import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.ManifestReader;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
-import io.berth.app.manifest.Sources;
+import io.berth.app.manifest.Source;
 import io.berth.app.workload.internal.Namesakes;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.EffectiveRequests;
@@ -30,7 +30,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
-import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -47,10 +46,10 @@ public final class CheckInput {
     this.objects = objects;
   }
 
-  public static CheckInput read(List<String> files, InputStream in, Problems problems) {
+  public static CheckInput read(List<Source> sources, Problems problems) {
     var inventory = new Inventory(problems);
     new ManifestReader(inventory, problems, (source, bytes, count) -> {}, WorkloadRules.read(List.of(), problems).kindsAnd(KINDS))
-        .read(Sources.of(files, in, problems));
+        .read(sources);
     var input = new CheckInput(inventory.manifests().stream().map(Manifest::object).toList());
     if (!problems.hasErrors()) {
       Admission admission = Admission.of(input.objects);

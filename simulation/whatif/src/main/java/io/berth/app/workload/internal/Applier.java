@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -42,13 +43,16 @@ public final class Applier {
   private final InMemoryCluster cluster;
   private final Problems problems;
   private final Ownership ownership;
+  private final KubeletAdmission kubelet;
   private final PodLimit limit;
   private final ManifestMerger merger;
   private final GeneratedNames names = new GeneratedNames();
   private final Map<String, String> loadedNamespaces = new HashMap<>();
+  private final Map<String, Shortfall> refused = new LinkedHashMap<>();
   private boolean namespacesDumped;
 
-  Applier(InMemoryCluster cluster, Ownership ownership, Collection<ResourceKind<?>> kinds, Problems problems) {
+  Applier(InMemoryCluster cluster, Ownership ownership, KubeletAdmission kubelet, Collection<ResourceKind<?>> kinds, Problems problems) {
+    this.kubelet = kubelet;
     this.cluster = cluster;
     this.ownership = ownership;
     this.problems = problems;
@@ -77,16 +81,39 @@ public final class Applier {
     }
     if (live == null && mode == Mode.APPLY) {
       warnOfNamespace(manifest);
+      if (isRefusedByKubelet(manifest)) {
+        return Result.REFUSED;
+      }
     }
     HasMetadata stored = live == null ? create(manifest, manifest.object()) : update(manifest, live, mode);
     if (stored == null) {
       return Result.REFUSED;
     }
+    refused.remove(manifest.subject());
     merger.applied(stored, manifest.object());
     if (live == null) {
       return Result.CREATED;
     }
     return stored.getMetadata().getResourceVersion().equals(live.getMetadata().getResourceVersion()) ? Result.UNCHANGED : Result.CONFIGURED;
+  }
+
+  /** Returns the objects that a quota, a LimitRange or a kubelet has refused, unless they were accepted later. */
+  Collection<Shortfall> refused() {
+    return refused.values();
+  }
+
+  /** A pod with a phase is said to have passed its kubelet already. */
+  private boolean isRefusedByKubelet(Manifest manifest) {
+    String reason = manifest.object() instanceof Pod pod && Fields.get(pod, "status.phase") == null ? kubelet.refusal(pod) : null;
+    if (reason != null) {
+      leaveOut(manifest, reason);
+    }
+    return reason != null;
+  }
+
+  private void leaveOut(Manifest manifest, String reason) {
+    problems.warning("policy", problem(manifest, "", reason, "it is left out"));
+    refused.put(manifest.subject(), new Shortfall(manifest.subject(), reason));
   }
 
   /** {@code helm template} often writes no namespace, and the workload would then be counted twice. */
@@ -162,7 +189,7 @@ public final class Applier {
     } catch (RefusedException e) {
       String what = "an API server would refuse it: " + e.getMessage();
       if (BY_POLICY.matcher(what).find()) {
-        problems.warning("policy", problem(manifest, "", what, "it is left out"));
+        leaveOut(manifest, what);
       } else {
         problems.error(problem(manifest, "", what, "correct the object"));
       }

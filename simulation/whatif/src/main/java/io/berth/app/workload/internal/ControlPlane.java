@@ -31,6 +31,7 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,6 +64,7 @@ public final class ControlPlane {
   private final PodHistory history = new PodHistory();
   private final Set<String> createdNodes = new LinkedHashSet<>();
   private final Set<String> failedAtStart = new HashSet<>();
+  private final List<Shortfall> leftOut = new ArrayList<>();
 
   /**
    * Creates the control plane of a cluster whose watches run on {@code time}.
@@ -81,11 +83,12 @@ public final class ControlPlane {
     loop = new ControllerLoop(time);
     informers = new SharedInformers(cluster, polled, loop::changed);
     injected = new InjectedContainers(cluster, problems);
-    creator = new PodCreator(cluster, informers, injected);
-    client = new ControllerClient(cluster, informers, creator);
     kubelets = new Kubelets(cluster, time, departures);
+    var admission = new KubeletAdmission(cluster, kubelets);
+    creator = new PodCreator(cluster, informers, injected, admission);
+    client = new ControllerClient(cluster, informers, creator);
     nodes = new NodeOperations(cluster, kubelets, new NodeDrain(client, loop, loop, Duration.ZERO));
-    applier = new Applier(cluster, ownership, kinds, problems);
+    applier = new Applier(cluster, ownership, admission, kinds, problems);
   }
 
   /**
@@ -281,8 +284,14 @@ public final class ControlPlane {
     return injected.addTo(draft, Workloads.subject(Workloads.root(workload, cluster)));
   }
 
+  /** Notes a change that cannot be simulated. */
+  public void leaveOut(Shortfall change) {
+    leftOut.add(change);
+  }
+
+  /** Returns the workloads that lack pods, and the objects that were refused or left out. */
   public List<Shortfall> shortfalls() {
-    return Shortfall.findAll(cluster, creator, failedAtStart);
+    return Stream.of(Shortfall.findAll(cluster, creator, failedAtStart), applier.refused(), leftOut).flatMap(Collection::stream).toList();
   }
 
   /** Reports refused pods as warnings, for callers that show no {@link #shortfalls}. */

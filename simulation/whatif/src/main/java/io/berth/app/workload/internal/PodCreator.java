@@ -27,12 +27,14 @@ final class PodCreator {
   private final InMemoryCluster cluster;
   private final SharedInformers informers;
   private final InjectedContainers injected;
+  private final KubeletAdmission kubelet;
   private final GeneratedNames names = new GeneratedNames();
   private final Map<String, String> unusedNames = new HashMap<>();
   private final Map<String, String> refusals = new HashMap<>();
   private final Map<String, Integer> boundAtCreation = new HashMap<>();
 
-  PodCreator(InMemoryCluster cluster, SharedInformers informers, InjectedContainers injected) {
+  PodCreator(InMemoryCluster cluster, SharedInformers informers, InjectedContainers injected, KubeletAdmission kubelet) {
+    this.kubelet = kubelet;
     this.injected = injected;
     this.informers = informers;
     this.cluster = cluster;
@@ -47,10 +49,11 @@ final class PodCreator {
     String owner = Objects.requireNonNull(OwnerReferences.controllerOf(draft)).getUid();
     String prefix = draft.getMetadata().getNamespace() + "/" + draft.getMetadata().getGenerateName();
     String name = Objects.requireNonNullElseGet(draft.getMetadata().getName(), () -> unusedNames.computeIfAbsent(prefix, p -> name(draft)));
-    String refusal = PodStates.isBound(draft) ? checkNodeName(draft, owner) : null;
+    Pod named = Fields.with(injected.addTo(draft), "metadata.name", name);
+    String refusal = PodStates.isBound(draft) ? checkNodeName(named, owner) : null;
     if (refusal == null) {
       try {
-        Pod pod = cluster.create(Fields.with(injected.addTo(draft), "metadata.name", name));
+        Pod pod = cluster.create(named);
         unusedNames.remove(prefix);
         refusals.remove(owner);
         if (PodStates.isBound(pod)) {
@@ -79,7 +82,7 @@ final class PodCreator {
     }
     long limit = ATTEMPTS_PER_REPLICA * Math.max(1L, Workloads.replicas(Workloads.root(pod, cluster)));
     boolean loops = boundAtCreation.getOrDefault(owner, 0) >= limit;
-    return loops ? "its template names node " + node + ", from which its pods are removed again and again" : null;
+    return loops ? "its template names node " + node + ", from which its pods are removed again and again" : kubelet.refusal(pod);
   }
 
   /** Returns why the workload's latest pod was refused, if it was. */

@@ -57,6 +57,7 @@ final class Controllers implements SimulationFeature {
   ControlPlane load(SimulationInput input, List<ResourceKind<?>> watched, Problems problems) {
     plane = new ControlPlane(assembly.cluster(), assembly.time(), departures, watched, problems);
     plane.load(input.toStore(), input.omitted());
+    input.leftOut().forEach(plane::leaveOut);
     if (watched.contains(KaiQueue.KIND)) {
       storeCustomOwners(input, watched);
     }

@@ -7,6 +7,7 @@ import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.PodVolumes;
@@ -25,6 +26,7 @@ import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.report.Utilisation;
 import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.Placement;
+import io.berth.whatif.result.PodChange;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -63,6 +65,8 @@ public final class Simulation {
   private List<Replica> initial = List.of();
 
   private @Nullable Map<Replica, Pod> baseline;
+  /** The workloads that were incomplete before the input's changes. */
+  private Set<String> incompleteBefore = Set.of();
   private Runnable afterSettling = () -> {};
 
   private Simulation(SimulationInput input, World world, ControlPlane plane, Progress progress, Problems problems) {
@@ -138,6 +142,8 @@ public final class Simulation {
         settle();
       }
       mark();
+      incompleteBefore = plane.shortfalls().stream().filter(shortfall -> !input.leftOut().contains(shortfall))
+          .map(Shortfall::workload).collect(Collectors.toSet());
       plan.steps().accept("apply " + TableReport.names(input.changes().stream().map(Manifest::subject).toList()));
       apply(input.changes());
     }
@@ -190,6 +196,18 @@ public final class Simulation {
     return outcome().pending();
   }
 
+  /** Returns whether the changes have all their pods on nodes, and have cost no other pod its place. */
+  private boolean changesRun() {
+    if (baseline == null) {
+      return input.leftOut().isEmpty();
+    }
+    Set<PodChange.Kind> losses = Set.of(PodChange.Kind.DOES_NOT_FIT, PodChange.Kind.NO_LONGER_FITS);
+    return pending().stream().flatMap(plane::owners).noneMatch(applied::containsKey)
+        && differences().entries().stream().noneMatch(change -> losses.contains(change.kind()))
+        && plane.shortfalls().stream().map(Shortfall::workload)
+            .allMatch(workload -> incompleteBefore.contains(workload) && !applied.containsKey(workload));
+  }
+
   public Differences differences() {
     return Differences.since(Objects.requireNonNull(baseline, "no state was marked"), applied, plane);
   }
@@ -219,7 +237,8 @@ public final class Simulation {
         devices(),
         explanations,
         problems.warnings(),
-        new ControllerReport(baseline == null ? null : differences(), plane.nodes().drains(), plane.shortfalls()));
+        new ControllerReport(baseline == null ? null : differences(), plane.nodes().drains(), plane.shortfalls()),
+        changesRun());
   }
 
   private List<String> nodeNames() {

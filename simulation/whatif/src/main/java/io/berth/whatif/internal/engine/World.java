@@ -11,6 +11,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.KindCatalogue;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.NodeRanking;
@@ -25,9 +26,11 @@ import io.berth.simulator.record.PluginInputs;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.input.StartTime;
 import io.berth.whatif.internal.report.Loop;
+import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.result.Preemption;
 import io.berth.whatif.result.Rejection;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An {@link Assembly} with the features of {@code berth simulate}. It decides when a run has settled. Not thread-safe. */
@@ -201,6 +205,17 @@ public final class World implements AutoCloseable {
     assembly.features().forEach(feature -> feature.record(recorder));
   }
 
+  /** Passes the exceptions of plugins to the renderer from now on, and returns this world. */
+  public World reportingTo(Renderer renderer) {
+    assembly.join(new SimulationFeature() {
+      @Override
+      public void pluginThrew(String plugin, Throwable exception) {
+        renderer.pluginThrew(plugin, exception);
+      }
+    });
+    return this;
+  }
+
   /** Lets time pass until then, and everything happen that is due. */
   public void goTo(Instant instant) {
     pace.pass(time, instant);
@@ -269,6 +284,7 @@ public final class World implements AutoCloseable {
     long changes = loops.changes();
     while (true) {
       int before = bound();
+      look.run();
       runDue(look);
       boolean awaited = assembly.features().stream().anyMatch(SimulationFeature::isAwaited);
       boolean progress = loops.isActive() ? loops.changes() > changes : bound() > before;
@@ -359,6 +375,12 @@ public final class World implements AutoCloseable {
   /** Returns the kinds that the scheduler and its enabled plugins watch, and those that decide on resizes. */
   public List<ResourceKind<?>> kinds() {
     return ResizeSimulation.kinds(assembly.scheduler().watches().stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList());
+  }
+
+  /** Returns all objects that a dump of the cluster would have. */
+  public List<HasMetadata> objects() {
+    Stream<ResourceKind<?>> builtIn = KindCatalogue.entries().stream().map(KindCatalogue.Entry::kind);
+    return Stream.concat(builtIn, kinds().stream()).distinct().<HasMetadata>flatMap(kind -> cluster().list(kind).stream()).toList();
   }
 
   /** Returns the scopes in which the {@link #kinds} are read. */

@@ -15,6 +15,9 @@ import java.util.Map;
 /** Manifests that can be read any number of times, except from standard input. */
 @FunctionalInterface
 public interface Input {
+  /** The name of objects that a program gives. */
+  String OBJECTS = "objects";
+
   /** Returns the sources, and reports those that are missing. */
   List<Source> sources(Problems problems);
 
@@ -39,6 +42,11 @@ public interface Input {
   /** Returns a copy of the objects. It is read as a file is, and so gets the same defaults and checks. */
   static Input ofObjects(List<? extends HasMetadata> objects) {
     byte[] json = Fields.json(Map.of("apiVersion", "v1", "kind", "List", "items", objects));
-    return problems -> List.of(new Source("objects", json.length, true, () -> new ByteArrayInputStream(json)));
+    return ofBytes(OBJECTS, json);
+  }
+
+  /** Returns manifests in memory, under the name that messages give them. */
+  static Input ofBytes(String name, byte[] bytes) {
+    return problems -> List.of(new Source(name, bytes.length, true, () -> new ByteArrayInputStream(bytes)));
   }
 }

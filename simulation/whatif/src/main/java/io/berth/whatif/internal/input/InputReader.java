@@ -3,10 +3,10 @@ package io.berth.whatif.internal.input;
 import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.ManifestReader;
+import io.berth.app.manifest.ManifestSink;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Source;
-import io.berth.app.manifest.Sources;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
@@ -45,7 +45,8 @@ public final class InputReader {
     List<ResourceKind<?>> kinds = rules.kindsAnd(watched);
     List<Manifest> changes = new ArrayList<>();
     Inventory read = readCluster(sources(request, rules, watches, problems), changes, kinds, progress, problems);
-    changes.addAll(readApplied(request, kinds, progress, problems));
+    AppliedManifests given = readApplied(request, kinds, progress, problems);
+    changes.addAll(given.inventory.manifests());
     if (problems.hasErrors()) {
       return null;
     }
@@ -53,7 +54,7 @@ public final class InputReader {
     Inventory inventory = expansion.cluster();
     List<Manifest> applied = expansion.changes();
     ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), later.stream()).toList());
-    SimulationInput input = SimulationInput.of(inventory, rules, watched, problems).withChanges(applied);
+    SimulationInput input = SimulationInput.of(inventory, rules, watched, problems).withChanges(applied, given.leftOut);
     return problems.hasErrors() ? null : input;
   }
 
@@ -88,30 +89,32 @@ public final class InputReader {
   }
 
   /** Reads the manifests of {@code --apply}. Those without a namespace take the request's. */
-  private static List<Manifest> readApplied(Request request, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
-    var inventory = new Inventory(problems);
-    if (!request.apply().isEmpty()) {
-      readInto(inventory, sources(request.apply(), problems), request.namespace(), kinds, progress, problems);
+  private static AppliedManifests readApplied(Request request, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
+    var applied = new AppliedManifests(problems);
+    for (Input input : request.apply()) {
+      List<Source> sources = input.sources(problems);
+      readInto(applied, sources, request.namespace(), kinds, progress, problems);
+      applied.endOf(sources);
     }
-    for (Manifest manifest : inventory.withGeneratedNames()) {
+    for (Manifest manifest : applied.inventory.withGeneratedNames()) {
       String what = "kubectl apply would fail for an object without a name";
       String advice = "it is created here as by kubectl create";
       problems.warning(what, new Problem(manifest.origin(), manifest.subject(), "metadata.generateName", what, advice));
     }
-    return inventory.manifests();
+    return applied;
   }
 
-  /** Reads the manifests of a file that an option names. */
-  public static List<Manifest> readFile(String file, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
+  /** Reads the manifests of a question's subject. */
+  public static List<Manifest> readSubject(Input input, Collection<ResourceKind<?>> kinds, Progress progress, Problems problems) {
     var inventory = new Inventory(problems);
-    readInto(inventory, Sources.of(List.of(file), InputStream.nullInputStream(), problems), "default", kinds, progress, problems);
+    readInto(inventory, input.sources(problems), "default", kinds, progress, problems);
     return inventory.manifests();
   }
 
   private static void readInto(
-      Inventory inventory, List<Source> sources, String namespace, Collection<ResourceKind<?>> kinds, Progress progress,
+      ManifestSink sink, List<Source> sources, String namespace, Collection<ResourceKind<?>> kinds, Progress progress,
       Problems problems) {
-    new ManifestReader(inventory, problems, (source, bytes, objects) -> progress.show(() -> text(source, bytes, objects)), kinds)
+    new ManifestReader(sink, problems, (source, bytes, objects) -> progress.show(() -> text(source, bytes, objects)), kinds)
         .read(sources, namespace);
     progress.clear();
   }

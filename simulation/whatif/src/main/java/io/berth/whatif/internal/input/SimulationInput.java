@@ -6,6 +6,7 @@ import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.KindCatalogue;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param unknownNode pods on nodes that are not in the input; they are left out
  * @param finished pods that have come to their end; they are left out
  * @param changes manifests that are applied once the cluster has been loaded
+ * @param leftOut the changes that cannot be simulated, with the reason
  * @param rules the rules by which custom workloads were expanded
  */
 public record SimulationInput(
@@ -46,6 +48,7 @@ public record SimulationInput(
     List<Manifest> unknownNode,
     List<Manifest> finished,
     List<Manifest> changes,
+    List<Shortfall> leftOut,
     WorkloadRules rules) {
 
   /** Sorts an inventory; what is left out becomes a warning. */
@@ -65,13 +68,14 @@ public record SimulationInput(
         sorter.unknownNode,
         sorter.finished,
         List.of(),
+        List.of(),
         rules);
   }
 
   /** Returns the input with further changes. */
-  SimulationInput withChanges(List<Manifest> more) {
+  SimulationInput withChanges(List<Manifest> more, List<Shortfall> unusable) {
     List<Manifest> all = Stream.concat(changes.stream(), more.stream()).toList();
-    return new SimulationInput(classes, others, manifests, nodes, running, waiting, unknownNode, finished, all, rules);
+    return new SimulationInput(classes, others, manifests, nodes, running, waiting, unknownNode, finished, all, unusable, rules);
   }
 
   /** Returns the input with these pods in place of its running and waiting ones. */
@@ -79,14 +83,15 @@ public record SimulationInput(
     Map<Boolean, List<Manifest>> bound =
         pods.stream().map(pod -> new Manifest(pod, Origin.of("")))
             .collect(Collectors.partitioningBy(m -> PodStates.isBound((Pod) m.object())));
-    return new SimulationInput(classes, others, manifests, nodes, bound.get(true), bound.get(false), unknownNode, finished, changes, rules);
+    return new SimulationInput(
+        classes, others, manifests, nodes, bound.get(true), bound.get(false), unknownNode, finished, changes, leftOut, rules);
   }
 
   /** Returns the input with StatefulSets that create all their pods at once. */
   public SimulationInput unordered() {
     UnaryOperator<List<Manifest>> each = list -> list.stream().map(Workloads::unordered).toList();
     return new SimulationInput(
-        classes, each.apply(others), manifests, nodes, running, waiting, unknownNode, finished, each.apply(changes), rules);
+        classes, each.apply(others), manifests, nodes, running, waiting, unknownNode, finished, each.apply(changes), leftOut, rules);
   }
 
   /** Returns the objects of the cluster, in an order in which each finds what its admission reads. */

@@ -21,6 +21,7 @@ import io.berth.whatif.internal.questions.DrainQuestion;
 import io.berth.whatif.internal.questions.Inquiry;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Devices;
+import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.Answer;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -39,8 +40,10 @@ public final class FrozenCluster implements AutoCloseable {
   private final SimulationInput input;
   private final World world;
   private final Progress progress;
+  private final Renderer renderer;
 
-  private FrozenCluster(SimulationInput input, World world, Progress progress) {
+  private FrozenCluster(SimulationInput input, World world, Progress progress, Renderer renderer) {
+    this.renderer = renderer;
     this.input = input;
     this.world = world;
     this.progress = progress;
@@ -48,17 +51,17 @@ public final class FrozenCluster implements AutoCloseable {
 
   /** Reads the input and starts the scheduler. Claims are created for pods that need them. Returns null after reporting errors. */
   public static @Nullable FrozenCluster read(
-      InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems) {
+      InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems, Renderer renderer) {
     World world;
     try {
-      world = World.watching(configuration);
+      world = World.watching(configuration).reportingTo(renderer);
     } catch (IllegalArgumentException e) {
       problems.error(Problem.ofFile("the scheduler configuration", String.valueOf(e.getMessage()), ""));
       return null;
     }
     FrozenCluster frozen = null;
     try {
-      frozen = load(request, world, progress, problems);
+      frozen = load(request, world, progress, problems, renderer);
       return frozen;
     } finally {
       if (frozen == null) {
@@ -67,12 +70,13 @@ public final class FrozenCluster implements AutoCloseable {
     }
   }
 
-  private static @Nullable FrozenCluster load(InputReader.Request request, World world, Progress progress, Problems problems) {
+  private static @Nullable FrozenCluster load(
+      InputReader.Request request, World world, Progress progress, Problems problems, Renderer renderer) {
     SimulationInput input = InputReader.read(request, List.of(), world.watches(), progress, problems);
     if (input == null) {
       return null;
     }
-    var frozen = new FrozenCluster(input, world, progress);
+    var frozen = new FrozenCluster(input, world, progress, renderer);
     input = input.unordered(); // no pod becomes ready here
     ControlPlane plane = world.load(input, problems);
     plane.apply(input.changes(), Applier.Mode.APPLY);
@@ -115,12 +119,13 @@ public final class FrozenCluster implements AutoCloseable {
 
   /** Returns what {@code berth simulate --drain} answers for the same input, as its JSON tree; empty if there is no answer. */
   public Map<String, Object> drain(List<String> nodes, SchedulerConfiguration configuration) {
-    return Inquiry.ask(new DrainQuestion(nodes), input, configuration, progress, new Problems()).map(Answer::toMap).orElse(Map.of());
+    return Inquiry.ask(new DrainQuestion(nodes), input, configuration, progress, new Problems(), renderer)
+        .map(Answer::toMap).orElse(Map.of());
   }
 
   /** Returns what the function finds in a new simulation of the input, in which the scheduler has done what it can despite cordons. */
   <T> T simulate(SchedulerConfiguration configuration, Set<String> cordoned, Function<Simulation, T> function) {
-    return Inquiry.ask(inquiry -> function.apply(inquiry.start(cordoned)), input, configuration, progress, new Problems())
+    return Inquiry.ask(inquiry -> function.apply(inquiry.start(cordoned)), input, configuration, progress, new Problems(), renderer)
         .orElseThrow();
   }
 
@@ -130,6 +135,16 @@ public final class FrozenCluster implements AutoCloseable {
     return input.running().stream().allMatch(manifest -> NodeTemplate.isNodeAgent((Pod) manifest.object()))
         && world.cluster().list(ResourceKind.PODS).stream()
             .anyMatch(pod -> !given.contains(Workloads.key(pod)) && !NodeTemplate.isNodeAgent(pod));
+  }
+
+  /** Warns if nodes are emptied while pods wait that the input's workloads lack. Those pods may need the nodes. */
+  void warnOfUnscheduledPods(Set<String> pending, Problems problems) {
+    Set<String> given = input.podKeys();
+    List<String> created = pending.stream().filter(key -> !given.contains(key)).toList();
+    if (!created.isEmpty() && !lacksPods()) {
+      String what = "a plan does not run the scheduler first, so these new pods stay pending: " + TableReport.names(created);
+      problems.warning("unscheduled pods", new Problem(null, "", "", what, "they may need the emptied nodes"));
+    }
   }
 
   /** Warns of running pods of the input that their controllers delete at once, since a plan does not count them. */

@@ -3,11 +3,13 @@ package io.berth.whatif.internal.plan;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.solver.Planner;
+import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.PlanCost;
 import io.berth.whatif.result.PlanResult;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,9 +17,9 @@ import java.util.stream.Stream;
 
 /** A report on a plan as the result of {@code WhatIf.plan}. */
 public record PlanAnswer(PlanReport report, Rendering rendering) implements PlanResult, Rendering.Rendered {
-  public static PlanAnswer of(PlanReport report, List<String> warnings) {
-    List<String> inTree = report.lacksPods() ? Stream.concat(Stream.of(PlanReport.LACKS_PODS), warnings.stream()).toList() : warnings;
-    return new PlanAnswer(report, new Rendering(() -> PlanText.of(report), () -> PlanTree.of(report, inTree), warnings));
+  public static PlanAnswer of(PlanReport report, List<String> found, Renderer renderer) {
+    List<String> warnings = report.lacksPods() ? Stream.concat(Stream.of(PlanReport.LACKS_PODS), found.stream()).toList() : found;
+    return new PlanAnswer(report, renderer.render(() -> PlanText.of(report), () -> PlanTree.of(report, warnings), warnings));
   }
 
   @Override
@@ -52,12 +54,14 @@ public record PlanAnswer(PlanReport report, Rendering rendering) implements Plan
 
   @Override
   public Map<String, List<String>> keptNodes() {
-    return Collections.unmodifiableMap(report.kept());
+    Map<String, List<String>> kept = new LinkedHashMap<>(report.kept());
+    kept.replaceAll((node, reasons) -> rendering.wording().of(reasons));
+    return Collections.unmodifiableMap(kept);
   }
 
   @Override
   public Map<String, String> pendingPods() {
-    return Collections.unmodifiableMap(report.pending());
+    return rendering.wording().ofValues(report.pending());
   }
 
   @Override

@@ -29,6 +29,7 @@ import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.result.ByHand;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -76,9 +77,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
 
   /** Returns the report, or {@code null} after reporting errors. */
   public @Nullable PlanReport answer(
-      InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems) {
+      InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems, Renderer renderer) {
     List<Probe> probes = new ArrayList<>();
-    FrozenCluster cluster = FrozenCluster.read(request, withProbe(configuration, probes::add), progress, problems);
+    FrozenCluster cluster = FrozenCluster.read(request, withProbe(configuration, probes::add), progress, problems, renderer);
     if (cluster == null) {
       return null;
     }
@@ -93,8 +94,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     CompletableFuture<Void> bound = CompletableFuture.runAsync(
         () -> ProtectedPods.bind(probe.handle(), goal).forEach(pod -> probe.presumed().put(pod.key(), pod)), schedulerThread);
     time.advance(Duration.ofSeconds(1));
-    CompletableFuture<Optional<Found>> found = bound.thenComposeAsync(done -> search(probe, problems), schedulerThread);
-    time.run(); // all solvers finish within one task
+    var awaited = new AwaitedSolver(solver, time);
+    CompletableFuture<Optional<Found>> found = bound.thenComposeAsync(done -> search(probe, awaited, problems), schedulerThread);
+    awaited.runUntilDone(found);
     return found.join().map(each -> complete(each, cluster, configuration.without(SnapshotReader.PLUGIN), problems)).orElse(null);
   }
 
@@ -105,6 +107,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     cluster.warnOfGaps(pods.map(pod -> pod.info().pod()).toList(), problems);
     cluster.warnOfDeletedPods(problems);
     Set<String> emptied = emptied(found.goal, snapshot, plan);
+    cluster.warnOfUnscheduledPods(emptied.isEmpty() ? Set.of() : found.pending.keySet(), problems);
     Rehearsal.Outcome played = plan.isEmpty() && emptied.isEmpty()
         ? new Rehearsal.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of())
         : play(found, emptied, cluster, ordinary);
@@ -149,7 +152,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     return given.withProfiles(profiles).withGates(given.gates().with(FeatureGates.DRA_PREEMPTION, true));
   }
 
-  private CompletionStage<Optional<Found>> search(Probe probe, Problems problems) {
+  private CompletionStage<Optional<Found>> search(Probe probe, Solver awaited, Problems problems) {
     PlanSnapshot snapshot = probe.reader().take(latestStart(probe.handle()));
     goal.nodes().stream().filter(name -> snapshot.node(name) == null).forEach(name -> problems
         .error(ofFile("--empty " + name, "the input has no node of this name", "use the names that kubectl get nodes prints")));
@@ -160,7 +163,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
       return CompletableFuture.completedStage(Optional.empty());
     }
     Problem problem = Problem.of(snapshot).withGoal(valued).withTimeLimit(timeLimit).withMaxMoves(maxMoves);
-    return new Planner(probe.handle(), probe.reader(), solver).plan(problem).thenApply(validated -> {
+    return new Planner(probe.handle(), probe.reader(), awaited).plan(problem).thenApply(validated -> {
       Planner.Result result = inTermsOf(snapshot, validated);
       var obstacles = new Obstacles(probe.handle(), snapshot, valued, result.plan());
       Map<String, String> pending = new TreeMap<>(obstacles.ofPendingPods());

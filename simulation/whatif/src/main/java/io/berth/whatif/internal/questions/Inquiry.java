@@ -20,6 +20,7 @@ import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.input.WorkloadNames;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Loop;
+import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.Section;
@@ -45,6 +46,7 @@ public record Inquiry(
     SchedulerConfiguration configuration,
     Progress progress,
     Problems problems,
+    Renderer renderer,
     Map<String, Loop> loops,
     List<World> worlds) {
   /** Ends a question whose errors have been reported. */
@@ -54,8 +56,9 @@ public record Inquiry(
 
   /** Returns the answer to a question about this input; empty after reporting errors. */
   public static <A> Optional<A> ask(
-      CapacityQuestion<A> question, SimulationInput input, SchedulerConfiguration configuration, Progress progress, Problems problems) {
-    var inquiry = new Inquiry(input, configuration, progress, problems, new LinkedHashMap<>(), new ArrayList<>());
+      CapacityQuestion<A> question, SimulationInput input, SchedulerConfiguration configuration, Progress progress, Problems problems,
+      Renderer renderer) {
+    var inquiry = new Inquiry(input, configuration, progress, problems, renderer, new LinkedHashMap<>(), new ArrayList<>());
     try {
       return Optional.of(question.answer(inquiry)).filter(answer -> !problems.hasErrors());
     } catch (UnanswerableException reported) {
@@ -84,7 +87,7 @@ public record Inquiry(
     tree.putAll(fields);
     tree.putAll(ofLoops.fields());
     tree.put("warnings", problems.warnings());
-    return new Rendering(() -> text, () -> tree, problems.warnings());
+    return renderer.render(() -> text, () -> tree, problems.warnings());
   }
 
   /** Returns a simulation in which the input's changes are applied and its pending pods have been tried. That state is marked. */
@@ -94,7 +97,7 @@ public record Inquiry(
 
   /** Does the same as {@link #start()}, but cordons these nodes before any pod is tried. */
   public Simulation start(Set<String> cordoned) {
-    World world = World.of(configuration, input);
+    World world = World.of(configuration, input).reportingTo(renderer);
     worlds.add(world);
     Simulation simulation = Simulation.load(input, world, progress, problems);
     if (simulation != null) {
@@ -114,7 +117,7 @@ public record Inquiry(
   /** Closes the earlier simulations and starts another, without repeating the warnings of the first. */
   Simulation restart() {
     closeWorlds();
-    return new Inquiry(input, configuration, progress, new Problems(), loops, worlds).start();
+    return new Inquiry(input, configuration, progress, new Problems(), renderer, loops, worlds).start();
   }
 
   /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
@@ -124,12 +127,12 @@ public record Inquiry(
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
         .map(Profile.Builder::build)
         .toList();
-    return new Inquiry(input, base.withProfiles(profiles), progress, problems, loops, worlds);
+    return new Inquiry(input, base.withProfiles(profiles), progress, problems, renderer, loops, worlds);
   }
 
   /** Warns if the applied manifests have left workloads short of pods, which an answer about running pods would hide. */
   void warnOfUnfinishedChanges(Simulation simulation) {
-    if (input.changes().isEmpty()) {
+    if (input.changes().isEmpty() && input.leftOut().isEmpty()) {
       return;
     }
     List<String> pending = simulation.pending().stream().map(Workloads::key).toList();
@@ -143,7 +146,8 @@ public record Inquiry(
 
   /** Returns the manifests of the subject's file; empty if it is an object of the input. */
   List<Manifest> read(Subject subject, List<ResourceKind<?>> kinds) {
-    List<Manifest> manifests = subject.isFile() ? InputReader.readFile(subject.name(), kinds, progress, problems) : List.of();
+    List<Manifest> manifests =
+        subject.manifests() == null ? List.of() : InputReader.readSubject(subject.manifests(), kinds, progress, problems);
     if (problems.hasErrors()) {
       throw new UnanswerableException();
     }
@@ -172,6 +176,6 @@ public record Inquiry(
     List<PendingPod> reasons = new PendingReasons(simulation.world(), progress).of(pods, false);
     progress.clear();
     Caveats.tellVolumes(reasons, problems);
-    return reasons;
+    return renderer.wording().ofPending(reasons);
   }
 }

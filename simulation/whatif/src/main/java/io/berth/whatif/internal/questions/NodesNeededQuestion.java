@@ -3,6 +3,7 @@ package io.berth.whatif.internal.questions;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.workload.internal.PodHistory;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Shortfall;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -20,6 +21,7 @@ import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.NodesNeeded;
 import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.Preemption;
 import io.berth.whatif.result.Rejection;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
@@ -68,9 +70,10 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     Map<String, Object> fields =
         ReportTree.map("like", kind, "nodes", nodes, "placed", placed - placedBefore, "pending", ReportTree.pending(pending));
     fields.putAll(shortfalls.tree());
-    String headline = headline(kind, nodes, placed - placedBefore, pending.size());
+    List<Preemption> victims = simulation.world().preempted();
+    String headline = headline(kind, nodes, placed - placedBefore, pending.size()) + conditions(victims, shortfalls.shortfalls());
     Rendering rendering = inquiry.render(headline, shortfalls.text() + TableReport.pending(pending), fields);
-    return new Result(nodes, placed - placedBefore, pending, shortfalls.incomplete(), rendering);
+    return new Result(nodes, placed - placedBefore, pending, rendering.wording().ofValues(shortfalls.incomplete()), victims, rendering);
   }
 
   /** The number of members that fit, for the gangs that wait below their minimum. */
@@ -96,7 +99,8 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     }
   }
 
-  private record Result(int nodes, int placed, List<PendingPod> pending, Map<String, String> incomplete, Rendering rendering)
+  private record Result(
+      int nodes, int placed, List<PendingPod> pending, Map<String, String> incomplete, List<Preemption> preemptions, Rendering rendering)
       implements
         NodesNeeded,
         Rendering.Rendered {
@@ -153,5 +157,13 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     }
     return TableReport.count(nodes, "more node") + " like " + kind + (nodes == 1 ? " is" : " are") + " needed for "
         + TableReport.count(placed, "pending pod") + (pending == 0 ? "." : "; further nodes would not help the other " + pending + ".");
+  }
+
+  /** Returns the sentences about pods that do not count as pending, although they do not run. */
+  private static String conditions(List<Preemption> victims, List<Shortfall> shortfalls) {
+    String preempted = TableReport.names(victims.stream().map(victim -> victim.namespace() + "/" + victim.pod()).toList());
+    String incomplete = TableReport.names(shortfalls.stream().map(Shortfall::workload).toList());
+    return (victims.isEmpty() ? "" : " That is after the preemption of " + preempted + ".")
+        + (shortfalls.isEmpty() ? "" : " Still incomplete: " + incomplete + ".");
   }
 }

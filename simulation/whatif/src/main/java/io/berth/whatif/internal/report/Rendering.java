@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** The forms of an answer. Text and tree are computed on demand, from values that no longer change. */
-public record Rendering(Supplier<String> text, Supplier<Map<String, Object>> tree, List<String> warnings) {
+public record Rendering(
+    Supplier<String> text, Supplier<Map<String, Object>> tree, List<String> warnings, List<Throwable> pluginExceptions, Wording wording) {
   /** An answer that has its forms from a rendering. Its {@code toString()} must return the rendering's. */
   public interface Rendered extends Answer {
     Rendering rendering();
@@ -18,6 +19,11 @@ public record Rendering(Supplier<String> text, Supplier<Map<String, Object>> tre
     @Override
     default List<String> warnings() {
       return rendering().warnings();
+    }
+
+    @Override
+    default List<Throwable> pluginExceptions() {
+      return rendering().pluginExceptions();
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.List;
  * @param explanations of the pods that the user asked about
  * @param warnings what was left out or may surprise
  * @param controllers changes, drains and incomplete workloads
+ * @param changesRun whether the applied manifests run, and have cost no other pod its place
  */
 public record Report(
     Counts counts,
@@ -33,7 +34,8 @@ public record Report(
     Devices devicesAfter,
     List<Explained> explanations,
     List<String> warnings,
-    ControllerReport controllers) {
+    ControllerReport controllers,
+    boolean changesRun) {
 
   public Report {
     placements = List.copyOf(placements);

@@ -12,8 +12,8 @@ import java.util.Map;
 /** A report with the sections of the features, as the result of a run. */
 public record RunReport(Report report, Rendering rendering) implements SimulationResult, Rendering.Rendered {
   /** Returns the result whose sections follow those on pods. */
-  public static RunReport of(Report report, Section sections) {
-    return new RunReport(report, new Rendering(
+  public static RunReport of(Report report, Section sections, Renderer renderer) {
+    return new RunReport(report, renderer.render(
         () -> TableReport.of(report, sections.text()),
         () -> new Section("", ReportTree.of(report)).and(sections).fields(),
         report.warnings()));
@@ -26,7 +26,7 @@ public record RunReport(Report report, Rendering rendering) implements Simulatio
 
   @Override
   public List<PendingPod> pending() {
-    return report.pending();
+    return rendering.wording().ofPending(report.pending());
   }
 
   @Override
@@ -41,7 +41,12 @@ public record RunReport(Report report, Rendering rendering) implements Simulatio
 
   @Override
   public Map<String, String> incomplete() {
-    return report.controllers().incomplete();
+    return rendering.wording().ofValues(report.controllers().incomplete());
+  }
+
+  @Override
+  public boolean changesRun() {
+    return report.changesRun();
   }
 
   @Override

@@ -1,0 +1,62 @@
+package io.berth.app.manifest;
+
+import java.util.Locale;
+
+/** The little that is read of an object whose kind is left out: its name, and whether it holds a pod template. */
+final class IgnoredObject {
+  private String namespace = "";
+  private String name = "";
+  private boolean holdsPodTemplate;
+
+  /** Reads the value of a top-level field. */
+  void read(String field, Tokens tokens) {
+    Token first = tokens.next();
+    if (first == Token.BEGIN_MAP && field.equals("metadata")) {
+      readNames(tokens);
+    } else if (first == Token.BEGIN_MAP && field.equals("spec")) {
+      findPodTemplate(tokens);
+    } else {
+      tokens.skip(first);
+    }
+  }
+
+  private void readNames(Tokens tokens) {
+    while (tokens.next() == Token.KEY) {
+      String key = tokens.text();
+      Token value = tokens.next();
+      if (value == Token.TEXT && key.equals("name")) {
+        name = tokens.text();
+      } else if (value == Token.TEXT && key.equals("namespace")) {
+        namespace = tokens.text();
+      }
+      tokens.skip(value);
+    }
+  }
+
+  /** A template shows by a list of containers, or by its field's name, since operators often supply the containers themselves. */
+  private void findPodTemplate(Tokens tokens) {
+    String key = "";
+    for (int depth = 1; depth > 0;) {
+      Token token = tokens.next();
+      holdsPodTemplate |= (token == Token.BEGIN_LIST && key.equals("containers"))
+          || (token == Token.BEGIN_MAP && key.toLowerCase(Locale.ROOT).contains("podtemplate"));
+      key = token == Token.KEY ? tokens.text() : "";
+      switch (token) {
+        case BEGIN_MAP, BEGIN_LIST -> depth++;
+        case END_MAP, END_LIST -> depth--;
+        case END -> depth = 0;
+        case KEY, TEXT, INTEGER, FLOAT, BOOLEAN, NULL -> {
+        }
+      }
+    }
+  }
+
+  /** Returns whether the object would give pods. A definition only has the schema of a template. */
+  boolean isWorkload(String kind) {
+    return holdsPodTemplate && !kind.equals("CustomResourceDefinition");
+  }
+
+  String subject(String kind, String defaultNamespace) {
+    return Manifest.subject(kind, namespace.isEmpty() ? defaultNamespace : namespace, name);
+  }
+}

@@ -1,0 +1,130 @@
+package io.berth.whatif.internal.questions;
+
+import io.berth.app.config.PluginRegistry;
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.resize.internal.ShareReport;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.Profile;
+import io.berth.plugins.queuesort.PrioritySort;
+import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.plugins.Reclaim;
+import io.berth.resize.queues.JobRules;
+import io.berth.resize.queues.QueueUsage;
+import io.berth.whatif.internal.engine.Plan;
+import io.berth.whatif.internal.engine.SharedOrder;
+import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.report.Renderer;
+import io.berth.whatif.internal.report.Rendering;
+import io.berth.whatif.internal.report.Report;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.result.PendingPod;
+import io.berth.whatif.result.QueueShares;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Each queue's share, and who would give to whom.
+ *
+ * @param kubeScheduler the default profile without queues, if the caller has given no configuration. The pods of KAI-Scheduler are then
+ *     scheduled too, and those of the default scheduler by this profile, unless they name queues
+ */
+public record QueuesQuestion(@Nullable Profile kubeScheduler) {
+  private static final String KAI_SCHEDULER = "kai-scheduler";
+
+  /** Returns the registry in which queues and fair share are on by default. */
+  public static PluginRegistry withQueues(PluginRegistry plugins) {
+    return plugins.enabled(QueueCapacity.NAME).enabled(FairShare.NAME).offByDefault(PrioritySort.NAME);
+  }
+
+  /** Returns the configuration with a profile for KAI's pods, if the caller has given none. */
+  public SchedulerConfiguration withKaiProfile(SchedulerConfiguration read) {
+    if (kubeScheduler == null) {
+      return read;
+    }
+    Profile.Builder kai = Profile.builder(KAI_SCHEDULER);
+    read.profiles().get(0).plugins().forEach(kai::enable);
+    Stream<Profile> others = read.profiles().stream().filter(profile -> !profile.schedulerName().equals(KAI_SCHEDULER));
+    return read.withProfiles(Stream.concat(others, Stream.of(kai.build())).toList());
+  }
+
+  /** Returns the answer; empty after reporting errors. */
+  public Optional<QueueShares> answer(
+      SimulationInput input, SchedulerConfiguration configuration, Progress progress, Problems problems, Renderer renderer) {
+    if (input.manifests().stream().noneMatch(manifest -> manifest.object() instanceof KaiQueue)) {
+      problems.error(new Problem(null, "", "", "the input has no Queue", "add the output of kubectl get queues.scheduling.run.ai -o yaml"));
+      return Optional.empty();
+    }
+    try (World world = World.of(besideKubeScheduler(configuration, input), input).reportingTo(renderer)) {
+      Report report = Simulation.run(input, world, new Simulation.Wishes(List.of(), false, Plan.simple(), false), progress, problems);
+      if (report == null) {
+        return Optional.empty();
+      }
+      world.resizes().workloadsWithoutQueue().forEach(text -> problems.warning("no queue", new Problem(null, "", "", text, "")));
+      return Optional.of(describe(world.resizes().shares().report(), report.pending(), renderer));
+    }
+  }
+
+  /** Unless its own workloads name queues, default-scheduler is kube-scheduler, which knows none. */
+  private SchedulerConfiguration besideKubeScheduler(SchedulerConfiguration configuration, SimulationInput input) {
+    List<Profile> all = configuration.profiles();
+    List<Profile> others = all.stream().filter(profile -> !profile.schedulerName().equals(Profile.DEFAULT_SCHEDULER_NAME)).toList();
+    if (kubeScheduler == null || others.size() == all.size()
+        || input.manifests().stream().map(Manifest::object).anyMatch(QueuesQuestion::asksDefaultSchedulerForQueue)) {
+      return configuration;
+    }
+    return configuration.withProfiles(Stream.concat(others.stream(), Stream.of(SharedOrder.beside(others.get(0), kubeScheduler))).toList());
+  }
+
+  private static boolean asksDefaultSchedulerForQueue(HasMetadata object) {
+    PodTemplateSpec pod = object instanceof Pod own ? new PodTemplateSpec(own.getMetadata(), own.getSpec())
+        : Workloads.isWorkload(object) ? Workloads.template(object) : null;
+    String scheduler = pod == null || pod.getSpec() == null ? "none" : Objects.requireNonNullElse(pod.getSpec().getSchedulerName(), "");
+    return pod != null && (scheduler.isEmpty() || scheduler.equals(Profile.DEFAULT_SCHEDULER_NAME))
+        && Stream.of(object.getMetadata(), pod.getMetadata()).filter(Objects::nonNull)
+            .anyMatch(meta -> meta.getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL)
+                || meta.getAnnotations().containsKey(KaiPodGroup.ANNOTATION));
+  }
+
+  /** The text also has the pending pods that the shares do not explain, such as those with a misspelled queue. */
+  private static QueueShares describe(ShareReport report, List<PendingPod> pending, Renderer renderer) {
+    var others = pending.stream().filter(pod -> !report.refusals().containsKey(pod.namespace() + "/" + pod.pod())).toList();
+    Map<String, Object> tree = report.tree();
+    tree.put("pending", ReportTree.pending(others));
+    Rendering rendering = renderer.render(() -> (report.text() + "\n" + TableReport.pending(others)).stripTrailing() + "\n", () -> tree);
+    Map<String, QueueUsage> usage = new TreeMap<>();
+    report.after().tree().queues().forEach(queue -> usage.put(queue.name(), report.after().tree().usage(queue.name())));
+    return new Result(Collections.unmodifiableMap(new TreeMap<>(report.shares())), Collections.unmodifiableMap(usage),
+        List.copyOf(report.reclaims()), renderer.wording().ofPending(pending), rendering);
+  }
+
+  private record Result(
+      Map<String, QueueShare> shares, Map<String, QueueUsage> usage, List<Reclaim> reclaims, List<PendingPod> pending, Rendering rendering)
+      implements
+        QueueShares,
+        Rendering.Rendered {
+    @Override
+    public String toString() {
+      return rendering.toString();
+    }
+  }
+}
