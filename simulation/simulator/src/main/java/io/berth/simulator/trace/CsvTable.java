@@ -52,6 +52,10 @@ final class CsvTable {
       this.line = line;
     }
 
+    boolean has(String column) {
+      return header.names().contains(column);
+    }
+
     /** The value in a column. */
     String text(String column) {
       return values.get(header.names().indexOf(column));
@@ -116,8 +120,12 @@ final class CsvTable {
     }
   }
 
-  /** Passes each data row to the consumer, if the file has the wanted columns. */
-  static void read(Path file, List<String> wanted, Consumer<TraceProblem> problems, Consumer<Row> rows) {
+  /**
+   * Passes each data row to the consumer, if the file has the wanted columns.
+   *
+   * @param optional groups of further columns; a file has all of a group or none
+   */
+  static void read(Path file, List<String> wanted, List<List<String>> optional, Consumer<TraceProblem> problems, Consumer<Row> rows) {
     try {
       String text = decode(readWithinLimits(file));
       if (text.isBlank()) {
@@ -125,7 +133,8 @@ final class CsvTable {
         return;
       }
       var table = new CsvTable(file, CsvHeader.find(text, wanted), problems);
-      if (table.hasColumns(wanted)) {
+      Stream<String> begun = optional.stream().filter(group -> !Collections.disjoint(group, table.header.names())).flatMap(List::stream);
+      if (table.hasColumns(Stream.concat(wanted.stream(), begun).toList())) {
         table.rows(text, rows);
       }
     } catch (IOException e) {

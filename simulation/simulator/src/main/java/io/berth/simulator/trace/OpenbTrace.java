@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the openb trace (a production GPU cluster, in two CSV files). A pod arrives at its {@code creation_time} and departs at its {@code
- * deletion_time}, whatever its {@code pod_phase} says; both are in seconds. How the columns become objects: {@link OpenbObjects}, {@link
+ * deletion_time}, whatever its {@code pod_phase} says; both are in seconds. In a list without these columns, pods arrive a second
+ * apart in their order, and stay. How the columns become objects: {@link OpenbObjects}, {@link
  * OpenbDevices}.
  */
 public final class OpenbTrace {
@@ -38,8 +39,8 @@ public final class OpenbTrace {
   private static final long MAX_GPU_FIGURE = Integer.MAX_VALUE;
 
   private static final List<String> NODE_COLUMNS = List.of("sn", "cpu_milli", "memory_mib", "gpu", "model");
-  private static final List<String> POD_COLUMNS =
-      List.of("name", "cpu_milli", "memory_mib", "num_gpu", "gpu_milli", "gpu_spec", "creation_time", "deletion_time");
+  private static final List<String> POD_COLUMNS = List.of("name", "cpu_milli", "memory_mib", "num_gpu", "gpu_milli");
+  private static final List<List<String>> OPTIONAL_POD_COLUMNS = List.of(List.of("gpu_spec"), List.of("creation_time", "deletion_time"));
 
   /** What the trace's GPUs are. */
   public enum Gpus {
@@ -52,7 +53,6 @@ public final class OpenbTrace {
     EXTENDED_RESOURCE
   }
 
-  private final Path folder;
   private final Gpus gpus;
   private final Consumer<TraceProblem> problems;
   private final List<Node> nodes = new ArrayList<>();
@@ -61,8 +61,7 @@ public final class OpenbTrace {
   private final Map<String, Integer> names = new HashMap<>();
   private boolean faulty;
 
-  private OpenbTrace(Path folder, Gpus gpus, Consumer<TraceProblem> problems) {
-    this.folder = folder;
+  private OpenbTrace(Gpus gpus, Consumer<TraceProblem> problems) {
     this.gpus = gpus;
     this.problems = problems;
   }
@@ -75,22 +74,26 @@ public final class OpenbTrace {
    * @return empty when something was wrong
    */
   public static Optional<WorkloadTrace> read(Path folder, Gpus gpus, Consumer<TraceProblem> problems) {
-    return new OpenbTrace(folder, gpus, problems).read();
+    OpenbTrace trace = new OpenbTrace(gpus, problems);
+    return trace.readFiles(trace.find(folder, NODES), trace.find(folder, PODS));
   }
 
-  private Optional<WorkloadTrace> read() {
+  /** As {@link #read(Path, Gpus, Consumer)}, for a node list and a pod list of any names. */
+  public static Optional<WorkloadTrace> read(Path nodeList, Path podList, Gpus gpus, Consumer<TraceProblem> problems) {
+    return new OpenbTrace(gpus, problems).readFiles(nodeList, podList);
+  }
+
+  private Optional<WorkloadTrace> readFiles(@Nullable Path nodeFile, @Nullable Path podFile) {
     if (gpus == Gpus.DEVICES) {
       devices.add(OpenbDevices.type());
     }
-    Path nodeFile = find(NODES);
-    Path podFile = find(PODS);
     if (nodeFile != null) {
-      CsvTable.read(nodeFile, NODE_COLUMNS, this::tell, this::node);
+      CsvTable.read(nodeFile, NODE_COLUMNS, List.of(), this::tell, this::node);
       nonEmpty(nodeFile, nodes, "nodes");
     }
     names.clear();
     if (podFile != null) {
-      CsvTable.read(podFile, POD_COLUMNS, this::tell, this::pod);
+      CsvTable.read(podFile, POD_COLUMNS, OPTIONAL_POD_COLUMNS, this::tell, this::pod);
       nonEmpty(podFile, workloads, "pods");
     }
     return faulty ? Optional.empty() : Optional.of(new WorkloadTrace(nodes, List.of(), devices, workloads));
@@ -121,16 +124,17 @@ public final class OpenbTrace {
   }
 
   private void pod(CsvTable.Row row) {
-    long arrival = row.count("creation_time", MAX_SECONDS, IN_SECONDS);
-    long departure = row.count("deletion_time", MAX_SECONDS, IN_SECONDS);
+    boolean timed = row.has("creation_time");
+    long arrival = timed ? row.count("creation_time", MAX_SECONDS, IN_SECONDS) : workloads.size();
+    long departure = timed ? row.count("deletion_time", MAX_SECONDS, IN_SECONDS) : Workload.NEVER.toSeconds();
     if (row.isUsable() && departure < arrival) {
       row.wrong("deletion_time", departure + " is before creation_time " + arrival, "correct one of them");
     }
     String name = row.name("name");
     long cpu = row.count("cpu_milli");
     long memory = row.count("memory_mib");
-    String models = Stream.of(row.text("gpu_spec").split("\\|")).map(String::strip).filter(model -> !model.isEmpty())
-        .collect(Collectors.joining("|"));
+    String spec = row.has("gpu_spec") ? row.text("gpu_spec") : "";
+    String models = Stream.of(spec.split("\\|")).map(String::strip).filter(model -> !model.isEmpty()).collect(Collectors.joining("|"));
     var wanted = new OpenbObjects.Wanted(gpuFigure(row, "num_gpu"), gpuFigure(row, "gpu_milli"), models);
     if (isNew(row, "name") && row.isUsable()) {
       boolean claims = gpus == Gpus.DEVICES && wanted.count() > 0;
@@ -163,7 +167,7 @@ public final class OpenbTrace {
     }
   }
 
-  private @Nullable Path find(String prefix) {
+  private @Nullable Path find(Path folder, String prefix) {
     List<Path> found;
     try (Stream<Path> files = Files.list(folder)) {
       found = files.filter(f -> isCsv(f, prefix)).sorted().toList();

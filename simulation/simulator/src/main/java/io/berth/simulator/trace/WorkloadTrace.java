@@ -46,6 +46,9 @@ public record WorkloadTrace(
    */
   public record Workload(HasMetadata object, List<ResourceClaim> claims, Duration arrival, Duration departure, boolean initial) {
 
+    /** The departure of a workload that stays. It has no event. */
+    public static final Duration NEVER = Duration.ofSeconds(Long.MAX_VALUE);
+
     /** A workload without claims. */
     public Workload(HasMetadata object, Duration arrival, Duration departure, boolean initial) {
       this(object, List.of(), arrival, departure, initial);
@@ -89,7 +92,9 @@ public record WorkloadTrace(
     var events = new ArrayList<Event>(2 * workloads.size());
     for (int i = 0; i < workloads.size(); i++) {
       events.add(new Event(workloads.get(i).arrival(), true, i));
-      events.add(new Event(workloads.get(i).departure(), false, i));
+      if (!workloads.get(i).departure().equals(Workload.NEVER)) {
+        events.add(new Event(workloads.get(i).departure(), false, i));
+      }
     }
     events.sort(Comparator.comparing(Event::time).thenComparingInt(this::rank).thenComparingInt(Event::index));
     return List.copyOf(events);

@@ -65,6 +65,21 @@ class OpenbTraceTest {
   }
 
   @Test
+  void podsWithoutTimesArriveInTheirOrderAndStay() throws IOException {
+    WorkloadTrace trace = read(NODES + "n0,1,1,0,\n", "name,cpu_milli,memory_mib,num_gpu,gpu_milli\nb,1,1,1,460\na,1,1,0,0\n").orElseThrow();
+
+    assertThat(trace.workloads()).extracting(WorkloadTrace.Workload::name).containsExactly("b", "a");
+    assertThat(trace.events())
+        .containsExactly(new WorkloadTrace.Event(Duration.ZERO, true, 0), new WorkloadTrace.Event(Duration.ofSeconds(1), true, 1));
+  }
+
+  @Test
+  void oneTimeColumnWithoutTheOtherIsRefused() throws IOException {
+    assertThat(read(NODES + "n0,1,1,0,\n", PODS.replace("deletion_time", "end") + "a,1,1,0,0,,LS,Running,5,6,5\n")).isEmpty();
+    assertThat(problems).singleElement().asString().contains("has no column deletion_time");
+  }
+
+  @Test
   void anEndlessLineIsRefused() throws IOException {
     assertThat(read(NODES + "n0,1,1,0,\n", "x".repeat(17 << 20))).isEmpty();
     assertThat(problems).singleElement().asString().contains("openb_pod_list_default.csv", "a line is longer than 16 MiB");
@@ -163,7 +178,7 @@ class OpenbTraceTest {
     assertThat(problems)
         .containsExactly(
             nodeFile + ":1: has no column cpu_milli, memory_mib, model; the columns are sn,cpu_milli,memory_mib,gpu,model",
-            podFile + ": is empty; its first line names the columns: name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec,creation_time,deletion_time");
+            podFile + ": is empty; its first line names the columns: name,cpu_milli,memory_mib,num_gpu,gpu_milli");
   }
 
   @Test

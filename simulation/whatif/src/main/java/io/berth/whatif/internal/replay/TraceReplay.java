@@ -25,6 +25,7 @@ public final class TraceReplay {
   private static final Duration LONGEST_PAUSE = Duration.ofDays(30);
 
   private final WorkloadTrace trace;
+  private final List<WorkloadTrace.Event> events;
   private final World world;
   private final Progress progress;
   private final TracePlayer player;
@@ -37,19 +38,21 @@ public final class TraceReplay {
     this.trace = trace;
     this.world = world;
     this.progress = progress;
+    events = trace.events();
     player = new TracePlayer(trace, world.cluster(), Replicas.BY_PLAYER);
   }
 
-  /** Runs it to the last departure, or for so long: of pods that are there then, those that were not placed have failed. */
+  /** Runs it to the last arrival or departure, or for so long: of pods that are there then, those that were not placed have failed. */
   public static TraceReport run(WorkloadTrace trace, World world, @Nullable Duration until, Progress progress) {
     return new TraceReplay(trace, world, progress).run(until);
   }
 
   private TraceReport run(@Nullable Duration until) {
     player.prepare();
+    var allocation = new TraceAllocation(trace, world);
     world.start();
     Instant start = world.time().now();
-    for (WorkloadTrace.Event event : trace.events()) {
+    for (WorkloadTrace.Event event : events) {
       if (until != null && event.time().compareTo(until) > 0) {
         break;
       }
@@ -65,16 +68,18 @@ public final class TraceReplay {
         departed++;
       }
     }
-    if (until == null) {
+    if (until == null && departed < arrived) {
+      world.settle(() -> {});
+    } else if (until == null) {
       world.time().run();
     } else {
       goTo(start.plus(until));
-      stillThere(start);
     }
+    stillThere(start);
     world.check();
     progress.clear();
     List<TracedPod> pods = done.values().stream().flatMap(List::stream).toList();
-    return new TraceReport(trace.nodes().size(), Duration.between(start, world.time().now()), pods);
+    return new TraceReport(trace.nodes().size(), Duration.between(start, world.time().now()), pods, allocation.rows());
   }
 
   /** Pending pods are retried every five minutes, so a pause in the trace would cost time in proportion to its length. */
@@ -107,7 +112,6 @@ public final class TraceReplay {
   }
 
   private String progressText() {
-    int total = trace.workloads().size();
-    return "replaying " + trace.podCount() + " pods: " + 100 * (arrived + departed) / Math.max(1, 2 * total) + "%, " + failed + " failed";
+    return "replaying " + trace.podCount() + " pods: " + 100 * (arrived + departed) / Math.max(1, events.size()) + "%, " + failed + " failed";
   }
 }

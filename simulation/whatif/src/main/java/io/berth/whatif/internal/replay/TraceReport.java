@@ -1,10 +1,16 @@
 package io.berth.whatif.internal.replay;
 
+import io.berth.app.timeline.AmountText;
+import io.berth.framework.resource.ResourceName;
+import io.berth.simulator.trace.WorkloadTrace.Workload;
+import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.internal.report.TextTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param nodes how many nodes it has
  * @param length how long it is
  * @param pods its pods, in its order
+ * @param allocated the use of each resource
  */
-public record TraceReport(int nodes, Duration length, List<TracedPod> pods) {
+public record TraceReport(int nodes, Duration length, List<TracedPod> pods, List<TraceAllocation.Row> allocated) {
 
   public TraceReport {
     pods = List.copyOf(pods);
@@ -62,8 +69,23 @@ public record TraceReport(int nodes, Duration length, List<TracedPod> pods) {
           .limit(10)
           .forEach(e -> out.append("  ").append(e.getValue()).append(" x ").append(e.getKey()).append('\n'));
     }
+    out.append(allocatedText());
     return out.append(TableReport.count(pods.size(), "pod")).append(": ").append(placed()).append(" placed, ").append(failed())
         .append(" failed\n").toString();
+  }
+
+  private String allocatedText() {
+    var table = new TextTable("RESOURCE", "ALLOCATABLE", "MEAN", "PEAK", "AT THE END");
+    for (TraceAllocation.Row row : allocated) {
+      ResourceName name = ResourceName.of(row.resource());
+      String allocatable = AmountText.forPeople(name, Math.round(row.allocatable() * (name.isMilli() ? 1000 : 1)));
+      table.row(row.resource(), allocatable, percent(row, row.mean()), percent(row, row.peak()), percent(row, row.last()));
+    }
+    return allocated.isEmpty() ? "" : "Allocated\n" + table;
+  }
+
+  private static String percent(TraceAllocation.Row row, double amount) {
+    return String.format(Locale.ROOT, "%.1f%%", row.percent(amount));
   }
 
   private static String reason(TracedPod pod) {
@@ -101,15 +123,23 @@ public record TraceReport(int nodes, Duration length, List<TracedPod> pods) {
     summary.put("failed", failed());
     var tree = new LinkedHashMap<String, Object>();
     tree.put("summary", summary);
+    tree.put("allocated", allocated.stream().map(TraceReport::tree).toList());
     tree.put("pods", pods.stream().map(TraceReport::tree).toList());
     return tree;
+  }
+
+  private static Map<String, Object> tree(TraceAllocation.Row row) {
+    return ReportTree.map("resource", row.resource(), "allocatable", row.allocatable(), "meanPercent", row.percent(row.mean()),
+        "peakPercent", row.percent(row.peak()), "finalPercent", row.percent(row.last()));
   }
 
   private static Map<String, Object> tree(TracedPod pod) {
     var tree = new LinkedHashMap<String, Object>();
     tree.put("pod", pod.pod);
     tree.put("arrival", pod.arrival.toMillis() / 1000.0);
-    tree.put("departure", pod.departure.toMillis() / 1000.0);
+    if (!pod.departure.equals(Workload.NEVER)) {
+      tree.put("departure", pod.departure.toMillis() / 1000.0);
+    }
     if (pod.placed != null) {
       tree.put("node", pod.node);
       tree.put("placed", pod.placed.toMillis() / 1000.0);
