@@ -59,14 +59,14 @@ final class ClaimFilter {
         return Status.SUCCESS;
       }
     }
-    Allocated allocated = null;
+    DeviceSearch.Result allocated = null;
     BitSet unavailable = unavailable(cycle, state, node);
     if (state.search() != null) {
       DeviceSearch.Result result = preemption.allocate(cycle, state.demand(), pod, node, wanting(state, special));
-      if (!(result.outcome() instanceof Allocated found)) {
+      if (!(result.outcome() instanceof Allocated)) {
         return failure(result, node, unavailable == null && preemption.mightHelp(state.demand(), pod, node));
       }
-      allocated = found;
+      allocated = result;
     }
     if (unavailable != null) {
       state.unavailable(unavailable);

@@ -29,6 +29,7 @@ final class ClaimPreFilter {
   private final DeviceManager manager;
   private final PodClaims podClaims;
   private final TrialClaims trial;
+  private final PackingLink link;
   private final Timers timers;
   private final PodGroups groups;
   private final Options options;
@@ -54,6 +55,7 @@ final class ClaimPreFilter {
     this.manager = manager;
     this.podClaims = podClaims;
     this.trial = trial;
+    this.link = manager.linkOf(handle.profileName());
     this.timers = handle.timers();
     this.groups = handle.podGroups();
     this.options = options;
@@ -87,8 +89,9 @@ final class ClaimPreFilter {
     if (special != null && special.isAllocated() && isBlocked(special)) {
       blocked.set(claims.size());
     }
-    DeviceSearch search =
-        wanting.isEmpty() && !specialWants ? null : new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit());
+    DeviceSearch search = wanting.isEmpty() && !specialWants
+        ? null
+        : new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit(), link.orderFor(pod));
     return new Outcome(new ClaimsState(new PodDemand(claims, special, wanting, search, trial.allocated(), trial.booked()), blocked), null);
   }
 

@@ -45,7 +45,7 @@ final class ClaimReserve {
     if (state.search() == null) {
       return Status.SUCCESS;
     }
-    NodeAllocation found = state.onNode(nodeName);
+    NodeAllocation found = state.chooseOn(nodeName);
     if (found == null || found.results().isEmpty()) {
       // The device plugins of the node may have all that an extended resource needs.
       return state.wanting().isEmpty() ? Status.SUCCESS : Status.error("claim allocation not found for node");

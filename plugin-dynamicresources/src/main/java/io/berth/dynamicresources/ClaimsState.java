@@ -166,6 +166,11 @@ final class ClaimsState implements StateData<ClaimsState> {
     return onNodes.get(nodeName);
   }
 
+  /** Returns the final devices on the node that the pod gets, or {@code null} if Filter found none. */
+  @Nullable NodeAllocation chooseOn(String nodeName) {
+    return onNodes.computeIfPresent(nodeName, (name, first) -> new NodeAllocation(first.found().packed(), first.special()));
+  }
+
   /** Records that these claims are allocated, and not available on some node. */
   void unavailable(BitSet indices) {
     synchronized (unavailable) {

@@ -29,6 +29,8 @@ import io.berth.framework.devices.DeviceSelectors;
 import io.berth.framework.devices.DeviceTotals;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -51,6 +53,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
   private final Reservations reservations;
   private final DevicePreemption preemption;
   private final NodeChanges changes;
+  private final Map<String, PackingLink> links = new HashMap<>();
   private AllocatedState allocated;
 
   private DeviceManager(Handle handle) {
@@ -107,6 +110,10 @@ final class DeviceManager implements DeviceBooks, DeviceState {
   @Override
   public Reservations reservations() {
     return reservations;
+  }
+
+  PackingLink linkOf(String profile) {
+    return links.computeIfAbsent(profile, name -> new PackingLink(this));
   }
 
   DevicePreemption preemption() {

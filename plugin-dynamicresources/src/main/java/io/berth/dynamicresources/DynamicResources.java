@@ -115,6 +115,7 @@ public final class DynamicResources
     var writers = new ClaimPreBind.Writers(new ClaimBinder(writes, claims, handle.timers(), conditions), manager.reservations());
     podClaims = new PodClaims(claims);
     trial = new TrialClaims(manager, extendedResources);
+    manager.linkOf(handle.profileName()).follow(trial);
     hints = new ClaimHints(podClaims, users(handle));
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption);

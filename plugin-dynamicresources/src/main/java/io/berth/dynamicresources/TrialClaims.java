@@ -85,7 +85,7 @@ final class TrialClaims {
   }
 
   void placed(ClaimsState state, PodInfo pod) {
-    NodeAllocation found = state.onNode(pod.nodeName());
+    NodeAllocation found = state.chooseOn(pod.nodeName());
     Iterator<AllocationResult> results = found == null ? Collections.emptyIterator() : found.results().iterator();
     List<ClaimInfo> claims = IntStream.range(0, state.size()).mapToObj(state::claim).toList();
     claimsOfPlacedPods.put(pod.uid(), claims);

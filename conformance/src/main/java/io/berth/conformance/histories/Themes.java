@@ -19,6 +19,7 @@ final class Themes {
     ALL.put(FailoverTheme.NAME, FailoverTheme::new);
     ALL.put(GroupsTheme.NAME, GroupsTheme::new);
     ALL.put(OpscheTheme.NAME, OpscheTheme::new);
+    ALL.put(PackingTheme.NAME, PackingTheme::new);
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
     ALL.put(ProfilesTheme.NAME, ProfilesTheme::new);
     ALL.put(QueuesTheme.NAME, QueuesTheme::new);

@@ -3,6 +3,7 @@ package io.berth.dynamicresources.allocator;
 import io.berth.dynamicresources.cel.CelCompiler;
 import io.berth.dynamicresources.slices.DevicePools;
 import io.berth.dynamicresources.slices.Features;
+import io.berth.dynamicresources.slices.NodePools;
 import io.berth.framework.Cancellation;
 import io.berth.framework.model.NodeInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -62,10 +63,22 @@ public final class Allocator {
    */
   public AllocationOutcome allocate(DevicePools pools, AllocatedState state, NodeInfo node, List<ClaimToAllocate> claims,
       Cancellation cancellation) {
+    return allocate(pools.poolsFor(node.name(), node.labels()), state, node, claims, cancellation);
+  }
+
+  AllocationOutcome allocate(NodePools pools, AllocatedState state, NodeInfo node, List<ClaimToAllocate> claims, Cancellation until) {
     Search search = takeIdle();
-    AllocationOutcome outcome = search.run(pools.poolsFor(node.name(), node.labels()), state, node, claims, cancellation);
+    AllocationOutcome outcome = search.run(pools, state, node, claims, until);
     idle.set(search);
     return outcome;
+  }
+
+  Features features() {
+    return features;
+  }
+
+  ParsedClasses classes() {
+    return classes;
   }
 
   /** Returns why {@link #allocate} finds no devices for the same arguments, one line for each cause. Runs several searches. */

@@ -5,11 +5,15 @@ import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.AllocationOutcome;
 import io.berth.dynamicresources.allocator.Allocator;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
+import io.berth.dynamicresources.allocator.PackingAccess;
 import io.berth.dynamicresources.slices.DevicePools;
+import io.berth.dynamicresources.slices.NodePools;
 import io.berth.framework.Timers;
 import io.berth.framework.model.NodeInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Looks for devices among those that were published at the start of a cycle. Called for several nodes at once. */
 public final class DeviceSearch {
@@ -17,6 +21,7 @@ public final class DeviceSearch {
   private final DevicePools pools;
   private final Timers timers;
   private final Duration limit;
+  private final @Nullable DeviceOrder order;
 
   /**
    * A search.
@@ -24,20 +29,51 @@ public final class DeviceSearch {
    * @param limit how long it may take on one node; zero for no limit
    */
   public DeviceSearch(Allocator allocator, DevicePools pools, Timers timers, Duration limit) {
+    this(allocator, pools, timers, limit, null);
+  }
+
+  /** A search whose results can be {@linkplain Result#packed packed} in this order. */
+  public DeviceSearch(Allocator allocator, DevicePools pools, Timers timers, Duration limit, @Nullable DeviceOrder order) {
+    this.order = order;
     this.allocator = allocator;
     this.pools = pools;
     this.timers = timers;
     this.limit = limit;
   }
 
-  /** How a search ended. */
-  public record Result(AllocationOutcome outcome, boolean timedOut) {}
+  /**
+   * How a search ended. The order of devices does not change whether a pod fits, so a search runs in upstream's order, and is repeated in
+   * the order of packing only for the node that is chosen.
+   *
+   * @param packing repeats the search; {@code null} if the outcome is final
+   */
+  public record Result(AllocationOutcome outcome, boolean timedOut, @Nullable Supplier<Allocated> packing) {
+    /** Returns the final result, with the devices that packing prefers. */
+    public Result packed() {
+      return packing == null ? this : new Result(packing.get(), false, null);
+    }
+
+    /** Returns the final result, with the devices as they are. */
+    public Result kept() {
+      return new Result(outcome, timedOut, null);
+    }
+  }
 
   /** Looks for devices that the node can use. */
   public Result on(NodeInfo node, AllocatedState state, List<ClaimToAllocate> claims) {
     TimeLimit time = new TimeLimit(timers, limit);
     AllocationOutcome outcome = allocator.allocate(pools, state, node, claims, time);
-    return new Result(outcome, outcome instanceof AllocationOutcome.Failed && time.isUp());
+    if (order != null && outcome instanceof Allocated first) {
+      return new Result(outcome, false, () -> pack(order, first, node, state, claims));
+    }
+    return new Result(outcome, outcome instanceof AllocationOutcome.Failed && time.isUp(), null);
+  }
+
+  /** Keeps the first devices if the other order takes too long, or would cost the pod an alternative that it prefers. */
+  private Allocated pack(DeviceOrder by, Allocated first, NodeInfo node, AllocatedState state, List<ClaimToAllocate> claims) {
+    NodePools sorted = by.sort(node, pools.poolsFor(node.name(), node.labels()), state, claims);
+    AllocationOutcome outcome = PackingAccess.allocate(allocator, sorted, state, node, claims, new TimeLimit(timers, limit));
+    return outcome instanceof Allocated packed && PackingAccess.haveSameAlternatives(first, packed) ? packed : first;
   }
 
   /** Returns why {@link #on} finds no devices. */
@@ -52,7 +88,7 @@ public final class DeviceSearch {
 
   /** Whether the devices of an earlier result can be had in this state. */
   public Result again(NodeInfo node, AllocatedState state, Allocated earlier) {
-    return new Result(allocator.again(pools, state, node, earlier), false);
+    return new Result(allocator.again(pools, state, node, earlier), false, null);
   }
 
   /** The devices that are published. */

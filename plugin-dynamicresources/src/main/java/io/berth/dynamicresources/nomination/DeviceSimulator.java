@@ -103,7 +103,13 @@ final class DeviceSimulator implements PreFilterExtensions {
 
   /** Finds devices on the node: those of the {@link FirstPass}, else those held for the pod, else any. */
   DeviceSearch.Result allocate(Simulation simulation, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims) {
-    DeviceSearch.Result result = find(simulation, pod, node, claims);
+    // The second pass takes over the devices of the first one, so those are packed at once, except in a dry run.
+    return allocate(simulation, pod, node, claims, simulation.hasNominatedPods() && simulation.removedPods().isEmpty());
+  }
+
+  private DeviceSearch.Result allocate(Simulation simulation, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims, boolean pack) {
+    DeviceSearch.Result first = find(simulation, pod, node, claims);
+    DeviceSearch.Result result = pack ? first.packed() : first;
     if (result.outcome() instanceof Allocated found) {
       simulation.recordFirstPass(node.name(), found);
     }
@@ -114,7 +120,7 @@ final class DeviceSimulator implements PreFilterExtensions {
     DeviceSearch search = Objects.requireNonNull(simulation.demand().search());
     FirstPass first = simulation.takeFirstPass(node.name());
     if (first != null) {
-      return first.inBoth(simulation.allocated(), search, node, claims);
+      return first.inBoth(simulation.allocated(), search, node, claims).kept();
     }
     ClaimNomination own = holds.find(pod.uid(), node.name());
     if (own != null && own.allocated() != null && own.allocated().isFor(claims)) {
@@ -133,9 +139,9 @@ final class DeviceSimulator implements PreFilterExtensions {
     victimPods.forEach(victim -> setRemoved(secondPass, victim, node.name(), true));
     Simulation firstPass = secondPass.copy();
     nominated.forEach(other -> addNominatedPod(firstPass, other, node.name()));
-    if (firstPass.hasNominatedPods() && !(allocate(firstPass, pod, node, claims).outcome() instanceof Allocated)) {
+    if (firstPass.hasNominatedPods() && !(allocate(firstPass, pod, node, claims, true).outcome() instanceof Allocated)) {
       return null;
     }
-    return allocate(secondPass, pod, node, claims).outcome() instanceof Allocated found ? found : null;
+    return allocate(secondPass, pod, node, claims, true).outcome() instanceof Allocated found ? found : null;
   }
 }

@@ -91,6 +91,19 @@ public final class PoolView {
         all ? null : java.util.Arrays.copyOf(numbers, count), elsewhere.isEmpty() ? null : elsewhere);
   }
 
+  /** Returns a view that tries the devices in another order, given by their present places. */
+  PoolView reordered(int[] order) {
+    Device[] sorted = new Device[order.length];
+    int[] sortedNumbers = new int[order.length];
+    BitSet unreachable = new BitSet();
+    for (int i = 0; i < order.length; i++) {
+      sorted[i] = devices[order[i]];
+      sortedNumbers[i] = number(order[i]);
+      unreachable.set(i, !isReachable(order[i]));
+    }
+    return new PoolView(id, model, incomplete, invalidReason, new Selection(sorted, sortedNumbers, unreachable));
+  }
+
   /** Which pool it is. */
   public PoolId id() {
     return id;

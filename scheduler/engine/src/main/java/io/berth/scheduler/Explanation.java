@@ -41,7 +41,7 @@ public record Explanation(
    * @param plugin the plugin's name
    * @param raw as the plugin gave it
    * @param normalized from 0 to 100
-   * @param weight the plugin's weight in the profile
+   * @param weight the plugin's weight in the profile, scaled if the profile packs
    */
   public record Score(String plugin, long raw, long normalized, long weight) {
     /** What it adds to the node's total. */
@@ -55,7 +55,7 @@ public record Explanation(
    *
    * @param nodeName its name
    * @param verdicts of every Filter plugin in order, not up to the first objection only; before them PreFilter plugins that left the
-   *     node out
+   *     node out. For a node that fits, a plugin that packs adds a success with the reason for its score
    * @param scores of every Score plugin that has something to say, in order. A node that does not fit is scored as if all nodes did, a
    *     node that fits among those that do
    * @param total the sum of the weighted scores

@@ -1,5 +1,6 @@
 package io.berth.app.config;
 
+import io.berth.dynamicresources.GpuPacking;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.framework.config.ArgsReader;
@@ -43,6 +44,7 @@ public final class PluginRegistry {
     registry = registry.with(KaiPodGroups.NAME, KaiPodGroups::factory).offByDefault(KaiPodGroups.NAME)
         .withoutArgs(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
         .withoutArgs(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
+    registry = registry.with(GpuPacking.NAME, GpuPacking::factory).offByDefault(GpuPacking.NAME);
     return registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);
   }
 

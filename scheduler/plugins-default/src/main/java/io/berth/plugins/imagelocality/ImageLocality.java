@@ -3,9 +3,9 @@ package io.berth.plugins.imagelocality;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.PreScorePlugin;
-import io.berth.framework.ScorePlugin;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
+import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/framework/plugins/imagelocality/image_locality.go, v1.38.0-rc.0.
  */
-public final class ImageLocality implements PreScorePlugin, ScorePlugin {
+public final class ImageLocality implements PreScorePlugin, DefaultScore {
   /** The plugin's name. */
   public static final String NAME = "ImageLocality";
 
@@ -44,6 +44,11 @@ public final class ImageLocality implements PreScorePlugin, ScorePlugin {
   public Status preScore(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
     state.write(PRE_SCORE, WantedImages.of(pod, handle.snapshot()));
     return Status.SUCCESS;
+  }
+
+  @Override
+  public boolean scoresByDefault(PodInfo pod) {
+    return true;
   }
 
   @Override

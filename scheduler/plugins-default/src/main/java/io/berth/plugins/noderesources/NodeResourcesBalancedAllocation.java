@@ -3,12 +3,12 @@ package io.berth.plugins.noderesources;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.PreScorePlugin;
-import io.berth.framework.ScorePlugin;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.devices.DeviceTotals;
+import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/framework/plugins/noderesources/balanced_allocation.go, v1.38.0-rc.0.
  */
-public final class NodeResourcesBalancedAllocation implements PreScorePlugin, ScorePlugin {
+public final class NodeResourcesBalancedAllocation implements PreScorePlugin, DefaultScore {
   /** The plugin's name. */
   public static final String NAME = "NodeResourcesBalancedAllocation";
 
@@ -65,6 +65,11 @@ public final class NodeResourcesBalancedAllocation implements PreScorePlugin, Sc
 
   private ScoredRequest request(CycleState state, PodInfo pod) {
     return ScoredRequest.of(pod, resources, true).withDevices(classes, state.find(DeviceTotals.KEY));
+  }
+
+  @Override
+  public boolean scoresByDefault(PodInfo pod) {
+    return resources.equals(ResourceSpec.DEFAULT);
   }
 
   @Override

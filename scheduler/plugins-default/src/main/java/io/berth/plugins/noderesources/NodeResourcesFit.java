@@ -9,7 +9,6 @@ import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreScorePlugin;
 import io.berth.framework.RelevancePlugin;
-import io.berth.framework.ScorePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
@@ -18,6 +17,7 @@ import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.Placement;
@@ -43,7 +43,7 @@ public final class NodeResourcesFit
       PreFilterPlugin,
       FilterPlugin,
       PreScorePlugin,
-      ScorePlugin,
+      DefaultScore,
       PlacementScorePlugin,
       EnqueueExtensions,
       RelevancePlugin {
@@ -58,6 +58,7 @@ public final class NodeResourcesFit
   private final AllocationScorer scorer;
   private final FitHints hints;
   private final EffectiveRequests effectiveRequests;
+  private final boolean defaultStrategy;
   private final boolean inPlaceVerticalScaling;
   private final boolean extendedResourcesByDevices;
 
@@ -66,6 +67,7 @@ public final class NodeResourcesFit
     DeviceClassResolver classes = DeviceClassResolver.of(handle);
     requests = new FitRequests(args.ignoredResources(), args.ignoredResourceGroups(), classes);
     scorer = AllocationScorer.of(args.scoringStrategy(), classes);
+    defaultStrategy = args.scoringStrategy().equals(ScoringStrategy.DEFAULT);
     hints = new FitHints(classes);
     effectiveRequests = handle.effectiveRequests();
     extendedResourcesByDevices = classes != DeviceClassResolver.NONE;
@@ -123,6 +125,11 @@ public final class NodeResourcesFit
   public Status preScore(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
     state.write(PRE_SCORE, scorer.request(state, pod));
     return Status.SUCCESS;
+  }
+
+  @Override
+  public boolean scoresByDefault(PodInfo pod) {
+    return defaultStrategy;
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreScorePlugin;
 import io.berth.framework.ScoreExtensions;
-import io.berth.framework.ScorePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.SnapshotDelta;
 import io.berth.framework.SnapshotListener;
@@ -22,6 +21,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.plugins.internal.index.NodeTable;
@@ -40,7 +40,7 @@ public final class PodTopologySpread
         PreFilterExtensions,
         FilterPlugin,
         PreScorePlugin,
-        ScorePlugin,
+        DefaultScore,
         ScoreExtensions,
         EnqueueExtensions,
         SnapshotListener {
@@ -236,6 +236,11 @@ public final class PodTopologySpread
         ? SoftConstraint.byNode(
             constraint, namespace, index.nodePods(constraint.topologyKey(), constraint.counted(namespace)))
         : SoftConstraint.byDomain(constraint, namespace, counts(constraint, pod, keys));
+  }
+
+  @Override
+  public boolean scoresByDefault(PodInfo pod) {
+    return systemDefaulted && pod.topologySpreadConstraints().isEmpty();
   }
 
   @Override

@@ -8,10 +8,10 @@ import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFlightDecision;
 import io.berth.framework.PreScorePlugin;
 import io.berth.framework.ReservePlugin;
-import io.berth.framework.ScorePlugin;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.internal.volumes.ClassInfo;
 import io.berth.framework.internal.volumes.NodeDrivers;
 import io.berth.framework.internal.volumes.PodVolumes;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/framework/plugins/volumebinding/volume_binding.go, v1.38.0-rc.0.
  */
-final class VolumeBinding extends VolumePlugin implements PreScorePlugin, ScorePlugin, ReservePlugin, PreBindPlugin, TrialExtensions {
+final class VolumeBinding extends VolumePlugin implements PreScorePlugin, DefaultScore, ReservePlugin, PreBindPlugin, TrialExtensions {
   private static final Status WRONG_NODE = Status.unresolvable("node(s) didn't match PersistentVolume's node affinity");
   private static final Status VOLUME_MISSING =
       Status.unresolvable("node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)");
@@ -56,6 +56,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, ScoreP
   private final Handle handle;
   private final Duration bindTimeout;
   private final @Nullable BrokenLine shape;
+  private final boolean defaultShape;
   private final Counter failures;
   private final List<VolumeBinder> inTrial = new ArrayList<>();
 
@@ -64,6 +65,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, ScoreP
     this.handle = handle;
     bindTimeout = args.bindTimeout();
     shape = args.scorer(handle.featureGates());
+    defaultShape = args.shape() == null;
     failures =
         handle.metrics().counter("scheduler_volume_scheduling_stage_error_total", "Volume scheduling stage error count", "operation");
   }
@@ -178,6 +180,11 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, ScoreP
   @Override
   public Status preScore(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
     return shape == null || delayed(state) == null ? Status.SKIP : Status.SUCCESS;
+  }
+
+  @Override
+  public boolean scoresByDefault(PodInfo pod) {
+    return defaultShape;
   }
 
   @Override

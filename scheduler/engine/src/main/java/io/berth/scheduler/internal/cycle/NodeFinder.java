@@ -66,7 +66,8 @@ final class NodeFinder {
     Integer own = profile.percentageOfNodesToScore();
     int percentage = own == null ? percentageOfNodesToScore : own;
     if (percentage == 0) {
-      percentage = Math.max(MIN_FEASIBLE_NODES_PERCENTAGE_TO_FIND, 50 - nodes / 125);
+      // A sample would miss the few partly used nodes that packing looks for.
+      percentage = profile.packs() ? 100 : Math.max(MIN_FEASIBLE_NODES_PERCENTAGE_TO_FIND, 50 - nodes / 125);
     }
     return Math.max(MIN_FEASIBLE_NODES_TO_FIND, (int) ((long) nodes * percentage / 100));
   }

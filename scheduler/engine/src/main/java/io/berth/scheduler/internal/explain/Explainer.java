@@ -89,6 +89,9 @@ public final class Explainer {
     for (int i = 0; i < verdicts.size(); i++) {
       String name = snapshot.nodes().get(i).name();
       NodeScorer.Scored scored = scorer.of(name);
+      if (verdicts.get(i).stream().allMatch(Explainer::noObjection)) {
+        verdicts.get(i).addAll(scored.reasons());
+      }
       nodes.add(new Explanation.NodeExplanation(name, verdicts.get(i), scored.scores(), scored.total()));
     }
     String message = fitting.isEmpty() ? DryRun.message(profile, pod, snapshot) : null;

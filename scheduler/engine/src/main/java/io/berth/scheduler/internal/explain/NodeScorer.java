@@ -1,6 +1,9 @@
 package io.berth.scheduler.internal.explain;
 
+import io.berth.framework.Code;
 import io.berth.framework.CycleState;
+import io.berth.framework.Status;
+import io.berth.framework.internal.PackingScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.Explanation;
@@ -13,14 +16,14 @@ import java.util.Map;
 
 /** Scores nodes that fit among themselves, as a cycle does, and the others as if all nodes did. */
 final class NodeScorer {
-  private static final Scored NONE = new Scored(List.of(), 0);
+  private static final Scored NONE = new Scored(List.of(), 0, List.of());
 
   private final Map<String, Scored> byNode = new HashMap<>();
   private final ProfileRunner profile;
   private final PodInfo pod;
 
-  /** One node's scores and their weighted sum. */
-  record Scored(List<Explanation.Score> scores, long total) {}
+  /** One node's scores and their weighted sum, and the reasons of plugins that pack. */
+  record Scored(List<Explanation.Score> scores, long total, List<Explanation.Verdict> reasons) {}
 
   NodeScorer(ProfileRunner profile, CycleState state, PodInfo pod, List<NodeInfo> fitting, List<NodeInfo> all) {
     this.profile = profile;
@@ -48,13 +51,18 @@ final class NodeScorer {
     List<String> names = profile.scorePluginNames();
     for (int n = 0; n < nodes.size(); n++) {
       List<Explanation.Score> ofNode = new ArrayList<>();
+      List<Explanation.Verdict> reasons = new ArrayList<>();
       for (int p = 0; p < scores.plugins().length; p++) {
         int plugin = scores.plugins()[p];
         ofNode.add(
             new Explanation.Score(
-                names.get(plugin), scores.raw()[p][n], scores.normalized()[p][n], profile.scoreWeight(plugin)));
+                names.get(plugin), scores.raw()[p][n], scores.normalized()[p][n], scores.weights()[plugin]));
+        if (profile.scorePlugin(plugin) instanceof PackingScore packing) {
+          List<String> reason = List.of(packing.explainScore(state, pod, nodes.get(n)));
+          reasons.add(new Explanation.Verdict(packing.name(), new Status(Code.SUCCESS, reason, packing.name(), null)));
+        }
       }
-      byNode.put(nodes.get(n).name(), new Scored(ofNode, scores.total()[n]));
+      byNode.put(nodes.get(n).name(), new Scored(ofNode, scores.total()[n], reasons));
     }
   }
 }

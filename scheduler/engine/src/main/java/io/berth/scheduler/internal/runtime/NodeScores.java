@@ -10,11 +10,12 @@ import io.berth.framework.Status;
  * @param raw plugin by plugin, each node's score as the plugin gave it; only kept when asked for
  * @param normalized plugin by plugin, each node's score from 0 to 100
  * @param plugins the index of each row's plugin in the list of all score plugins
+ * @param weights the weight that each plugin had, by that index
  */
-public record NodeScores(Status status, long[] total, long[][] raw, long[][] normalized, int[] plugins) {
+public record NodeScores(Status status, long[] total, long[][] raw, long[][] normalized, int[] plugins, long[] weights) {
   private static final long[] NONE = new long[0];
 
   static NodeScores failed(Status status) {
-    return new NodeScores(status, NONE, new long[0][], new long[0][], new int[0]);
+    return new NodeScores(status, NONE, new long[0][], new long[0][], new int[0], NONE);
   }
 }

@@ -12,6 +12,7 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Profile;
+import io.berth.framework.ScorePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
@@ -184,9 +185,14 @@ public final class ProfileRunner implements PluginsRunner {
     return List.of(score.names());
   }
 
-  /** The weight of the i-th Score plugin. */
-  public long scoreWeight(int plugin) {
-    return score.weight(plugin);
+  /** Returns whether a Score plugin packs pods. */
+  public boolean packs() {
+    return score.packs();
+  }
+
+  /** Returns the i-th Score plugin. */
+  public ScorePlugin scorePlugin(int index) {
+    return plugins.score.get(index);
   }
 
   @Override

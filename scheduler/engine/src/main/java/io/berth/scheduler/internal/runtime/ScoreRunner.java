@@ -23,7 +23,7 @@ final class ScoreRunner {
 
   private final ScorePlugin[] plugins;
   private final String[] names;
-  private final long[] weights;
+  private final ScoreWeights weights;
   private final Active<ScorePlugin> active;
   private final Meter meter;
   private long[][] buffers;
@@ -32,7 +32,7 @@ final class ScoreRunner {
   ScoreRunner(List<ScorePlugin> plugins, List<Integer> weights, Meter meter) {
     this.plugins = plugins.toArray(ScorePlugin[]::new);
     this.names = ProfilePlugins.names(plugins);
-    this.weights = weights.stream().mapToLong(Integer::longValue).toArray();
+    this.weights = new ScoreWeights(this.plugins, weights);
     this.active = new Active<>(this.plugins, names);
     this.meter = meter;
     this.buffers = new long[this.plugins.length][0];
@@ -46,8 +46,8 @@ final class ScoreRunner {
     return names;
   }
 
-  long weight(int plugin) {
-    return weights[plugin];
+  boolean packs() {
+    return weights.packs();
   }
 
   /** Scores the nodes, in their order. */
@@ -81,9 +81,10 @@ final class ScoreRunner {
         return NodeScores.failed(status);
       }
     }
-    Status status = addUp(selection.indexes(), scores, nodes.size());
+    long[] applied = weights.of(pod);
+    Status status = addUp(selection.indexes(), scores, applied, nodes.size());
     return status.isSuccess()
-        ? new NodeScores(Status.SUCCESS, total, raw, scores, selection.indexes())
+        ? new NodeScores(Status.SUCCESS, total, raw, scores, selection.indexes(), applied)
         : NodeScores.failed(status);
   }
 
@@ -166,9 +167,9 @@ final class ScoreRunner {
         : PluginFailure.wrap("running Normalize on Score plugins: plugin \"" + names[index] + "\" failed with", status);
   }
 
-  private Status addUp(int[] indexes, long[][] scores, int nodes) {
+  private Status addUp(int[] indexes, long[][] scores, long[] applied, int nodes) {
     for (int p = 0; p < indexes.length; p++) {
-      long weight = weights[indexes[p]];
+      long weight = applied[indexes[p]];
       long[] row = scores[p];
       for (int i = 0; i < nodes; i++) {
         long score = row[i];

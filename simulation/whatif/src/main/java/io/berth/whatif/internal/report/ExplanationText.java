@@ -45,12 +45,19 @@ final class ExplanationText {
     }
     out.append(node.nodeName().equals(chosen) ? ", the pod is here\n" : "\n");
     causes.forEach(cause -> out.append("    cause: ").append(Printable.line(cause)).append('\n'));
-    if (!node.verdicts().isEmpty()) {
-      out.append("    filters: ").append(verdicts(node.verdicts())).append('\n');
+    List<Verdict> filters = node.verdicts().stream().filter(verdict -> !explainsScore(verdict)).toList();
+    if (!filters.isEmpty()) {
+      out.append("    filters: ").append(verdicts(filters)).append('\n');
     }
     if (!node.scores().isEmpty()) {
       out.append("    scores: ").append(node.scores().stream().map(ExplanationText::score).collect(Collectors.joining(", "))).append('\n');
     }
+    node.verdicts().stream().filter(ExplanationText::explainsScore)
+        .forEach(v -> out.append("    ").append(v.plugin()).append(": ").append(Printable.line(v.status().message())).append('\n'));
+  }
+
+  private static boolean explainsScore(Verdict verdict) {
+    return verdict.status().isSuccess() && !verdict.status().reasons().isEmpty();
   }
 
   private static String verdicts(List<Verdict> verdicts) {

@@ -1,0 +1,54 @@
+package io.berth.conformance.histories;
+
+import io.berth.dynamicresources.GpuPacking;
+import io.berth.framework.Profile;
+import java.util.random.RandomGenerator;
+
+/** Histories with {@link GpuPacking}, except for every fourth seed. It adds no steps: all rules must hold whatever it chooses. */
+record PackingTheme() implements Theme {
+  static final String NAME = "packing";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public int stream() {
+    return 3;
+  }
+
+  @Override
+  public ThemeDraft draft(RandomGenerator random) {
+    return new ThemeDraft() {
+      @Override
+      public int share() {
+        return 0;
+      }
+
+      @Override
+      public Action next(Names there) {
+        throw new IllegalStateException("the theme has no share of the steps");
+      }
+    };
+  }
+
+  @Override
+  public ThemeRun run() {
+    return new ThemeRun() {
+      private boolean packs;
+
+      @Override
+      public void configure(long seed) {
+        packs = Math.floorMod(seed, 4) != 0;
+      }
+
+      @Override
+      public void enable(Profile.Builder profile) {
+        if (packs) {
+          profile.enable(GpuPacking.NAME, GpuPacking.factory());
+        }
+      }
+    };
+  }
+}

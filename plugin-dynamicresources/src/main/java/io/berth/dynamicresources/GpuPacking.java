@@ -1,0 +1,165 @@
+package io.berth.dynamicresources;
+
+import io.berth.dynamicresources.allocator.AllocatedState;
+import io.berth.dynamicresources.allocator.ClaimToAllocate;
+import io.berth.dynamicresources.claims.ClaimAllocation;
+import io.berth.dynamicresources.claims.ClaimInfo;
+import io.berth.dynamicresources.internal.packing.Packer;
+import io.berth.framework.CycleState;
+import io.berth.framework.Handle;
+import io.berth.framework.NodeScoreList;
+import io.berth.framework.PluginFactory;
+import io.berth.framework.PreScorePlugin;
+import io.berth.framework.ScoreExtensions;
+import io.berth.framework.SnapshotDelta;
+import io.berth.framework.SnapshotListener;
+import io.berth.framework.StateKey;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.config.ArgsReader;
+import io.berth.framework.internal.PackingScore;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.selector.LabelSyntax;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Score plugin that chooses the node, and the devices on it, where the fewest GPUs become unusable for the cluster's running and pending
+ * pods. It knows extended resources, and DRA devices with their shares and partitions. It outranks the default scores that spread pods, and
+ * gives way to preferences that a pod or the profile states. Upstream has no counterpart.
+ */
+public final class GpuPacking {
+  /** The plugin's name. */
+  public static final String NAME = "GpuPacking";
+
+  private GpuPacking() {}
+
+  /** Returns the plugin for extended resources and DRA drivers with {@code gpu} in their names, and for NVIDIA's MIG resources. */
+  public static PluginFactory factory() {
+    return factory(Map.of());
+  }
+
+  /**
+   * Returns the plugin with the arguments of a configuration file. {@code extraResources} lists further extended resources and DRA drivers
+   * to pack, such as {@code google.com/tpu}.
+   *
+   * @throws io.berth.framework.config.InvalidArgsException with all problems of the arguments
+   */
+  public static PluginFactory factory(Map<String, ?> args) {
+    ArgsReader reader = ArgsReader.of(NAME + "Args", args);
+    List<String> named = reader.strings("extraResources");
+    for (int i = 0; i < named.size(); i++) {
+      if (!isResourceOrDriver(named.get(i))) {
+        reader.problems().add("extraResources[" + i + "]", "\"" + named.get(i)
+            + "\" is not an extended resource, such as google.com/tpu, or a DRA driver, such as tpu.google.com");
+      }
+    }
+    reader.finish();
+    return handle -> new Scores(handle, named);
+  }
+
+  private static boolean isResourceOrDriver(String name) {
+    return LabelSyntax.isLabelKey(name) && (name.contains("/") ? ResourceName.of(name).isExtended() : name.contains("."));
+  }
+
+  private static final class Scores implements PreScorePlugin, PackingScore, ScoreExtensions, SnapshotListener {
+    private static final StateKey.Immutable<Packer.Scorer> SCORER = StateKey.ofImmutable("PreScore" + NAME);
+
+    private final DeviceManager manager;
+    private final PackingLink link;
+    private final Packer packer;
+
+    Scores(Handle handle, List<String> named) {
+      manager = DeviceManager.of(handle);
+      packer = new Packer(handle, manager, named);
+      link = manager.linkOf(handle.profileName());
+      link.orderBy(packer::orderFor);
+    }
+
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    /** A cluster with only device plugins needs none of the kinds of DRA. */
+    @Override
+    public Set<ResourceKind<?>> optionalKinds() {
+      return Set.of(ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES, ResourceKind.DEVICE_CLASSES,
+          ResourceKind.DEVICE_TAINT_RULES);
+    }
+
+    @Override
+    public void changed(SnapshotDelta delta) {
+      for (SnapshotDelta.NodeChange change : delta.nodes()) {
+        if (change.after() == null) {
+          packer.forget(change.name());
+        }
+      }
+    }
+
+    @Override
+    public Status preScore(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
+      scorer(state, pod);
+      return Status.SUCCESS;
+    }
+
+    /** Also serves a profile that enables the plugin only for Score. */
+    private Packer.Scorer scorer(CycleState state, PodInfo pod) {
+      Packer.Scorer scorer = state.find(SCORER);
+      if (scorer == null) {
+        scorer = newScorer(state.find(ClaimsState.KEY), pod);
+        state.write(SCORER, scorer);
+      }
+      return scorer;
+    }
+
+    /** A claim that is allocated for this pod alone counts as unallocated, so that a placed pod is explained as it was scored. */
+    private Packer.Scorer newScorer(@Nullable ClaimsState claims, PodInfo pod) {
+      AllocatedState allocated = link.allocated();
+      List<ClaimToAllocate> taking = new ArrayList<>();
+      for (int i = 0; claims != null && i < claims.size(); i++) {
+        ClaimInfo claim = claims.claim(i);
+        ClaimAllocation booked = claims.demand().booked().get(claim.uid());
+        boolean own = claim.reservedFor().size() == 1 && claim.isReservedFor(pod.uid());
+        if (own && booked != null) {
+          allocated = allocated.without(booked.taken());
+        }
+        if ((own || !claim.isAllocated()) && i != claims.specialIndex()) {
+          taking.add(claim.toAllocate(manager.allocator()));
+        }
+      }
+      return packer.scorer(pod, taking, allocated);
+    }
+
+    @Override
+    public long score(CycleState state, PodInfo pod, NodeInfo node) {
+      return scorer(state, pod).score(node);
+    }
+
+    @Override
+    public @Nullable Object scoreSignature(CycleState state, PodInfo pod) {
+      return scorer(state, pod).signature();
+    }
+
+    @Override
+    public ScoreExtensions scoreExtensions() {
+      return this;
+    }
+
+    @Override
+    public Status normalizeScore(CycleState state, PodInfo pod, NodeScoreList scores) {
+      scorer(state, pod).normalize(scores);
+      return Status.SUCCESS;
+    }
+
+    @Override
+    public String explainScore(CycleState state, PodInfo pod, NodeInfo node) {
+      return scorer(state, pod).explain(node);
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.berth.dynamicresources.internal.packing;
+
+import io.berth.dynamicresources.allocator.AllocatedState;
+import io.berth.dynamicresources.allocator.ClaimToAllocate;
+import io.berth.dynamicresources.internal.DeviceOrder;
+import io.berth.dynamicresources.internal.DeviceState;
+import io.berth.dynamicresources.slices.Device;
+import io.berth.dynamicresources.slices.DevicePools;
+import io.berth.dynamicresources.slices.NodePools;
+import io.berth.dynamicresources.slices.PoolAccess;
+import io.berth.framework.FeatureGates;
+import io.berth.framework.Handle;
+import io.berth.framework.NodeScoreList;
+import io.berth.framework.cluster.ResourceEventHandler;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.devices.DeviceClassResolver;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Scores nodes and sorts devices for one profile. Filter and Score fill its caches, so its lock guards them. */
+public final class Packer {
+  /** Asks are never removed, so the inventory starts again when it has this many more than the mix needs. */
+  private static final int MOST_SPARE_ASKS = 256;
+
+  private final DeviceState devices;
+  private final ScarceResources scarce;
+  private final ShapeReader reader;
+  private final Census census;
+  private final boolean sharing;
+  private Inventory inventory;
+  private int askLimit = MOST_SPARE_ASKS;
+  private @Nullable Estimate estimate;
+  private boolean classesChanged;
+
+  /**
+   * Creates the packer; call this in the plugin's factory.
+   *
+   * @param named the extended resources and drivers that count as GPUs, whatever their names
+   */
+  public Packer(Handle handle, DeviceState devices, List<String> named) {
+    this.devices = devices;
+    scarce = new ScarceResources(named, devices, handle);
+    reader = new ShapeReader(scarce, devices, DeviceClassResolver.of(handle));
+    census = new Census(handle, reader);
+    sharing = handle.featureGates().enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY);
+    inventory = new Inventory(scarce, sharing);
+    handle.informer(ResourceKind.DEVICE_CLASSES).addHandler(ResourceEventHandler.onChange(changed -> classesChanged = true));
+  }
+
+  /** Prepares the scores of a pod that takes its extended resources, and devices for these claims. */
+  public synchronized Scorer scorer(PodInfo pod, List<ClaimToAllocate> claims, AllocatedState allocated) {
+    Demand demand = prepare(() -> reader.of(pod, claims));
+    return new Scorer(currentEstimate(), demand, devices.pools(), allocated);
+  }
+
+  /** Returns the order of devices for a pod. */
+  public DeviceOrder orderFor(PodInfo pod) {
+    return (node, pools, allocated, claims) -> sort(pod, node, pools, allocated, claims);
+  }
+
+  /** Drops the cached data of a deleted node. */
+  public synchronized void forget(String node) {
+    inventory.forget(node);
+    if (estimate != null) {
+      estimate.forget(node);
+    }
+  }
+
+  /** Catches up with device classes, and then reads the pod. */
+  private Demand prepare(Supplier<Shape> shape) {
+    if (classesChanged) {
+      scarce.forgetClasses();
+    }
+    if (scarce.findNewClasses() || classesChanged) {
+      census.readAgain();
+    }
+    if (classesChanged || inventory.askCount() > askLimit) {
+      inventory = new Inventory(scarce, sharing);
+      estimate = new Estimate(census.mix(), inventory);
+      askLimit = inventory.askCount() + MOST_SPARE_ASKS;
+    }
+    classesChanged = false;
+    return Demand.of(shape.get(), inventory);
+  }
+
+  private Estimate currentEstimate() {
+    Mix mix = census.mix();
+    if (estimate == null || !estimate.isValidFor(mix, inventory)) {
+      estimate = new Estimate(mix, inventory);
+    }
+    return estimate;
+  }
+
+  private synchronized NodePools sort(
+      PodInfo pod, NodeInfo node, NodePools pools, AllocatedState allocated, List<ClaimToAllocate> claims) {
+    Demand demand = prepare(() -> reader.ofClaims(pod, claims));
+    Estimate current = currentEstimate();
+    Inventory.Stock stock = inventory.of(node, pools);
+    List<PodFit.Candidate> ranked = new ArrayList<>();
+    current.fitOf(demand).place(current.stateOf(node, stock, allocated), ranked);
+    Map<Device, Integer> ranks = new HashMap<>();
+    ranked.forEach(each -> ranks.putIfAbsent(stock.gpus().get(each.gpu()).devices().get(each.option().part()), ranks.size()));
+    return PoolAccess.sorted(pools, ranks);
+  }
+
+  /** The scores of one pod in one cycle. */
+  public final class Scorer {
+    private final Estimate current;
+    private final Demand demand;
+    private final PodFit fit;
+    private final DevicePools pools;
+    private final AllocatedState allocated;
+    private Set<Long> keptSizes = Set.of();
+
+    private Scorer(Estimate current, Demand demand, DevicePools pools, AllocatedState allocated) {
+      this.current = current;
+      this.demand = demand;
+      this.fit = current.fitOf(demand);
+      this.pools = pools;
+      this.allocated = allocated;
+    }
+
+    /** Returns a cache key for the raw scores, or {@code null} in a trial, whose allocations are not reported as changes of nodes. */
+    @SuppressWarnings("ReferenceEquality") // each change makes another state
+    public @Nullable Object signature() {
+      return allocated == devices.allocated()
+          ? List.of(current.mix().version(), inventory.version(), demand, pools.version())
+          : null;
+    }
+
+    /** Returns the node's raw score. */
+    public long score(NodeInfo node) {
+      synchronized (Packer.this) {
+        Inventory.Stock stock = stockOf(node);
+        return stock.gpus().isEmpty() ? Ranking.NO_GPUS : fit.score(current.roomOf(node, stock, allocated));
+      }
+    }
+
+    private Inventory.Stock stockOf(NodeInfo node) {
+      return inventory.of(node, pools.poolsFor(node.name(), node.labels()));
+    }
+
+    /** Replaces the raw scores by scores from 0 to 100. */
+    public void normalize(NodeScoreList scores) {
+      keptSizes = Ranking.normalize(scores, census::wholeNodesWanted);
+    }
+
+    /** Returns the reason for the node's score, after {@link #normalize}. */
+    public String explain(NodeInfo node) {
+      synchronized (Packer.this) {
+        Inventory.Stock stock = stockOf(node);
+        if (stock.gpus().isEmpty()) {
+          return "the node has no GPUs";
+        }
+        NodeState before = current.roomOf(node, stock, allocated).state;
+        NodeState after = fit.place(before, new ArrayList<>());
+        boolean kept = keptSizes.contains(Ranking.splitNodeSize(score(node)));
+        return "takes " + gpus(before.free() - after.free()) + " of " + gpus(before.free()) + " free GPUs; unusable GPUs go from "
+            + gpus(unusable(before)) + " to " + gpus(unusable(after)) + (kept ? "; the node is kept whole for large pods and gangs" : "");
+      }
+    }
+
+    private long unusable(NodeState node) {
+      return node.free() - current.usable().on(node) / (current.usable().oneGpu() / GpuLayout.ONE_GPU);
+    }
+
+    private static String gpus(long millionths) {
+      return BigDecimal.valueOf(millionths).divide(BigDecimal.valueOf(GpuLayout.ONE_GPU), 2, RoundingMode.HALF_UP).stripTrailingZeros()
+          .toPlainString();
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.berth.dynamicresources.internal.packing;
+
+import io.berth.framework.NodeScoreList;
+import io.berth.framework.ScorePlugin;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * The order of nodes. A raw score holds three criteria in its bits, and the lowest is best:
+ *
+ * <ol>
+ *   <li>A pod that is not large takes a <em>kept</em> node last. The whole free nodes of one size are kept while there are no more of them
+ *       than the large pods and gangs would fill. For example, beside two pods of eight GPUs, the last two empty nodes of eight are kept.
+ *   <li>The loss of usable GPUs.
+ *   <li>The free GPUs. A node without GPUs comes before a node whose GPUs are all in use.
+ * </ol>
+ */
+final class Ranking {
+  /** The raw score of a node without GPUs. */
+  static final long NO_GPUS = 0;
+
+  private static final long SPLITS_WHOLE_NODE = 1;
+  private static final int FREE_SHIFT = 1;
+  private static final int LOSS_SHIFT = 27;
+  private static final long FIELD = (1 << (LOSS_SHIFT - FREE_SHIFT)) - 1;
+  private static final long KEPT = 1L << 62;
+  private static final long FREE_STEPS_PER_GPU = 1000;
+
+  private Ranking() {}
+
+  /** Returns the raw score of a node with GPUs, of which so many millionths are free. */
+  static long rawScore(long loss, long free, boolean splitsWholeNode) {
+    long freeSteps = 1 + free / (GpuLayout.ONE_GPU / FREE_STEPS_PER_GPU);
+    return Math.max(0, Math.min(FIELD, loss)) << LOSS_SHIFT | Math.min(FIELD, freeSteps) << FREE_SHIFT
+        | (splitsWholeNode ? SPLITS_WHOLE_NODE : 0);
+  }
+
+  /** Returns the GPUs of the whole free node that the pod would split, or 0 if it splits none. */
+  static long splitNodeSize(long raw) {
+    return (raw & SPLITS_WHOLE_NODE) == 0 ? 0 : (raw >> FREE_SHIFT & FIELD) / FREE_STEPS_PER_GPU;
+  }
+
+  /**
+   * Replaces the raw scores by their ranks, spread evenly from 100 down to 0. Only the best nodes get 100.
+   *
+   * @param wholeNodesWanted returns the number of nodes to keep, given their size in GPUs
+   * @return the sizes of the kept nodes
+   */
+  static Set<Long> normalize(NodeScoreList scores, LongUnaryOperator wholeNodesWanted) {
+    Tally tally = new Tally();
+    for (int i = 0; i < scores.size(); i++) {
+      tally.add(scores.get(i));
+    }
+    Set<Long> kept = keptSizes(tally, wholeNodesWanted);
+    long[] keys = new long[tally.size];
+    Arrays.setAll(keys, i -> tally.values[i] | (kept.contains(splitNodeSize(tally.values[i])) ? KEPT : 0));
+    long[] sorted = Arrays.stream(keys).sorted().toArray();
+    long[] normalized = new long[keys.length];
+    Arrays.setAll(normalized, i -> scoreOfRank(Arrays.binarySearch(sorted, keys[i]), keys.length - 1));
+    for (int i = 0; i < scores.size(); i++) {
+      scores.set(i, normalized[tally.indexOf(scores.get(i))]);
+    }
+    return kept;
+  }
+
+  private static long scoreOfRank(int rank, int worst) {
+    return rank == 0 ? ScorePlugin.MAX_NODE_SCORE : ScorePlugin.MAX_NODE_SCORE * (worst - rank) / worst;
+  }
+
+  private static Set<Long> keptSizes(Tally tally, LongUnaryOperator wholeNodesWanted) {
+    Map<Long, Integer> nodesBySize = new HashMap<>();
+    for (int i = 0; i < tally.size; i++) {
+      nodesBySize.merge(splitNodeSize(tally.values[i]), tally.counts[i], Integer::sum);
+    }
+    return nodesBySize.entrySet().stream()
+        .filter(nodes -> nodes.getKey() > 1 && nodes.getValue() <= wholeNodesWanted.applyAsLong(nodes.getKey()))
+        .map(Map.Entry::getKey).collect(Collectors.toSet());
+  }
+
+  /** The distinct raw scores in ascending order, with their counts. There are far fewer of them than nodes. */
+  private static final class Tally {
+    private long[] values = new long[16];
+    private int[] counts = new int[16];
+    private int size;
+
+    int indexOf(long value) {
+      return Arrays.binarySearch(values, 0, size, value);
+    }
+
+    void add(long value) {
+      int index = indexOf(value);
+      if (index < 0) {
+        index = -index - 1;
+        insert(index, value);
+      }
+      counts[index]++;
+    }
+
+    private void insert(int index, long value) {
+      if (size == values.length) {
+        values = Arrays.copyOf(values, 2 * size);
+        counts = Arrays.copyOf(counts, 2 * size);
+      }
+      System.arraycopy(values, index, values, index + 1, size - index);
+      System.arraycopy(counts, index, counts, index + 1, size - index);
+      values[index] = value;
+      counts[index] = 0;
+      size++;
+    }
+  }
+}
