@@ -1,5 +1,5 @@
 ---
-# Deleting these two definitions deletes every Queue and PodGroup. Where KAI-Scheduler is installed, leave them out: it has its own.
+# Deleting these definitions deletes every Queue, PodGroup and Topology. Where KAI-Scheduler is installed, leave them out: it has its own.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -73,3 +73,36 @@ spec:
               subGroups: {type: array, items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
               topologyConstraint: {type: object, x-kubernetes-preserve-unknown-fields: true}
           status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: topologies.kai.scheduler
+spec:
+  group: kai.scheduler
+  scope: Cluster
+  names: {kind: Topology, listKind: TopologyList, plural: topologies, singular: topology}
+  versions:
+  - name: v1alpha1
+    served: true
+    storage: true
+    schema:
+      openAPIV3Schema:
+        type: object
+        required: [spec]
+        properties:
+          spec:
+            type: object
+            x-kubernetes-preserve-unknown-fields: true
+            required: [levels]
+            properties:
+              levels:
+                description: The node labels of the levels, the widest first.
+                type: array
+                minItems: 1
+                items:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  required: [nodeLabel]
+                  properties:
+                    nodeLabel: {type: string}

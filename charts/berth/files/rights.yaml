@@ -28,15 +28,17 @@
 - for: [FairShare.respectBudgets, OPSche]
   rules:
     - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
-- for: [NodeResourcesFit, NodeResourcesBalancedAllocation, DynamicResources, QueueCapacity, OPSche]
+- for: [NodeResourcesFit, NodeResourcesBalancedAllocation, DynamicResources, GpuPacking, QueueCapacity, OPSche]
   rules:
     - {apiGroups: [resource.k8s.io], resources: [deviceclasses], verbs: [list, watch]}
-- for: [DynamicResources, QueueCapacity, OPSche]
+- for: [DynamicResources, GpuPacking, QueueCapacity, OPSche]
   rules:
     - {apiGroups: [resource.k8s.io], resources: [resourceclaims, resourceslices], verbs: [list, watch]}
-- for: [DynamicResources]
+- for: [DynamicResources, GpuPacking]
   rules:
     - {apiGroups: [resource.k8s.io], resources: [devicetaintrules], verbs: [list, watch]}
+- for: [DynamicResources]
+  rules:
     - {apiGroups: [resource.k8s.io], resources: [resourceclaims], verbs: [get, create, update, delete]}
     - {apiGroups: [resource.k8s.io], resources: [resourceclaims/status, resourceclaims/binding], verbs: [update]}
     - {apiGroups: [""], resources: [pods/finalizers], verbs: [update]} # a pod owns the claim for its extended resources

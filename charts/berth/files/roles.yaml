@@ -38,6 +38,7 @@
 - name: queue-admin
   rules:
     - {apiGroups: [scheduling.run.ai], resources: [queues], verbs: [get, list, watch, create, update, patch, delete]}
+    - {apiGroups: [kai.scheduler], resources: [topologies], verbs: [get, list, watch, create, update, patch, delete]}
 - name: metrics-reader
   rules:
     - {nonResourceURLs: [/metrics], verbs: [get]}

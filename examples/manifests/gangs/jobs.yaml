@@ -9,6 +9,8 @@ spec:
   completionMode: Indexed
   completions: 3
   parallelism: 3
+  podFailurePolicy: # evictions do not count towards backoffLimit
+    rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]
   template:
     spec:
       schedulerName: kai-scheduler
@@ -29,6 +31,8 @@ spec:
   completionMode: Indexed
   completions: 3
   parallelism: 3
+  podFailurePolicy: # evictions do not count towards backoffLimit
+    rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]
   template:
     spec:
       schedulerName: kai-scheduler

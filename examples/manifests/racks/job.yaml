@@ -12,6 +12,8 @@ spec:
   completionMode: Indexed
   completions: 2
   parallelism: 2
+  podFailurePolicy: # evictions do not count towards backoffLimit
+    rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]
   template:
     spec:
       schedulerName: kai-scheduler

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     header = "Prints the YAML that installs the webhook.",
     description = {
       "",
-      "Prints the CRDs of Queue and PodGroup, RBAC, a Service, a Deployment and the ValidatingWebhookConfiguration. The options that "
+      "Prints KAI's CRDs, RBAC, a Service, a Deployment and the ValidatingWebhookConfiguration. The options that "
           + "berth webhook also has are passed on to the Deployment, and their files are put into a ConfigMap.",
       ""
     },
@@ -71,7 +71,7 @@ final class ManifestsCommand implements Callable<Integer> {
       description = "Leave out the CRDs, so that deleting the output keeps the Queues. Needed where KAI-Scheduler is installed.")
   private boolean noCrds;
 
-  @Option(names = "--crds-only", description = "Print only the CRDs of Queue and PodGroup.")
+  @Option(names = "--crds-only", description = "Print only the CRDs of Queue, PodGroup and Topology.")
   private boolean crdsOnly;
 
   @Option(names = "--queue-policy", description = "Add a ValidatingAdmissionPolicy that keeps the queue of a bound pod from being changed.")

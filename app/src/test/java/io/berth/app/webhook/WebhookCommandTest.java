@@ -37,6 +37,7 @@ final class WebhookCommandTest {
     List<HasMetadata> objects = manifests();
 
     assertThat(objects).extracting(HasMetadata::getKind).containsExactly("CustomResourceDefinition", "CustomResourceDefinition",
+        "CustomResourceDefinition",
         "Namespace", "ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Secret", "ConfigMap", "Service", "PriorityClass",
         "PodDisruptionBudget", "Deployment", "ValidatingWebhookConfiguration");
     ValidatingWebhook webhook = only(objects, ValidatingWebhookConfiguration.class).getWebhooks().get(0);
@@ -52,7 +53,7 @@ final class WebhookCommandTest {
   @Test
   void theCrdsArePrintedAlone() {
     assertThat(manifests("--crds-only")).extracting(object -> object.getMetadata().getName())
-        .containsExactly("queues.scheduling.run.ai", "podgroups.scheduling.run.ai");
+        .containsExactly("queues.scheduling.run.ai", "podgroups.scheduling.run.ai", "topologies.kai.scheduler");
     assertThat(refusal("manifests", "--crds-only", "--no-crds")).contains("takes no other option");
   }
 

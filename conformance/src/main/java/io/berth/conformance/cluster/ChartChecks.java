@@ -83,6 +83,7 @@ public final class ChartChecks {
       checks.check("the logs are JSON, without errors", this::logsJson);
       checks.check("promtool accepts the rules, and every metric of rules and dashboard is in a live scrape", this::metricsExist);
     }
+    checks.check("the values for a GPU cluster: small pods share a node, and the guide's gang gets a rack", this::runGpuGuide);
     checks.check("the roles let berth dump read everything, and tenants write PodGroups but no Queues", this::rolesSuffice);
     checks.check("no request of the service accounts was denied",
         () -> release.expectNothingDenied("berth-scheduler", "berth-webhook", "analyst"));
@@ -226,6 +227,12 @@ public final class ChartChecks {
     expect(scrapes.indexOf(series) >= 0 && rules.findValuesAsString("expr").toString().contains(series), "no alert matches " + series);
   }
 
+  private void runGpuGuide() throws IOException, InterruptedException {
+    release.helm("upgrade", chart, "--values", chart + "/examples/gpu-cluster.yaml");
+    release.roll();
+    workloads.runGpuGuide(Path.of(chart, "../../examples"));
+  }
+
   private void rolesSuffice() throws IOException, InterruptedException {
     Path kubeconfig = ChartPod.kubeconfig(berth, berth.folder().resolve("dump.kubeconfig"), bind("analyst", "berth-dump"));
     try (BerthProcess dump = berth.with(kubeconfig).launch("dump.log", "dump")) {
@@ -247,7 +254,7 @@ public final class ChartChecks {
       JsonNode list = JsonMapper.shared().readTree(client.raw("/" + kind + "?labelSelector=app.kubernetes.io/instance=berth"));
       expectEquals(0, list.path("items").size(), "remaining objects at " + kind);
     }
-    expectEquals(1, client.resources(KaiQueue.class).list().getItems().size(), "queues");
+    expectEquals(3, client.resources(KaiQueue.class).list().getItems().size(), "queues");
   }
 
   private Secret certificate() {

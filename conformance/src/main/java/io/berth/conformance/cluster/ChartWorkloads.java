@@ -1,9 +1,12 @@
 package io.berth.conformance.cluster;
 
 import io.berth.resize.kai.KaiQueue;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -11,7 +14,13 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.PodResource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Workloads that make an installed scheduler use each kind of write that the chart grants. No controller or kubelet runs. */
 final class ChartWorkloads {
@@ -144,6 +153,47 @@ final class ChartWorkloads {
     world.create(replica.edit().editMetadata().withName("replacement").endMetadata().build());
     awaitBound("big");
     awaitBound("replacement");
+  }
+
+  /** Runs the manifests of the guide for GPU clusters on four nodes in two racks. */
+  void runGpuGuide(Path examples) throws IOException, InterruptedException {
+    for (int i = 0; i < 4; i++) {
+      gpuNode("gpu-" + i, "r" + i / 2);
+    }
+    client.resourceList(Files.readString(examples.resolve("manifests/gpu-cluster/queues.yaml"))).create();
+    Deployment serve = create(examples.resolve("manifests/gpu-cluster/serve.yaml"), Deployment.class);
+    Checks.expectEquals(1, Set.copyOf(nodesOfPods(serve, serve.getSpec().getTemplate(), 4)).size(), "nodes of the small pods");
+    Job train = create(examples.resolve("changes/train.yaml"), Job.class);
+    Checks.expectEquals(1L, nodesOfPods(train, train.getSpec().getTemplate(), 2).stream()
+        .map(node -> client.nodes().withName(node).require().getMetadata().getLabels().get("rack")).distinct().count(),
+        "racks of the gang");
+  }
+
+  private void gpuNode(String name, String rack) throws InterruptedException {
+    world.node(name, "64");
+    Map<String, Quantity> amounts = Map.of("memory", new Quantity("512Gi"), "nvidia.com/gpu", new Quantity("8"));
+    client.nodes().withName(name).edit(node -> node.edit().editMetadata().addToLabels("rack", rack).endMetadata().build());
+    client.nodes().withName(name)
+        .editStatus(node -> node.edit().editStatus().addToCapacity(amounts).addToAllocatable(amounts).endStatus().build());
+  }
+
+  private <T extends HasMetadata> T create(Path file, Class<T> type) throws IOException {
+    return client.resource(client.getKubernetesSerialization().unmarshal(Files.readString(file), type)).inNamespace(NAMESPACE).create();
+  }
+
+  /** Creates the pods of a workload, and returns their nodes once all are bound. */
+  private List<String> nodesOfPods(HasMetadata owner, PodTemplateSpec template, int count) throws InterruptedException {
+    List<String> names = IntStream.range(0, count).mapToObj(i -> owner.getMetadata().getName() + "-" + i).toList();
+    for (String name : names) {
+      Pod pod =
+          new PodBuilder().withNewMetadata().withNamespace(NAMESPACE).withName(name).endMetadata().withSpec(template.getSpec()).build();
+      pod.addOwnerReference(owner).setController(true);
+      world.create(pod);
+    }
+    for (String name : names) {
+      awaitBound(name);
+    }
+    return names.stream().map(name -> stored(name).require().getSpec().getNodeName()).toList();
   }
 
   /** Returns the refusal of a resize beyond the queue's limit, or "admitted". Nothing is stored. */

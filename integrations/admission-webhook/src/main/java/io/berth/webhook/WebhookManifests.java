@@ -72,7 +72,7 @@ public final class WebhookManifests {
     return this;
   }
 
-  /** Sets whether the definitions of Queue and PodGroup are included, as they are by default. */
+  /** Sets whether the definitions of Queue, PodGroup and Topology are included, as they are by default. */
   public WebhookManifests crds(boolean included) {
     this.crds = included;
     return this;
@@ -135,7 +135,7 @@ public final class WebhookManifests {
     return renderAll("", fill("cert-manager.yaml", Map.of("namespace", namespace, "host", serviceHost())));
   }
 
-  /** Returns only the definitions of Queue and PodGroup. */
+  /** Returns only the definitions of Queue, PodGroup and Topology. */
   public static String renderCrds() {
     return fill("crds.yaml", Map.of());
   }

@@ -1,0 +1,125 @@
+package io.berth.app.simulate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The manifests of a small GPU cluster. Nodes have 64 cores, and pending pods are tried in the order in which they are added. */
+final class GpuInput {
+  static final String DRIVER = "gpu.example.com";
+
+  private final List<String> documents = new ArrayList<>();
+
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
+  GpuInput add(String document, Object... values) {
+    documents.add(document.formatted(values));
+    return this;
+  }
+
+  /** Adds a node with further allocatable resources, such as {@code nvidia.com/gpu: 8}. */
+  GpuInput node(String name, String resources) {
+    return add("{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {kubernetes.io/hostname: %1$s}},"
+        + " status: {allocatable: {cpu: 64, memory: 512Gi, pods: 110, %s}}}", name, resources);
+  }
+
+  /** Adds the nodes n0, n1 and so on. */
+  GpuInput nodes(int count, String resources) {
+    IntStream.range(0, count).forEach(i -> node("n" + i, resources));
+    return this;
+  }
+
+  /** Adds the class {@code devices}, which selects all devices of the driver. */
+  GpuInput deviceClass(String driver, String more) {
+    return add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: devices},"
+        + " spec: {selectors: [{cel: {expression: \"device.driver == '%s'\"}}], %s}}", driver, more);
+  }
+
+  /** Adds a node with the devices d0, d1 and so on, which all have these fields. */
+  GpuInput deviceNode(String name, String driver, int devices, String fields) {
+    return node(name, "").slice(name, driver, 1, "devices: " + list(devices, i -> "{name: d" + i + ", " + fields + "}"));
+  }
+
+  GpuInput slice(String node, String driver, int slices, String content) {
+    return add("{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: s%d},"
+        + " spec: {driver: %s, nodeName: %s, pool: {name: %3$s, generation: 1, resourceSliceCount: %d}, %s}}",
+        documents.size(), driver, node, slices, content);
+  }
+
+  static String list(int count, IntFunction<String> element) {
+    return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(", ", "[", "]"));
+  }
+
+  /** Adds a pod with further fields of its spec. */
+  GpuInput pod(String name, String limits, String spec) {
+    return add("{apiVersion: v1, kind: Pod, metadata: {name: %s, labels: {app: a}},"
+        + " spec: {containers: [{name: c, image: i, resources: {limits: {%s}}}], %s}}", name, limits, spec);
+  }
+
+  GpuInput pods(String prefix, int count, String limits, String spec) {
+    IntStream.range(0, count).forEach(i -> pod(prefix + i, limits, spec));
+    return this;
+  }
+
+  /** Adds a pod with a claim of its own name, whose request has these fields. */
+  GpuInput claiming(String name, String request, String spec) {
+    add("{apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: %s},"
+        + " spec: {devices: {requests: [{name: r, exactly: {deviceClassName: devices, %s}}]}}}", name, request);
+    return pod(name, "cpu: 1", "resourceClaims: [{name: r, resourceClaimName: " + name + "}], " + spec);
+  }
+
+  /** Adds a running pod whose claim has a device. */
+  GpuInput holding(String name, String node, String device, String request, String result) {
+    add("{apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: %s},"
+        + " spec: {devices: {requests: [{name: r, exactly: {deviceClassName: devices, %s}}]}},"
+        + " status: {reservedFor: [{resource: pods, name: %1$s, uid: %1$s}],"
+        + " allocation: {devices: {results: [{request: r, driver: %s, pool: %s, device: %s, %s}]}}}}",
+        name, request, DRIVER, node, device, result);
+    return add("{apiVersion: v1, kind: Pod, metadata: {name: %s, uid: %1$s}, spec: {nodeName: %s, containers: [{name: c, image: i}],"
+        + " resourceClaims: [{name: r, resourceClaimName: %1$s}]}}", name, node);
+  }
+
+  Ran run(String... options) {
+    Ran ran =
+        Ran.withStdin(String.join("\n---\n", documents),
+            Stream.concat(Stream.of("simulate", "-"), Stream.of(options)).toArray(String[]::new));
+    assertThat(ran.status()).as(ran.err()).isZero();
+    return ran;
+  }
+
+  Outcome simulate(String... options) {
+    return new Outcome(
+        JsonMapper.shared().readTree(run(Stream.concat(Stream.of("-o", "json"), Stream.of(options)).toArray(String[]::new)).out()));
+  }
+
+  record Outcome(JsonNode report) {
+    /** Returns the nodes of the placed pods whose names start so. */
+    List<String> nodesOf(String prefix) {
+      return report.get("placements").valueStream().filter(each -> each.get("pod").asString().startsWith(prefix))
+          .map(each -> each.get("node").asString()).toList();
+    }
+
+    /** Returns the claims of each device in use, by {@code node/device}. */
+    Map<String, List<String>> claimsByDevice() {
+      Map<String, List<String>> claims = new TreeMap<>();
+      for (JsonNode device : report.at("/devices/devices")) {
+        device.get("heldBy").forEach(holder -> claims
+            .computeIfAbsent(device.get("pool").asString() + "/" + device.get("device").asString(), key -> new ArrayList<>())
+            .add(holder.get("claim").asString()));
+      }
+      return claims;
+    }
+
+    List<String> devicesOf(String claim) {
+      return claimsByDevice().entrySet().stream().filter(device -> device.getValue().contains(claim)).map(Map.Entry::getKey).toList();
+    }
+  }
+}

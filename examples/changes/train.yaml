@@ -1,0 +1,25 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: train
+  labels: {kai.scheduler/queue: research}
+  annotations:
+    kai.scheduler/batch-min-member: "2" # both workers start together
+    kai.scheduler/topology: racks
+    kai.scheduler/topology-required-placement: rack
+spec:
+  completionMode: Indexed
+  completions: 2
+  parallelism: 2
+  podFailurePolicy: # evictions do not count towards backoffLimit
+    rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]
+  template:
+    spec:
+      schedulerName: berth
+      restartPolicy: Never
+      containers:
+        - name: worker
+          image: example.com/train
+          resources:
+            requests: {cpu: "32", memory: 256Gi}
+            limits: {nvidia.com/gpu: "8"}
