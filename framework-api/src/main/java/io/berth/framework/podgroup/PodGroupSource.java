@@ -2,6 +2,7 @@ package io.berth.framework.podgroup;
 
 import io.berth.framework.Plugin;
 import io.berth.framework.Status;
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.model.PodInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,14 @@ public interface PodGroupSource extends Plugin {
 
   /** Returns the group of a pod that has a group key. Called for each version of the pod, and after its key is reported as changed. */
   Resolution resolve(PodInfo pod);
+
+  /**
+   * Returns the object that gets an event with the reason while a pod with a group key waits, such as its PodGroup; or {@code null}. Also
+   * called for a pod that is blocked.
+   */
+  default @Nullable ObjectRef<?> objectOf(PodInfo pod) {
+    return null;
+  }
 
   /**
    * Called for a node of a tree when its minimum is bound, with success, and when a group cycle leaves it or the root below its minimum.

@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * A pod group with its members, as the cluster has them and with reserved pods; trials do not show. Succeeded pods count towards the
- * minimum, and terminating pods and victims do not. Valid during one task of the scheduler's thread; only Berth implements it.
+ * minimum of their run, and terminating pods and victims do not. Valid during one task of the scheduler's thread; only Berth implements it.
  */
 public interface PodGroupState {
   /** Returns the group's tree. */

@@ -21,6 +21,7 @@ import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.scheduler.internal.cycle.CycleContext;
+import io.berth.scheduler.internal.cycle.GroupEvents;
 import io.berth.scheduler.internal.cycle.NominationLosses;
 import io.berth.scheduler.internal.cycle.PodGroupCycle;
 import io.berth.scheduler.internal.cycle.SchedulingCycle;
@@ -38,6 +39,7 @@ import io.berth.scheduler.internal.events.Watches;
 import io.berth.scheduler.internal.explain.Explainer;
 import io.berth.scheduler.internal.planning.PlanningService;
 import io.berth.scheduler.internal.podgroups.GangScheduling;
+import io.berth.scheduler.internal.podgroups.JobCounts;
 import io.berth.scheduler.internal.podgroups.UpstreamPodGroups;
 import io.berth.scheduler.internal.queue.HintMap;
 import io.berth.scheduler.internal.queue.QueueEvents;
@@ -116,6 +118,7 @@ final class Engine {
     cycle =
         new SchedulingCycle(
             cycleContext(), profiles, snapshots, parts.random(), options.percentageOfNodesToScore());
+    nodeHandler.onDeleted(cycle.bindings()::nodeDeleted);
     planning =
         new PlanningService(
             new PlanningService.Parts(
@@ -172,8 +175,12 @@ final class Engine {
     parts.usage().alsoNotify(index::podChanged);
     parts.pods().onEnded(index::podEnded);
     index.follow(parts.room());
+    JobCounts.follow(parts.roomHandles().get(profiles.keySet().iterator().next()), index);
     queue.classifyBy(pod -> {
       IndexedGroup group = index.of(pod);
+      if (group != null && group.hasOnlyElasticPending()) {
+        return new Role.Elastic(index.needsGroupCycle(pod));
+      }
       boolean broken = group != null && group.isBroken();
       return broken || index.needsGroupCycle(pod) ? new Role.Member(broken) : Role.SINGLE;
     });
@@ -262,6 +269,7 @@ final class Engine {
         parts.preBindTimeout(),
         parts.holds(),
         parts.room(),
+        new GroupEvents(parts.podGroups(), parts.cluster(), parts.timers()),
         parts.thread(),
         parts.timers(),
         parts.metrics(),

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The CSIStorageCapacities by class and place. Changed on one thread, and read on any. */
@@ -32,7 +33,12 @@ public final class CapacityIndex {
 
   /** Returns the first capacity by name that has room for the claim and that a node with these labels reaches. */
   public @Nullable Capacity covering(VolumeClaimInfo claim, Map<String, String> nodeLabels) {
+    return covering(claim, nodeLabels, capacity -> true);
+  }
+
+  /** As {@link #covering(VolumeClaimInfo, Map)}, among the capacities that pass a further test. */
+  public @Nullable Capacity covering(VolumeClaimInfo claim, Map<String, String> nodeLabels, Predicate<Capacity> test) {
     TopologyIndex<Capacity> index = byClass.get(claim.className());
-    return index == null ? null : index.first(nodeLabels, FIRST, capacity -> capacity.covers(claim, nodeLabels));
+    return index == null ? null : index.first(nodeLabels, FIRST, capacity -> capacity.covers(claim, nodeLabels) && test.test(capacity));
   }
 }

@@ -1,5 +1,7 @@
 package io.berth.framework.internal.volumes;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
@@ -11,6 +13,7 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.storage.CSIDriverSpec;
+import io.fabric8.kubernetes.api.model.storage.CSINode;
 import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentSpec;
 import java.util.ArrayList;
@@ -40,6 +43,7 @@ public final class Storage {
   private final Map<ResourceKind<?>, Lister<?>> listers = new LinkedHashMap<>();
   private final VolumeIndex volumeIndex = new VolumeIndex();
   private final CapacityIndex capacities = new CapacityIndex();
+  private final GangBookings bookings = new GangBookings();
   private final AssumeCache<VolumeClaimInfo> claims = new AssumeCache<>(claim -> claim.claim().getMetadata(), this::claimChanged);
   private final AssumeCache<VolumeInfo> volumes = new AssumeCache<>(volume -> volume.volume().getMetadata(), this::volumeChanged);
   private final Map<String, ClassInfo> classes = new ConcurrentHashMap<>();
@@ -177,6 +181,18 @@ public final class Storage {
 
   public CapacityIndex capacities() {
     return capacities;
+  }
+
+  public GangBookings bookings() {
+    return bookings;
+  }
+
+  /** Returns the labels by which a driver tells the places of its volumes apart on a node. For the scheduler's thread. */
+  public List<String> topologyKeys(String node, String driver) {
+    return requireNonNull(listers.get(VolumeKinds.CSI_NODES)).get(node) instanceof CSINode found && found.getSpec() != null
+        ? Metadata.list(found.getSpec().getDrivers()).stream().filter(each -> driver.equals(each.getName()))
+            .flatMap(each -> Metadata.list(each.getTopologyKeys()).stream()).toList()
+        : List.of();
   }
 
   /** Returns the pods that wait for claims, by the claims' keys. A change of a volume counts as a change of the claim that it names. */

@@ -1,5 +1,7 @@
 package io.berth.framework.podgroup.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -41,6 +43,7 @@ public final class IndexedGroup implements PodGroupState {
   private final Map<String, Map<Member.Phase, Integer>> countsByLeaf = new HashMap<>();
   private final Map<String, List<PodGroupInfo>> paths = new HashMap<>();
   private final Set<String> reportedBound = new HashSet<>();
+  private final Runs runs;
   private PodGroupInfo root;
   private @Nullable List<PodInfo> missingCore;
   private List<PodInfo> lastFit = List.of();
@@ -53,6 +56,7 @@ public final class IndexedGroup implements PodGroupState {
     this.id = id;
     this.source = source;
     this.root = root;
+    this.runs = new Runs(index::succeededOf);
   }
 
   /** Returns a key that no other group of the scheduler has. */
@@ -83,16 +87,24 @@ public final class IndexedGroup implements PodGroupState {
 
   void add(Member member) {
     members.put(member.pod.uid(), member);
+    runs.add(member);
     tally(member, 1);
   }
 
   void remove(Member member) {
     members.remove(member.pod.uid());
+    runs.remove(member);
     tally(member, -1);
   }
 
   private void tally(Member member, int difference) {
     countsByLeaf.computeIfAbsent(member.leaf, leaf -> new EnumMap<>(Member.Phase.class)).merge(member.phase, difference, Integer::sum);
+    missingCore = null;
+  }
+
+  /** Must be called when a controller reports another number of succeeded pods. */
+  void recount() {
+    runs.recount();
     missingCore = null;
   }
 
@@ -104,13 +116,13 @@ public final class IndexedGroup implements PodGroupState {
     return countsByLeaf.getOrDefault(leaf.toString(), Map.of()).getOrDefault(phase, 0);
   }
 
-  /** Returns the number of a leaf's members that have succeeded. */
+  /** Returns the number of a leaf's members that have succeeded, and count for the present run. */
   public int succeededIn(PodGroupInfo leaf) {
-    return count(leaf, Member.Phase.SUCCEEDED);
+    return runs.succeededIn(leaf.toString());
   }
 
   private int boundIn(PodGroupInfo leaf) {
-    return count(leaf, Member.Phase.BOUND) + count(leaf, Member.Phase.SUCCEEDED);
+    return count(leaf, Member.Phase.BOUND) + succeededIn(leaf);
   }
 
   /** Returns the number of a leaf's members that count towards the minimum. */
@@ -172,6 +184,46 @@ public final class IndexedGroup implements PodGroupState {
   public boolean hasMinimumWithout(Predicate<PodInfo> leaving) {
     Map<PodGroupInfo, List<PodInfo>> lost = byLeaf(placed().stream().filter(leaving).toList());
     return root.hasMinimum(leaf -> placedIn(leaf) - lost.getOrDefault(leaf, List.of()).size());
+  }
+
+  /** Returns whether the group puts its core first and has it, so that its pending members are elastic. */
+  public boolean hasOnlyElasticPending() {
+    return root.putsCoreFirst() && hasMinimum();
+  }
+
+  /**
+   * Returns the pending members that one cycle tries with this one. Once the core is placed, elastic members go one at a time, except for
+   * a subgroup or a new revision that needs its own minimum.
+   */
+  public List<PodInfo> triedWith(PodInfo pod) {
+    if (!hasOnlyElasticPending()) {
+      return pending();
+    }
+    Set<PodInfo> replaced = otherRevisions(pod);
+    if (!replaced.isEmpty() && !hasMinimumWithout(replaced::contains)) {
+      Member own = requireNonNull(members.get(pod.uid()));
+      return pods(member -> member.phase == Member.Phase.PENDING && member.run.equals(own.run));
+    }
+    return pathOf(pod).stream().filter(node -> !node.hasMinimum(this::placedIn)).findFirst()
+        .map(lacking -> pods(member -> member.phase == Member.Phase.PENDING && pathOf(member.pod).contains(lacking))).orElse(List.of(pod));
+  }
+
+  /**
+   * Returns the placed members of the other revisions of the pod's Deployment, if enough members exist without them. The pod's revision
+   * may then choose a domain of its own. Empty for a group without a topology.
+   */
+  public Set<PodInfo> otherRevisions(PodInfo pod) {
+    Member own = members.get(pod.uid());
+    String deployment = own == null || pathOf(pod).stream().noneMatch(PodGroupInfo::hasTopology) ? "" : own.deployment();
+    if (own == null || deployment.isEmpty()) {
+      return Set.of();
+    }
+    List<Member> others = members.values().stream().filter(member -> !member.run.equals(own.run) && member.deployment().equals(deployment))
+        .filter(member -> member.isPlaced() || member.phase == Member.Phase.PENDING).toList();
+    Map<PodGroupInfo, List<PodInfo>> lost = byLeaf(others.stream().map(member -> member.pod).toList());
+    return root.hasMinimum(leaf -> existingIn(leaf) - lost.getOrDefault(leaf, List.of()).size())
+        ? others.stream().filter(Member::isPlaced).map(member -> member.pod).collect(Collectors.toSet())
+        : Set.of();
   }
 
   boolean hasBoundMinimum() {
@@ -268,7 +320,7 @@ public final class IndexedGroup implements PodGroupState {
   @Override
   public List<PodInfo> stranded() {
     Set<PodGroupInfo> lacking = root.tree().filter(node -> !node.hasMinimum(this::placedIn)).collect(Collectors.toSet());
-    return lacking.isEmpty() || root.count(this::succeededIn) > 0
+    return lacking.isEmpty() || runs.anyHasSucceeded()
         ? List.of()
         : pods(member -> member.phase == Member.Phase.BOUND && pathOf(member.pod).stream().anyMatch(lacking::contains));
   }
@@ -292,6 +344,7 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Passes a change to the source, with the nodes of the tree whose minimum is bound for the first time. */
   void reportChange() {
+    runs.forgetEnded();
     notifySource(() -> source.membersChanged(this));
     if (hasBoundMinimum()) {
       lastFit = List.of();

@@ -3,8 +3,10 @@ package io.berth.framework.podgroup.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A pod that a source has a link for, with the answer of the sources. Changed by {@link PodGroupIndex} only. */
@@ -25,6 +27,8 @@ final class Member {
   record Link(String source, String key) {}
 
   PodInfo pod;
+  /** The UID of the pod's controller; empty if it has none. */
+  String run = "";
   Phase phase = Phase.LEAVING;
   boolean succeeded;
   boolean resolved;
@@ -37,6 +41,20 @@ final class Member {
 
   Member(PodInfo pod) {
     this.pod = pod;
+  }
+
+  static @Nullable OwnerReference controllerOf(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream)
+        .filter(owner -> Boolean.TRUE.equals(owner.getController())).findFirst().orElse(null);
+  }
+
+  /** Returns the name of the pod's Deployment, which its ReplicaSet has before the hash of the template; or the empty string. */
+  String deployment() {
+    OwnerReference owner = controllerOf(pod);
+    String suffix = "-" + pod.labels().get("pod-template-hash");
+    return owner != null && "ReplicaSet".equals(owner.getKind()) && owner.getName().endsWith(suffix)
+        ? owner.getName().substring(0, owner.getName().length() - suffix.length())
+        : "";
   }
 
   boolean isPlaced() {

@@ -1,12 +1,14 @@
 package io.berth.framework.podgroup.internal;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.NodeChanges;
 import io.berth.framework.Plugin;
 import io.berth.framework.PodActivator;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -15,6 +17,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroups;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -30,6 +34,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The members of all pod groups. A change only marks pods; they are resolved before the next read or in a task of their own, when the
@@ -47,6 +52,9 @@ public final class PodGroupIndex implements PodGroups {
   private final Map<Member.Link, Set<Member>> byLink = new HashMap<>();
   private final Map<String, IndexedGroup> groups = new HashMap<>();
   private final Set<Member> marked = new LinkedHashSet<>();
+  private final Map<String, Set<Member>> byRun = new HashMap<>();
+  private final Map<String, Integer> succeededByController = new HashMap<>();
+  private Runnable onJobMember = () -> {};
   private @Nullable Searcher searcher;
   private Predicate<PodInfo> isVictim = pod -> false;
 
@@ -102,6 +110,45 @@ public final class PodGroupIndex implements PodGroups {
   public void follow(RoomTracker room) {
     isVictim = room::isVictim;
     room.onVictimChange(this::podChanged);
+  }
+
+  /** Sets a callback for each time that the pod of a Job joins a group. */
+  public void onJobMember(Runnable callback) {
+    onJobMember = callback;
+  }
+
+  /** Reports the number of succeeded pods in the status of a controller, 0 if it is deleted. */
+  public void controllerChanged(String uid, int succeeded) {
+    if (succeededOf(uid) == succeeded) {
+      return;
+    }
+    List<IndexedGroup> affected = byRun.getOrDefault(uid, Set.of()).stream().map(member -> member.group).filter(Objects::nonNull).distinct().toList();
+    affected.forEach(wakeUps::memberChanged);
+    succeededByController.compute(uid, (key, before) -> succeeded == 0 ? null : succeeded);
+    affected.forEach(IndexedGroup::recount);
+    if (!affected.isEmpty()) {
+      wakeUps.post();
+    }
+  }
+
+  int succeededOf(String controllerUid) {
+    return succeededByController.getOrDefault(controllerUid, 0);
+  }
+
+  /** Returns the object that stands for the pod's group, also if that is invalid; or {@code null}. */
+  public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
+    Member member = member(pod);
+    if (member == null) {
+      return null;
+    }
+    List<PodGroupSource> sources = member.group == null ? sourcesOf(pod) : List.of(member.group.source);
+    try {
+      return sources.stream().filter(source -> source.groupKeyOf(pod) != null).map(source -> source.objectOf(pod)).filter(Objects::nonNull)
+          .findFirst().orElse(null);
+    } catch (RuntimeException e) {
+      LoggerFactory.getLogger(PodGroupIndex.class).debug("a source failed to name the group of pod {}", pod.key(), e);
+      return null;
+    }
   }
 
   Searcher searcher() {
@@ -212,6 +259,7 @@ public final class PodGroupIndex implements PodGroups {
     if (oldGroup != null) {
       wakeUps.changing(oldGroup);
       oldGroup.remove(member);
+      byRun.computeIfPresent(member.run, (run, all) -> all.remove(member) && all.isEmpty() ? null : all);
     }
     boolean exists = refresh(member);
     relink(member, exists ? linksOf(member.pod) : List.of());
@@ -341,9 +389,15 @@ public final class PodGroupIndex implements PodGroups {
       group.placed().forEach(pod -> nodeChanges.changed(pod.nodeName()));
     }
     member.leaf = found.leaf().toString();
+    OwnerReference controller = Member.controllerOf(member.pod);
+    member.run = controller == null ? "" : requireNonNullElse(controller.getUid(), controller.getKind() + "/" + controller.getName());
     group.add(member);
     if (found.leaf().children().isEmpty() && !group.pathOf(member.pod).isEmpty()) {
       member.group = group;
+      if (controller != null && "Job".equals(controller.getKind()) && "batch/v1".equals(controller.getApiVersion())) {
+        byRun.computeIfAbsent(member.run, run -> new LinkedHashSet<>()).add(member);
+        onJobMember.run();
+      }
       return;
     }
     group.remove(member);

@@ -8,6 +8,7 @@ import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.internal.volumes.VolumeInfo;
 import io.berth.framework.model.NodeInfo;
 import io.berth.plugins.internal.shape.BrokenLine;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -59,12 +60,26 @@ final class DelayedClaims {
   /** This claim gets no volume, for upstream's reason. */
   record Unmatched(VolumeClaimInfo claim, String reason) implements Match {}
 
+  /**
+   * The gang of a pod. Its members count each other's storage, and wait together for the volume of a claim that has a selected node.
+   *
+   * @param reach by the key of such a claim, the labels of the nodes that will reach its volume; absent if only the selected node may
+   */
+  record Gang(String name, Map<String, Map<String, String>> reach) {
+    boolean willReach(VolumeClaimInfo claim, NodeInfo node) {
+      Map<String, String> labels = reach.get(claim.key());
+      return labels != null && node.labels().entrySet().containsAll(labels.entrySet());
+    }
+  }
+
   private final Storage storage;
+  private final @Nullable Gang gang;
   /** Claims with a selected node first, in the pod's order, then the others from the smallest. */
   private final List<VolumeClaimInfo> claims;
 
-  DelayedClaims(Storage storage, List<VolumeClaimInfo> claims) {
+  DelayedClaims(Storage storage, List<VolumeClaimInfo> claims, @Nullable Gang gang) {
     this.storage = storage;
+    this.gang = gang;
     this.claims = Stream.concat(
         claims.stream().filter(claim -> claim.selectedNode() != null),
         claims.stream().filter(claim -> claim.selectedNode() == null).sorted(Comparator.comparing(VolumeClaimInfo::request))).toList();
@@ -74,9 +89,13 @@ final class DelayedClaims {
     return claims;
   }
 
+  @Nullable Gang gang() {
+    return gang;
+  }
+
   Match match(NodeInfo node) {
     for (VolumeClaimInfo claim : claims) {
-      if (claim.selectedNode() != null && !node.name().equals(claim.selectedNode())) {
+      if (claim.selectedNode() != null && !node.name().equals(claim.selectedNode()) && (gang == null || !gang.willReach(claim, node))) {
         return new Unmatched(claim, NO_VOLUME);
       }
     }
@@ -94,14 +113,21 @@ final class DelayedClaims {
       if (storageClass == null || !storageClass.provisions() || !storageClass.allows(node.labels())) {
         return new Unmatched(claim, NO_VOLUME);
       }
-      boolean tracked = claim.hasRequest() && storage.tracksCapacity(storageClass.provisioner());
-      Capacity capacity = tracked ? storage.capacities().covering(claim, node.labels()) : null;
+      boolean underWay = gang != null && claim.selectedNode() != null;
+      boolean tracked = !underWay && claim.hasRequest() && storage.tracksCapacity(storageClass.provisioner());
+      Capacity capacity = tracked ? storage.capacities().covering(claim, node.labels(), each -> hasRoom(each, claim, provisions)) : null;
       if (tracked && capacity == null) {
         return new Unmatched(claim, NO_SPACE);
       }
       provisions.add(new Provision(claim, capacity));
     }
     return new Found(bindings, provisions);
+  }
+
+  private boolean hasRoom(Capacity capacity, VolumeClaimInfo claim, List<Provision> earlier) {
+    return gang == null || storage.bookings().hasRoom(gang.name, capacity,
+        Stream.concat(Stream.of(claim), earlier.stream().filter(other -> capacity.equals(other.capacity)).map(Provision::claim))
+            .map(each -> BigInteger.valueOf(each.request().valueCeil())).reduce(BigInteger.ZERO, BigInteger::add));
   }
 
   private @Nullable VolumeInfo existingVolume(VolumeClaimInfo claim, NodeInfo node, List<String> taken) {

@@ -36,14 +36,19 @@ final class VolumeBinder {
   private final Handle handle;
   private final Storage storage;
   private final NodeInfo node;
+  private final DelayedClaims.@Nullable Gang gang;
   private final List<DelayedClaims.Binding> bindings = new ArrayList<>();
   private final List<VolumeClaimInfo> provisions = new ArrayList<>();
   /** The drafts that this binder has assumed. Another pod with the same claim may rely on them too. */
   private final List<VolumeInfo> assumedVolumes = new ArrayList<>();
   private final List<VolumeClaimInfo> assumedClaims = new ArrayList<>();
+  /** The claims whose node another member of the gang, or an earlier attempt, has selected. They are not written again. */
+  private final List<VolumeClaimInfo> followed = new ArrayList<>();
+  private final List<DelayedClaims.Provision> booked = new ArrayList<>();
   private boolean partlyWritten;
 
-  VolumeBinder(Handle handle, Storage storage, NodeInfo node) {
+  VolumeBinder(Handle handle, Storage storage, NodeInfo node, DelayedClaims.@Nullable Gang gang) {
+    this.gang = gang;
     this.handle = handle;
     this.storage = storage;
     this.node = node;
@@ -62,6 +67,12 @@ final class VolumeBinder {
       }
     }
     for (DelayedClaims.Provision provision : found.provisions()) {
+      if (gang != null && provision.claim().selectedNode() != null) {
+        followed.add(provision.claim());
+        continue;
+      }
+      book(provision, 1);
+      booked.add(provision);
       VolumeClaimInfo draft = provision.claim().withSelectedNode(node.name());
       provisions.add(draft);
       if (provision.claim().selectedNode() == null) {
@@ -72,8 +83,21 @@ final class VolumeBinder {
     return current;
   }
 
+  private void book(DelayedClaims.Provision provision, int sign) {
+    if (gang != null && provision.capacity() != null) {
+      storage.bookings().add(gang.name(), provision.capacity(), sign * provision.claim().request().valueCeil());
+    }
+  }
+
+  /** Stops counting the new volumes for the other members of the gang. Once they exist, the driver's capacity shows them. */
+  void unbook() {
+    booked.forEach(provision -> book(provision, -1));
+    booked.clear();
+  }
+
   /** Discards the drafts without waking any pod. */
   void revert() {
+    unbook();
     assumedVolumes.forEach(storage.volumes()::restore);
     assumedClaims.forEach(storage.claims()::restore);
   }
@@ -83,6 +107,7 @@ final class VolumeBinder {
    * stay assumed for the pod's next attempt, at most for the given time.
    */
   void release(Duration keepForRetry) {
+    unbook();
     for (VolumeClaimInfo draft : assumedClaims) {
       if (storage.claims().restore(draft)) {
         publish(VolumeKinds.CLAIMS, draft.claim(), Objects.requireNonNull(storage.claims().get(draft.namespace(), draft.name())).claim());
@@ -113,7 +138,7 @@ final class VolumeBinder {
   }
 
   private Stream<VolumeClaimInfo> claims() {
-    return Stream.concat(bindings.stream().map(DelayedClaims.Binding::claim), provisions.stream());
+    return Stream.concat(bindings.stream().map(DelayedClaims.Binding::claim), Stream.concat(provisions.stream(), followed.stream()));
   }
 
   /** Writes the drafts one after the other, and waits until the volume controller has bound all claims. */
@@ -176,8 +201,8 @@ final class VolumeBinder {
 
     @Override
     public @Nullable Status check(Instant now) {
-      String failure = Stream.concat(bindings.stream().map(this::failure), provisions.stream().map(this::failure))
-          .filter(Objects::nonNull).findFirst().orElse(null);
+      String failure = Stream.of(bindings.stream().map(this::failure), provisions.stream().map(this::failure),
+          followed.stream().map(this::failureOfFollowed)).flatMap(failures -> failures).filter(Objects::nonNull).findFirst().orElse(null);
       if (failure == null && claims().allMatch(this::isBound)) {
         return Status.SUCCESS;
       } else if (failure == null && now.isBefore(end)) {
@@ -212,6 +237,15 @@ final class VolumeBinder {
         Map<String, String> annotations = claim.claim().getMetadata().getAnnotations();
         return (annotations == null || annotations.isEmpty() ? "selectedNode annotation reset" : "provisioning failed")
             + " for PVC \"" + draft.name() + "\"";
+      }
+      VolumeInfo volume = storage.volumeOf(claim);
+      return volume == null ? null : unreachable(volume);
+    }
+
+    private @Nullable String failureOfFollowed(VolumeClaimInfo seen) {
+      VolumeClaimInfo claim = storage.claims().get(seen.namespace(), seen.name());
+      if (claim == null || (claim.selectedNode() == null && !claim.isBound())) {
+        return "provisioning failed for PVC \"" + seen.name() + "\"";
       }
       VolumeInfo volume = storage.volumeOf(claim);
       return volume == null ? null : unreachable(volume);

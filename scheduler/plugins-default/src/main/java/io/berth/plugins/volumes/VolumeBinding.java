@@ -22,11 +22,15 @@ import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.UpstreamPass;
 import io.berth.plugins.internal.shape.BrokenLine;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +87,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
         claims.add(claim);
       }
     }
-    return claims.isEmpty() ? PreFilterDecision.SKIP : classify(state, claims);
+    return claims.isEmpty() ? PreFilterDecision.SKIP : classify(state, pod, claims);
   }
 
   private static @Nullable String problem(PodInfo pod, Volume volume, String name, @Nullable VolumeClaimInfo claim) {
@@ -99,7 +103,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
     return ephemeral && !claim.isOwnedBy(pod.pod()) ? notOwner(pod, claim) : null;
   }
 
-  private PreFilterDecision classify(CycleState state, List<VolumeClaimInfo> claims) {
+  private PreFilterDecision classify(CycleState state, PodInfo pod, List<VolumeClaimInfo> claims) {
     List<VolumeReach> reaches = new ArrayList<>(claims.size());
     List<VolumeClaimInfo> delayed = new ArrayList<>(0);
     boolean volumeMissing = false;
@@ -117,8 +121,28 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
         return reject("pod has unbound immediate PersistentVolumeClaims");
       }
     }
-    state.write(CLAIMS, new Claims(new Bound(reaches, volumeMissing), delayed.isEmpty() ? null : new DelayedClaims(storage, delayed)));
+    state.write(CLAIMS, new Claims(
+        new Bound(reaches, volumeMissing), delayed.isEmpty() ? null : new DelayedClaims(storage, delayed, gangOf(state, pod, delayed))));
     return PreFilterDecision.ALL_NODES;
+  }
+
+  /** A provisioner creates a volume in the topology of the selected node, so the nodes with the same topology labels will reach it. */
+  private DelayedClaims.@Nullable Gang gangOf(CycleState state, PodInfo pod, List<VolumeClaimInfo> delayed) {
+    PodGroupState group = handle.podGroups().of(pod);
+    if (group == null) {
+      return null;
+    }
+    Map<String, Map<String, String>> reach = new HashMap<>();
+    for (VolumeClaimInfo claim : UpstreamPass.isMarked(state) ? List.<VolumeClaimInfo>of() : delayed) {
+      NodeInfo selected = claim.selectedNode() == null ? null : handle.snapshot().node(claim.selectedNode());
+      ClassInfo storageClass = storage.storageClass(claim.className());
+      if (selected != null && storageClass != null && claim.accessModes().stream().anyMatch(mode -> mode.endsWith("Many"))) {
+        Map<String, String> labels = new HashMap<>(selected.labels());
+        labels.keySet().retainAll(storage.topologyKeys(selected.name(), storageClass.provisioner()));
+        reach.put(claim.key(), labels);
+      }
+    }
+    return new DelayedClaims.Gang(group.root().toString(), reach);
   }
 
   @Override
@@ -210,7 +234,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
 
   private @Nullable VolumeBinder assume(DelayedClaims delayed, @Nullable NodeInfo node) {
     if (node != null && delayed.match(node) instanceof DelayedClaims.Found found) {
-      var binder = new VolumeBinder(handle, storage, node);
+      var binder = new VolumeBinder(handle, storage, node, delayed.gang());
       if (binder.assume(found)) {
         return binder;
       }
@@ -241,6 +265,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
     }
     handle.explainWait(pod, name(), "waiting for the volumes of " + String.join(", ", binder.claimNames()));
     return binder.bind(bindTimeout, cancellation).whenComplete((status, failure) -> {
+      binder.unbook();
       if (failure != null || !status.isSuccess()) {
         failures.increment("bind");
       }

@@ -11,6 +11,7 @@ import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.scheduler.internal.queue.QueueEvents;
+import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.scheduler.internal.runtime.BindingCall;
 import io.berth.scheduler.internal.runtime.GoDuration;
 import io.berth.scheduler.internal.runtime.PreBindOutcome;
@@ -42,6 +43,7 @@ final class BindingCycle implements BindingCall.Progress {
   private final @Nullable BindBarrier barrier;
   private PreBindPods.@Nullable Entry preBinding;
   private boolean atBarrier;
+  private @Nullable CycleFailure lostNode;
 
   BindingCycle(BindingCycles cycles, Attempt attempt, PodInfo assumed, @Nullable BindBarrier barrier) {
     this.barrier = barrier;
@@ -53,6 +55,10 @@ final class BindingCycle implements BindingCall.Progress {
 
   String uid() {
     return pod.uid();
+  }
+
+  String node() {
+    return pod.nodeName();
   }
 
   PodWait asWait() {
@@ -178,6 +184,14 @@ final class BindingCycle implements BindingCall.Progress {
     }
   }
 
+  /** Stops the cycle, unless the binding has been requested or the cycle has ended with its group. */
+  void nodeDeleted() {
+    if (cycles.waitOf(uid()) != null) {
+      lostNode = new CycleFailure(true, "node " + node() + " was deleted before the pod was bound", Rejection.NONE, null);
+      abort(lostNode);
+    }
+  }
+
   /** A condition of an earlier attempt that is still on its way must not arrive after the binding, which sets it too. */
   private void bind() {
     context.holds().release(pod.uid());
@@ -186,6 +200,10 @@ final class BindingCycle implements BindingCall.Progress {
 
   private void bindNow() {
     if (cycles.isClosed()) {
+      return;
+    }
+    if (lostNode != null) {
+      fail(lostNode);
       return;
     }
     String problem = context.health().problem();
@@ -222,7 +240,8 @@ final class BindingCycle implements BindingCall.Progress {
     }
   }
 
-  private void fail(CycleFailure own) {
+  private void fail(CycleFailure cause) {
+    CycleFailure own = requireNonNullElse(lostNode, cause);
     CycleFailure failure = barrier == null ? own : requireNonNullElse(barrier.failure(), own);
     atBarrier = false;
     end();
@@ -234,7 +253,7 @@ final class BindingCycle implements BindingCall.Progress {
       // The pod itself is done with and goes to backoff whatever happens.
       context.queue().moveAllToActiveOrBackoffQueue(QueueEvents.ASSIGNED_POD_DELETE, pod, null, null);
     }
-    boolean siblingsBind = barrier != null && barrier.isReleased();
+    boolean siblingsBind = barrier != null && barrier.isReleased() && lostNode == null;
     cycles.failures.failed(attempt, failure, siblingsBind ? NominatingInfo.override(pod.nodeName()) : NominatingInfo.CLEAR);
     if (forgotten && failure.unschedulable()) {
       // Only now, so that the event does not count as one that the pod has missed.

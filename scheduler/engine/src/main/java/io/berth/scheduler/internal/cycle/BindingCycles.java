@@ -51,6 +51,11 @@ public final class BindingCycles {
     cycles.remove(cycle.uid(), cycle);
   }
 
+  /** Ends the cycles that wait to bind a pod to this node. The pod collector would delete such a pod, and its Job would count a failure. */
+  public void nodeDeleted(String node) {
+    cycles.values().stream().filter(cycle -> cycle.node().equals(node)).toList().forEach(BindingCycle::nodeDeleted);
+  }
+
   /** UIDs of the pods whose binding cycle is under way. */
   public Collection<String> uids() {
     return Collections.unmodifiableCollection(cycles.keySet());

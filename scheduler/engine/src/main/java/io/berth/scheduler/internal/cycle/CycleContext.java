@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param preBindTimeout the time limit of that phase; zero for none
  * @param holds records why pods are held
  * @param room the reservations
+ * @param groupEvents repeats the reasons of members on their groups
  * @param thread the scheduler's own
  * @param timers time
  * @param metrics measurements
@@ -51,6 +52,7 @@ public record CycleContext(
     Duration preBindTimeout,
     Holds holds,
     RoomTracker room,
+    GroupEvents groupEvents,
     SchedulingThread thread,
     Timers timers,
     SchedulerMetrics metrics,

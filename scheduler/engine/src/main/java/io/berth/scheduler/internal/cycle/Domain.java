@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.cycle;
 import io.berth.framework.podgroup.Placement;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class Domain {
   private final ClusterSnapshot snapshot;
   private final Map<List<String>, List<Domain>> parts = new HashMap<>();
   private @Nullable Placement placement;
+  private @Nullable BitSet bits;
 
   private Domain(String name, IntStream nodes, ClusterSnapshot snapshot) {
     this.name = name;
@@ -33,6 +35,23 @@ final class Domain {
 
   boolean contains(String node) {
     return Arrays.binarySearch(nodes, snapshot.indexOf(node)) >= 0;
+  }
+
+  /** Returns the nodes as a set, which must not be changed. */
+  BitSet bits() {
+    if (bits == null) {
+      bits = Arrays.stream(nodes).collect(BitSet::new, BitSet::set, BitSet::or);
+    }
+    return bits;
+  }
+
+  boolean includes(Domain other) {
+    return equals(other) || Arrays.stream(other.nodes).allMatch(bits()::get);
+  }
+
+  /** Returns this domain with only the nodes of some of its parts. */
+  Domain narrowedTo(List<Domain> kept) {
+    return new Domain(name, kept.stream().flatMapToInt(part -> Arrays.stream(part.nodes)).sorted(), snapshot);
   }
 
   /** Returns one part for each combination of these labels' values, sorted by name. Nodes that lack a label are in none. */

@@ -4,6 +4,7 @@ import io.berth.framework.NominatingInfo;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.queue.Nominator;
+import io.berth.scheduler.internal.queue.Rejection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +65,16 @@ final class FailureHandler {
     tell(attempt, latest, failure, nominating, held);
   }
 
+  /** Returns a member that its group's cycle has left for a later turn. That is no failure, so nothing is reported. */
+  void postponed(Attempt attempt, Rejection rejection) {
+    PodInfo latest = closed ? null : context.pods().get(attempt.pod().key());
+    if (latest == null) {
+      context.queue().done(attempt.uid());
+    } else {
+      context.queue().addUnschedulableIfNotPresent(attempt.queued(), latest, rejection);
+    }
+  }
+
   /** Without a word the nomination stays as it is here, which may be ahead of the pod's status; unless that has changed meanwhile. */
   private void nominate(Attempt attempt, PodInfo latest, NominatingInfo nominating) {
     Nominator nominator = context.queue().nominator();
@@ -78,6 +89,7 @@ final class FailureHandler {
     context
         .cluster()
         .event(pod, null, EventNote.warning("FailedScheduling", "Scheduling", failure.message(), attempt.profile().name()));
+    context.groupEvents().podWaits(pod, failure.message());
     if (held && PodStatusWriter.hasReason(pod, UNSCHEDULABLE)) { // an autoscaler would add nodes for the outdated reason
       statuses.notScheduled(pod, PodStatusWriter.HELD, failure.message(), nominating);
     } else if (held) {

@@ -36,6 +36,7 @@ final class HoldReporter implements Holds.Reporter {
     if (pod.schedulingGates().isEmpty() && !statuses.isHeldSinceEarlierRun(pod, cause)) {
       context.cluster().event(pod, null, EventNote.normal(PodStatusWriter.HELD, "Scheduling", message, pod.schedulerName()));
       statuses.held(pod, message, onFailure);
+      context.groupEvents().podWaits(pod, wait.message());
     }
   }
 }

@@ -22,6 +22,8 @@ import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
+import io.berth.scheduler.internal.queue.QueueContents;
+import io.berth.scheduler.internal.queue.QueuePlace;
 import io.berth.scheduler.internal.queue.QueuedPod;
 import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.scheduler.internal.runtime.PermitOutcome;
@@ -112,7 +114,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     if (group == null || (!parts.index.needsGroupCycle(pod) && !barriers.containsKey(group.id()))) {
       return false;
     }
-    List<PodInfo> pending = group.pending();
+    List<PodInfo> pending = group.triedWith(pod);
     Map<String, QueuedPod> ready = new HashMap<>(Map.of(head.uid(), head));
     context.queue().ungated(pending).forEach(sibling -> ready.put(sibling.uid(), sibling));
     List<PodInfo> members = pending.stream().filter(member -> ready.containsKey(member.uid())).toList();
@@ -177,7 +179,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     String outcome = "scheduled";
     CycleFailure failure = result.failure();
     if (failure == null) {
-      parts.cycle.pinningSnapshot(() -> commit(group, result.seats(), attempts));
+      List<Seating.Seat> seats = seatsToTake(group, result.seats());
+      parts.cycle.pinningSnapshot(() -> commit(group, seats, attempts, seats.size() < result.seats().size()));
     } else {
       group.failed(failure.asStatus(), result.asFit().placed());
       CycleFailure told = failure.unschedulable() ? postFilter(group, members, failure) : failure;
@@ -187,6 +190,23 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     }
     attemptCount.increment(outcome, members.get(0).schedulerName());
     attemptDuration.observe((context.timers().nanoTime() - start) / 1e9);
+  }
+
+  /**
+   * Returns only the core if other pods wait for their turn. The elastic members then follow one at a time, after the minimums of the other
+   * jobs. They have still had their say in the choice of the domain.
+   */
+  private List<Seating.Seat> seatsToTake(IndexedGroup group, List<Seating.Seat> found) {
+    QueueContents waiting = context.queue().view();
+    if (!group.root().putsCoreFirst() || group.hasMinimum() || waiting.count(QueuePlace.ACTIVE) + waiting.count(QueuePlace.BACKOFF) == 0) {
+      return found;
+    }
+    Map<PodGroupInfo, Integer> taken = new HashMap<>();
+    int count = 0;
+    while (count < found.size() && !group.root().hasMinimum(leaf -> group.placedIn(leaf) + taken.getOrDefault(leaf, 0))) {
+      taken.merge(found.get(count++).leaf(), 1, Integer::sum);
+    }
+    return found.subList(0, count);
   }
 
   /** Returns whether a member would go to the node that is held for a sibling which is left without one, and would have to evict again. */
@@ -229,7 +249,10 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
 
   @Override
   public List<Placement> placements(IndexedGroup group, Trial trial) {
-    List<PodInfo> placed = group.placed().stream().filter(pod -> trial.snapshot().node(pod.nodeName()) != null).toList();
+    Set<PodInfo> replaced = group.pending().stream().findFirst().map(group::otherRevisions).filter(old -> group.hasMinimumWithout(old::contains))
+        .orElse(Set.of());
+    List<PodInfo> placed =
+        group.placed().stream().filter(pod -> !replaced.contains(pod) && trial.snapshot().node(pod.nodeName()) != null).toList();
     return group.pending().stream().limit(1)
         .flatMap(pod -> new PlacementRunner(profileOf(pod).plugins()).generate(group.root(), 0, cluster(own(trial)), trial.snapshot())
             .stream())
@@ -311,7 +334,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */
-  private void commit(IndexedGroup group, List<Seating.Seat> seats, Map<String, Attempt> attempts) {
+  private void commit(IndexedGroup group, List<Seating.Seat> seats, Map<String, Attempt> attempts, boolean postpones) {
     Set<String> uids = Set.copyOf(attempts.keySet());
     List<Seating.Seat> reserved = new ArrayList<>();
     for (Seating.Seat seat : seats) {
@@ -330,7 +353,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
         return;
       }
     }
-    permit(group, reserved, attempts);
+    permit(group, reserved, attempts, postpones);
   }
 
   private @Nullable CycleFailure reserve(Attempt attempt, String node, ProfileRunner filters) {
@@ -363,7 +386,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     attempts.values().forEach(attempt -> bindings.failures.failed(attempt, failure, NominatingInfo.CLEAR));
   }
 
-  private void permit(IndexedGroup group, List<Seating.Seat> reserved, Map<String, Attempt> attempts) {
+  private void permit(IndexedGroup group, List<Seating.Seat> reserved, Map<String, Attempt> attempts, boolean postpones) {
     boolean retriesMember = reserved.stream().map(seat -> requireNonNull(attempts.get(seat.pod().uid())))
         .anyMatch(attempt -> attempt.queued().attempts() > 1 && !wasLeftOver(attempt));
     BindBarrier barrier = barriers.computeIfAbsent(group.id(), id -> newBarrier(group));
@@ -392,7 +415,13 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
         true, "gang " + group.root().name() + " is placed without this elastic member", Rejection.by(PodGroupSource.GANG_SCHEDULING), null);
     // That cycle takes failed siblings out of their backoff, so a sibling that always fails would be retried without a pause.
     boolean loops = retriesMember && attempts.values().stream().anyMatch(PodGroupCycle::wasLeftOver);
-    attempts.values().forEach(attempt -> bindings.failures.failed(attempt, leftOver, NominatingInfo.NOOP));
+    for (Attempt attempt : attempts.values()) {
+      if (postpones) {
+        bindings.failures.postponed(attempt, leftOver.rejection());
+      } else {
+        bindings.failures.failed(attempt, leftOver, NominatingInfo.NOOP);
+      }
+    }
     List<PodInfo> left = attempts.values().stream().map(Attempt::pod).toList();
     if (loops) {
       context.timers().schedule(LEFT_OVER_PAUSE, () -> context.thread().execute(() -> context.queue().activate(left)));

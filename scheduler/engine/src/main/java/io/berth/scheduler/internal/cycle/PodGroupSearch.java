@@ -25,28 +25,41 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One search for the nodes of a pod group, in a trial. Each node of the tree chooses among its placements, from the narrowest preferred
- * level outwards. Siblings choose their placements one after the other, without backtracking. There are up to three passes: upstream's, in
- * which each child takes its elastic members along; one that places all cores before any elastic member; and, for unequal members, one that
- * backtracks within each placement.
+ * level outwards. The passes run in this order, up to the first that succeeds:
+ *
+ * <ol>
+ *   <li>Upstream's, for its groups: each child takes its elastic members along.
+ *   <li>All cores before any elastic member. Each member keeps its best node, and each subgroup its best domain.
+ *   <li>The same in each domain of an affinity of the members to each other. The first member would otherwise choose the zone for all.
+ *   <li>{@link Backtracking}, if another choice could matter.
+ * </ol>
  *
  * <p>Source of the first pass: pkg/scheduler/algorithm_podgroup.go, v1.38.0-rc.0.
  */
 final class PodGroupSearch {
   private final SearchTrial trial;
+  private final IndexedGroup group;
   private final PodGroupInfo root;
   private final List<PodInfo> members;
   private final Settings settings;
   private final PlacementRunner placements;
   private final Seating seating;
+  private final Backtracking backtracking;
   private final Set<String> placementPlugins = new TreeSet<>();
-  private boolean childByChild;
-  private boolean careful;
+  private Pass pass = Pass.CORES_FIRST;
   private String rootPlacement = "";
 
   /** The number of domains among which the present one is tried. */
   private int alternatives = 1;
 
   private @Nullable Result bestFailure;
+
+  private enum Pass {
+    CHILD_BY_CHILD,
+    CORES_FIRST,
+    BY_AFFINITY,
+    BACKTRACKING
+  }
 
   /**
    * The surroundings of a search.
@@ -74,18 +87,21 @@ final class PodGroupSearch {
     }
   }
 
-  private record Candidate(Domain domain, List<Seating.Seat> seats, long score) {}
+  /** A feasible placement, in which the members use a number of preferred domains. */
+  private record Candidate(Domain domain, List<Seating.Seat> seats, long spread, long score) {}
 
   PodGroupSearch(SearchTrial trial, IndexedGroup group, List<PodInfo> members, Settings settings) {
     if (members.isEmpty()) {
       throw new IllegalArgumentException("the search for a pod group needs at least one member");
     }
     this.trial = trial;
+    this.group = group;
     this.root = group.root();
     this.members = members;
     this.settings = settings;
     this.placements = new PlacementRunner(trial.runnerOf(members.get(0)).plugins());
     this.seating = new Seating(trial, group, members, settings);
+    this.backtracking = new Backtracking(trial, seating, placements, members.size());
   }
 
   PodGroupSearch onPreferredNodesOnly() {
@@ -112,16 +128,12 @@ final class PodGroupSearch {
 
   private Result search() {
     members.forEach(trial::remove); // the members must not keep each other out of the room that is held for them
-    childByChild = !root.putsCoreFirst() && !root.children().isEmpty() && settings.nodeCost == null;
-    boolean found = reachMinimum(root, settings.cluster);
-    if (!found && childByChild) {
-      childByChild = false;
-      bestFailure = null;
-      found = reachMinimum(root, settings.cluster);
-    }
-    if (!found && seating.hasUnequalMembers()) {
-      careful = true;
-      found = reachMinimum(root, settings.cluster);
+    Set<PodInfo> replaced = group.otherRevisions(members.get(0));
+    seating.countOnly(group.placed().stream().filter(pod -> !replaced.contains(pod)).toList());
+    boolean found = runPasses();
+    if (!found && !replaced.isEmpty() && !group.hasMinimumWithout(replaced::contains)) {
+      seating.countOnly(group.placed());
+      found = runPasses();
     }
     if (found) {
       return new Result(seating.since(0), rootPlacement, null);
@@ -133,7 +145,31 @@ final class PodGroupSearch {
       placementPlugins.addAll(seating.rejectors());
       rejection = Rejection.by(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GANG_SCHEDULING) : placementPlugins);
     }
-    return new Result(best.seats, best.placement, new CycleFailure(true, failure.message(), rejection, null));
+    String message = !backtracking.gaveUp()
+        ? failure.message()
+        : failure.message().replaceFirst("\\.$", "") + "; the search has reached its limit of steps, so a placement may exist";
+    return new Result(best.seats, best.placement, new CycleFailure(true, message, rejection, null));
+  }
+
+  private boolean runPasses() {
+    seating.asUpstream = !root.putsCoreFirst();
+    if (seating.asUpstream && !root.children().isEmpty() && settings.nodeCost == null) {
+      if (runPass(Pass.CHILD_BY_CHILD)) {
+        return true;
+      }
+      bestFailure = null;
+    }
+    if (runPass(Pass.CORES_FIRST)) {
+      return true;
+    }
+    seating.asUpstream = false;
+    return (members.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty()) && runPass(Pass.BY_AFFINITY))
+        || (seating.choicesMatter() && runPass(Pass.BACKTRACKING));
+  }
+
+  private boolean runPass(Pass next) {
+    pass = next;
+    return reachMinimum(root, settings.cluster);
   }
 
   private static List<PodInfo> pods(List<Seating.Seat> seats) {
@@ -151,8 +187,10 @@ final class PodGroupSearch {
   /** Runs the step in the node's placements, keeps its members in the best of them, and returns whether there was one. */
   private boolean inBestPlacement(PodGroupInfo node, Domain parent, Predicate<Domain> step) {
     placementPlugins.addAll(placements.generatorsOf(node));
+    List<String> ties = pass == Pass.BY_AFFINITY ? seating.affinityKeys(node) : List.of();
     for (int level = node.preferredKeys().size(); level >= 0; level--) {
-      List<Domain> all = placements.generate(node, level, parent, trial.snapshot());
+      List<Domain> all =
+          placements.generate(node, level, parent, trial.snapshot()).stream().flatMap(domain -> domain.split(ties).stream()).toList();
       Set<String> used = all.equals(List.of(parent)) ? Set.of() : seating.nodesOf(node);
       List<Domain> domains = all.stream().filter(domain -> used.stream().allMatch(domain::contains)).toList();
       if (domains.isEmpty() && level == 0) {
@@ -164,13 +202,28 @@ final class PodGroupSearch {
       }
       int outer = alternatives;
       alternatives = all.equals(List.of(parent)) ? outer : domains.size();
-      boolean chosen = choose(node, domains, step);
+      boolean chosen = choose(node, domains, level < node.preferredKeys().size() ? inFewestDomains(node, step) : step);
       alternatives = outer;
       if (chosen) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Returns the step, kept to as few of the node's preferred domains as it needs. Costs and held room come before that preference. */
+  private Predicate<Domain> inFewestDomains(PodGroupInfo node, Predicate<Domain> step) {
+    if (settings.nodeCost != null || pass == Pass.BACKTRACKING || !seating.preferredNodesOf(node).isEmpty()) {
+      return step;
+    }
+    int waiting = node.count(leaf -> seating.waiting(leaf).size());
+    return whole -> FewestDomains.within(whole, node.preferredKeys(), seating.nodesOf(node), waiting, part -> seating.room(node, part))
+        .stream().anyMatch(part -> attempt(node, part, step));
+  }
+
+  private long preferredDomainsInUse(PodGroupInfo node, Domain domain) {
+    Set<String> nodes = node.preferredKeys().isEmpty() ? Set.of() : seating.nodesOf(node);
+    return domain.split(node.preferredKeys()).stream().filter(part -> nodes.stream().anyMatch(part::contains)).count();
   }
 
   private boolean choose(PodGroupInfo node, List<Domain> domains, Predicate<Domain> step) {
@@ -191,8 +244,9 @@ final class PodGroupSearch {
       Domain domain = domains.get((start + i) % domains.size());
       if (attempt(node, domain, step)) {
         List<Seating.Seat> seats = seating.since(mark);
-        feasible.add(new Candidate(
-            domain, seats, byCost ? -seating.costOf(seats) : placements.score(node, domain, pods(seats), trial.snapshot())));
+        feasible.add(byCost
+            ? new Candidate(domain, seats, 0, -seating.costOf(seats))
+            : new Candidate(domain, seats, preferredDomainsInUse(node, domain), placements.score(node, domain, pods(seats), trial.snapshot())));
         seating.rollBackTo(mark);
       }
     }
@@ -200,7 +254,7 @@ final class PodGroupSearch {
     long most = before + feasible.stream().mapToLong(candidate -> candidate.seats.size()).max().orElse(0);
     ToLongFunction<Candidate> total =
         it -> it.score + (byCost || most == 0 ? 0 : PlacementRunner.MAX_SCORE * (before + it.seats.size()) / most);
-    return feasible.stream().sorted(Comparator.comparingLong(total).reversed())
+    return feasible.stream().sorted(Comparator.comparingLong(Candidate::spread).thenComparing(Comparator.comparingLong(total).reversed()))
         .anyMatch(best -> attempt(node, best.domain, domain -> seating.replay(best.seats)));
   }
 
@@ -218,8 +272,9 @@ final class PodGroupSearch {
   private boolean fill(PodGroupInfo node, Domain domain) {
     int mark = seating.size();
     seating.obstacle = null;
-    if (careful && node.children().isEmpty()) {
-      seating.placeCarefully(List.of(node), domain);
+    boolean childByChild = pass == Pass.CHILD_BY_CHILD;
+    if (pass == Pass.BACKTRACKING) {
+      backtracking.reachMinimum(node, domain);
     } else if (childByChild && !node.children().isEmpty()) {
       node.children().stream().filter(this::hasWaiting).toList().forEach(child -> reachMinimum(child, domain));
     } else {
@@ -246,27 +301,12 @@ final class PodGroupSearch {
   }
 
   private void fillChildren(PodGroupInfo node, Domain domain) {
-    List<PodGroupInfo> lacking = new ArrayList<>(node.children().stream().filter(child -> !hasMinimum(child))
-        .sorted(Comparator.comparing(child -> child.count(seating::countIn) == 0)).toList());
+    List<PodGroupInfo> lacking = node.children().stream().filter(child -> !hasMinimum(child))
+        .sorted(Comparator.comparing(child -> child.count(seating::countIn) == 0)).toList();
     int missing = node.minChildren() - (node.children().size() - lacking.size());
-    // Leaves that are all needed and have no placements of their own can backtrack together.
-    List<PodGroupInfo> together = careful && missing == lacking.size()
-        ? lacking.stream().filter(child -> child.children().isEmpty() && placements.generatorsOf(child).isEmpty()).toList()
-        : List.of();
-    lacking.removeAll(together);
-    missing -= together.size();
     for (int i = 0; missing > 0 && lacking.size() - i >= missing; i++) {
       missing -= reachMinimum(lacking.get(i), domain) ? 1 : 0;
     }
-    int mark = seating.size();
-    if (missing == 0 && !together.isEmpty() && seating.placeCarefully(together, domain)
-        && !together.stream().allMatch(leaf -> placements.feasible(leaf, domain, podsOf(leaf, mark)).isSuccess())) {
-      seating.rollBackTo(mark);
-    }
-  }
-
-  private List<PodInfo> podsOf(PodGroupInfo leaf, int mark) {
-    return pods(seating.since(mark).stream().filter(seat -> seat.leaf().equals(leaf)).toList());
   }
 
   /** Adds members and whole children to a node until the goal is reached, and returns whether it has added any. */

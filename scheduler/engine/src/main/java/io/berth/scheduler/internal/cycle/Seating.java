@@ -6,24 +6,26 @@ import io.berth.framework.CycleState;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.internal.IndexedGroup;
-import io.berth.framework.resource.ResourceName;
+import io.berth.framework.podgroup.internal.UpstreamPass;
+import io.berth.framework.selector.Selector;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -35,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The members that a search has put on nodes of its trial, as a stack. It places one member at a time, and notes what stops one. */
 final class Seating {
-  /** The steps of backtracking in one placement, beside two for each member. A whole search has twenty times as many. */
-  private static final int STEPS = 500;
+  /** The plugins whose rejection of a node another member can lift. */
+  private static final Set<String> LIFTED_BY_OTHERS = Set.of("InterPodAffinity", "PodTopologySpread");
 
   private final SearchTrial trial;
   private final IndexedGroup group;
@@ -45,7 +47,6 @@ final class Seating {
   private final @Nullable ToLongFunction<String> nodeCost;
   private final Map<String, String> preferredNodes;
   private final Map<PodGroupInfo, List<PodInfo>> pending;
-  private final Map<PodGroupInfo, List<PodInfo>> running;
   private final Map<String, Integer> shapes = new HashMap<>();
   private final Map<Domain, int[]> cheapestFirst = new HashMap<>();
   private final Map<Domain, List<String>> lastRanked = new HashMap<>();
@@ -53,9 +54,10 @@ final class Seating {
   private final Set<String> seated = new HashSet<>();
   private final Map<PodGroupInfo, Integer> seatedByLeaf = new HashMap<>();
   private final Set<String> rejectors = new TreeSet<>();
-  private int stepsHere;
-  private int stepsInAll;
+  private Map<PodGroupInfo, List<PodInfo>> running;
 
+  /** True while plugins must judge each member as upstream does. */
+  boolean asUpstream;
   /** True if each member may have its preferred node only. */
   boolean pinned;
   /** Returns the order of nodes that comes before their scores, given the nodes in use; or is {@code null}. */
@@ -83,21 +85,69 @@ final class Seating {
     this.preferredNodes = settings.preferredNodes();
     this.pending = group.byLeaf(members.stream().sorted(Comparator.comparing(pod -> !preferredNodes.containsKey(pod.uid()))).toList());
     this.running = group.byLeaf(group.placed());
-    this.stepsInAll = 20 * (STEPS + 2 * members.size());
+    List<Selector> selectors = members.stream().flatMap(Seating::requiredSelectors).distinct().toList();
     Map<Object, Integer> numbers = new HashMap<>();
-    members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod), unused -> numbers.size())));
+    members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors), unused -> numbers.size())));
   }
 
-  /** Returns a value that is equal for pods which the default plugins treat alike. */
-  private static Object shape(PodInfo pod) {
+  /** Counts only these of the group's placed members, for minimums and for domains. */
+  void countOnly(List<PodInfo> placed) {
+    running = group.byLeaf(placed);
+  }
+
+  /** Returns the selectors of the rules about other pods that the pod must obey. */
+  private static Stream<Selector> requiredSelectors(PodInfo pod) {
+    return Stream.concat(
+        Stream.concat(pod.requiredAffinityTerms().stream(), pod.requiredAntiAffinityTerms().stream()).map(AffinityTerm::selector),
+        hardSpread(pod).map(SpreadConstraint::mergedSelector));
+  }
+
+  private static Stream<SpreadConstraint> hardSpread(PodInfo pod) {
+    return pod.topologySpreadConstraints().stream().filter(rule -> rule.whenUnsatisfiable().equals(SpreadConstraint.DO_NOT_SCHEDULE));
+  }
+
+  /** Returns whether a node that does not fit the pod may fit it after another member is placed. */
+  static boolean dependsOnOrder(PodInfo pod) {
+    return !pod.requiredAffinityTerms().isEmpty() || hardSpread(pod).findAny().isPresent();
+  }
+
+  /** Returns a value that is equal for pods which the default plugins treat alike, given the selectors of all members. */
+  private static Object shape(PodInfo pod, List<Selector> selectors) {
     PodSpec spec = pod.pod().getSpec();
     return Arrays.asList(pod.resources().onNode(), pod.hostPorts(), spec.getNodeSelector(), spec.getAffinity(), spec.getTolerations(),
         spec.getTopologySpreadConstraints(), spec.getResourceClaims(),
-        Stream.ofNullable(spec.getVolumes()).flatMap(List::stream).map(Volume::getPersistentVolumeClaim).filter(Objects::nonNull).toList());
+        volumes(pod).map(volume -> volume.getEphemeral() == null ? volume.getPersistentVolumeClaim() : volume.getEphemeral()).toList(),
+        selectors.stream().filter(selector -> selector.matches(pod.labels())).toList());
   }
 
-  private int shapeOf(PodInfo pod) {
+  /** Returns the pod's volumes that have a claim. */
+  private static Stream<Volume> volumes(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getVolumes()).flatMap(List::stream)
+        .filter(volume -> volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null);
+  }
+
+  int shapeOf(PodInfo pod) {
     return requireNonNull(shapes.get(pod.uid()));
+  }
+
+  /** Returns whether it can matter which node a member takes. Equal members with one rule about other pods fill nodes in any order. */
+  boolean choicesMatter() {
+    return hasUnequalMembers() || pending.size() > 1 || pending.values().stream().filter(pods -> pods.size() > 1).map(pods -> pods.get(0))
+        .anyMatch(pod -> volumes(pod).findAny().isPresent() || requiredSelectors(pod).count() > 1);
+  }
+
+  /** Returns the topology keys of the required affinities that tie the waiting members of a leaf together, or several leaves. */
+  List<String> affinityKeys(PodGroupInfo node) {
+    List<PodGroupInfo> leaves = node.tree().filter(pending::containsKey).toList();
+    Set<String> keys = new TreeSet<>();
+    for (PodGroupInfo leaf : leaves) {
+      List<PodInfo> others =
+          leaves.stream().filter(other -> leaf.equals(node) || !other.equals(leaf)).flatMap(other -> waiting(other).stream()).toList();
+      waiting(leaf).stream().flatMap(pod -> pod.requiredAffinityTerms().stream()).distinct()
+          .filter(term -> others.stream().anyMatch(other -> term.selector().matches(other.labels())))
+          .forEach(term -> keys.add(term.topologyKey()));
+    }
+    return List.copyOf(keys);
   }
 
   boolean hasUnequalMembers() {
@@ -112,6 +162,12 @@ final class Seating {
     return List.copyOf(seats.subList(mark, seats.size()));
   }
 
+  /** Returns the members below a node of the tree that were seated since the mark. */
+  List<PodInfo> podsBelow(PodGroupInfo node, int mark) {
+    Set<PodGroupInfo> below = node.tree().collect(Collectors.toSet());
+    return since(mark).stream().filter(seat -> below.contains(seat.leaf)).map(Seat::pod).toList();
+  }
+
   /** Returns the plugins that have rejected a node for any member. Each of them may have kept a member off the node that it needs. */
   Set<String> rejectors() {
     return rejectors;
@@ -119,7 +175,7 @@ final class Seating {
 
   /** Returns the number of a leaf's members that count towards the minimum in the trial. */
   int countIn(PodGroupInfo leaf) {
-    return group.placedIn(leaf) + seatedByLeaf.getOrDefault(leaf, 0);
+    return group.succeededIn(leaf) + running.getOrDefault(leaf, List.of()).size() + seatedByLeaf.getOrDefault(leaf, 0);
   }
 
   /** Returns the existing nodes of the running and seated members below a node of the tree. */
@@ -186,59 +242,43 @@ final class Seating {
     obstacle = first == null ? obstacle : first;
   }
 
-  /** Gives each leaf its minimum by backtracking, the members with the fewest nodes first. Returns whether that succeeded in time. */
-  boolean placeCarefully(List<PodGroupInfo> leaves, Domain domain) {
-    Map<Integer, Integer> nodesOfShape = new HashMap<>();
-    Map<PodInfo, PodGroupInfo> leafOf = new LinkedHashMap<>();
-    leaves.forEach(leaf -> waiting(leaf).forEach(pod -> leafOf.put(pod, leaf)));
-    leafOf.keySet().forEach(pod -> nodesOfShape.computeIfAbsent(shapeOf(pod), shape -> {
-      int nodes = find(pod, new CycleState(), new NodeFinder.Scope(domain.nodes, "", Integer.MAX_VALUE)).feasible().size();
-      return nodes == 0 && !pod.requiredAffinityTerms().isEmpty() ? Integer.MAX_VALUE : nodes;
-    }));
-    List<PodInfo> members = new ArrayList<>(leafOf.keySet());
-    members.sort(Comparator.comparing((PodInfo pod) -> requireNonNull(nodesOfShape.get(shapeOf(pod))))
-        .thenComparing(pod -> -pod.resources().onNode().get(ResourceName.CPU)).thenComparing(this::shapeOf));
-    List<Turn> turns = new ArrayList<>();
-    Map<PodGroupInfo, Integer> left = new HashMap<>();
-    leafOf.values().forEach(leaf -> left.merge(leaf, 1, Integer::sum));
-    for (PodInfo pod : members) {
-      PodGroupInfo leaf = requireNonNull(leafOf.get(pod));
-      turns.add(new Turn(pod, leaf, left.merge(leaf, -1, Integer::sum)));
-    }
-    stepsHere = STEPS + 2 * members.size();
-    return backtrack(turns, 0, order(domain), 0, leaves.stream().mapToInt(leaf -> Math.max(0, leaf.minPods() - countIn(leaf))).sum());
+  /** Returns how many of the waiting members below a node of the tree the domain holds, and seats none. */
+  int room(PodGroupInfo node, Domain domain) {
+    int mark = seats.size();
+    node.tree().forEach(leaf -> placeGreedily(leaf, domain, false, () -> false));
+    int room = seats.size() - mark;
+    rollBackTo(mark);
+    return room;
   }
 
-  /** A member, and how many of its leaf come after it. */
-  private record Turn(PodInfo pod, PodGroupInfo leaf, int later) {}
+  /** Returns the nodes of the domain that fit the member, or may fit it after others are placed. */
+  BitSet possibleNodes(PodInfo pod, Domain domain) {
+    NodeSearch search = find(pod, newState(), new NodeFinder.Scope(domain.nodes, "", Integer.MAX_VALUE));
+    var nodes = new BitSet();
+    ClusterSnapshot snapshot = trial.snapshot();
+    search.feasible().forEach(node -> nodes.set(snapshot.indexOf(node.name())));
+    for (int index : dependsOnOrder(pod) ? domain.nodes : new int[0]) {
+      Status status = search.diagnosis().nodes().get(snapshot.nodes().get(index).name());
+      if (status != null && LIFTED_BY_OTHERS.contains(String.valueOf(status.plugin()))) {
+        nodes.set(index);
+      }
+    }
+    return nodes;
+  }
 
-  private boolean backtrack(List<Turn> turns, int at, int[] nodes, int from, int missing) {
-    if (missing == 0 || at == turns.size()) {
-      return missing == 0;
+  /** Puts a member of the core on the first of these nodes that fits, and returns that node or -1. */
+  int placeOnFirst(PodInfo pod, PodGroupInfo leaf, int[] nodes) {
+    return place(pod, leaf, true, new NodeFinder.Scope(nodes, "", 1))
+        ? trial.snapshot().indexOf(seats.get(seats.size() - 1).pod.nodeName())
+        : -1;
+  }
+
+  private CycleState newState() {
+    var state = new CycleState();
+    if (asUpstream) {
+      UpstreamPass.mark(state);
     }
-    Turn turn = turns.get(at);
-    int needed = turn.leaf.minPods() - countIn(turn.leaf);
-    // Equal neighbours are interchangeable, so the next one need not try the nodes before this one's.
-    boolean symmetric = at + 1 < turns.size() && shapeOf(turns.get(at + 1).pod) == shapeOf(turn.pod)
-        && turn.pod.requiredAffinityTerms().isEmpty() && turn.pod.topologySpreadConstraints().isEmpty();
-    int mark = seats.size();
-    for (int next = from; needed > 0 && next < nodes.length; next++) {
-      if (--stepsHere < 0 || --stepsInAll < 0) {
-        return false;
-      }
-      if (!place(turn.pod, turn.leaf, true, new NodeFinder.Scope(Arrays.copyOfRange(nodes, next, nodes.length), "", 1))) {
-        break;
-      }
-      int chosen = trial.snapshot().indexOf(seats.get(mark).pod.nodeName());
-      while (nodes[next] != chosen) {
-        next++;
-      }
-      if (backtrack(turns, at + 1, nodes, symmetric ? next : 0, missing - 1)) {
-        return true;
-      }
-      rollBackTo(mark);
-    }
-    return turn.later >= needed && backtrack(turns, at + 1, nodes, symmetric ? from : 0, missing);
+    return state;
   }
 
   /** With a ranking, the member chooses among the nodes that rank equal with the first one that fits. */
@@ -249,7 +289,7 @@ final class Seating {
     }
     Comparator<String> ranks = ranks();
     int[] nodes = ranked(domain, ranks);
-    List<NodeInfo> fit = find(pod, new CycleState(), new NodeFinder.Scope(nodes, "", 1)).feasible();
+    List<NodeInfo> fit = find(pod, newState(), new NodeFinder.Scope(nodes, "", 1)).feasible();
     if (fit.isEmpty()) {
       return new NodeFinder.Scope(nodes, "", 1);
     }
@@ -269,7 +309,8 @@ final class Seating {
     return nodes.stream().mapToInt(trial.snapshot()::indexOf).toArray();
   }
 
-  private int[] order(Domain domain) {
+  /** Returns the domain's nodes in the order in which a member tries them. */
+  int[] order(Domain domain) {
     if (ranking != null) {
       return ranked(domain, ranks());
     }
@@ -282,7 +323,7 @@ final class Seating {
   }
 
   private boolean place(PodInfo pod, PodGroupInfo leaf, boolean core, NodeFinder.Scope scope) {
-    CycleState state = new CycleState();
+    CycleState state = newState();
     NodeSearch search = find(pod, state, scope);
     if (search.feasible().isEmpty()) {
       obstacle = new Obstacle(pod, search.diagnosis(), scope.nodes().length);

@@ -10,6 +10,7 @@ import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.fabric8.kubernetes.api.model.Node;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
   private final @Nullable ObjectStore<Node> store;
   private final EventMeter meter;
   private final Map<String, NodeInfo> known = new HashMap<>();
+  private Consumer<String> onDeleted = name -> {};
 
   /** Tells these. */
   public NodeHandler(SchedulerCache cache, SchedulingQueue queue, NodeChanges changes, Stores stores, EventMeter meter) {
@@ -38,6 +40,11 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
     this.changes = changes;
     this.store = stores.find(ResourceKind.NODES);
     this.meter = meter;
+  }
+
+  /** Sets a callback for the name of each node that the cache has lost. */
+  public void onDeleted(Consumer<String> callback) {
+    onDeleted = callback;
   }
 
   @Override
@@ -85,6 +92,7 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
       store.remove(last, finalStateUnknown);
     }
     cache.removeNode(name(last));
+    onDeleted.accept(name(last));
     meter.handled(DELETE, start);
   }
 

@@ -7,6 +7,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
@@ -289,6 +290,12 @@ public final class UpstreamPodGroups implements PodGroupSource {
       built.put(ref, known);
     }
     return known;
+  }
+
+  @Override
+  public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
+    PodGroup group = leaves.get(pod.namespace(), requireNonNull(groupName(pod)));
+    return group == null ? null : ObjectRef.of(POD_GROUPS, group);
   }
 
   @Override

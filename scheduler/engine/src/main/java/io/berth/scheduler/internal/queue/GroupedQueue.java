@@ -49,6 +49,8 @@ final class GroupedQueue<K> implements ActiveQueue {
     final PriorityQueue<Group> ranked = new PriorityQueue<>(GroupedQueue.this::compare);
     long lastTurn = turns++;
     boolean isStale;
+    /** Whether the next pod is an elastic member, which waits for the minimums of all other groups. */
+    boolean isElastic;
     @Nullable K key;
     @Nullable QueuedPod next;
 
@@ -127,7 +129,7 @@ final class GroupedQueue<K> implements ActiveQueue {
   }
 
   private void announce(QueuedPod pod, Group chosen, @Nullable Group runnerUp) {
-    if (chosen.key != null && runnerUp != null && runnerUp.key != null) {
+    if (chosen.key != null && runnerUp != null && runnerUp.key != null && chosen.isElastic == runnerUp.isElastic) {
       try {
         plugin.groupChosen(pod.pod(), chosen.key, runnerUp.key);
       } catch (RuntimeException e) {
@@ -204,6 +206,7 @@ final class GroupedQueue<K> implements ActiveQueue {
       parent.children.remove(group.name);
       byName.computeIfPresent(group.name, (name, groups) -> groups.remove(group) && groups.isEmpty() ? null : groups);
     } else {
+      group.isElastic = group.next.isElastic();
       group.key = keyOf(group.name, group.next);
       parent.ranked.add(group);
     }
@@ -219,6 +222,9 @@ final class GroupedQueue<K> implements ActiveQueue {
   }
 
   private int compare(Group a, Group b) {
+    if (a.isElastic != b.isElastic) {
+      return Boolean.compare(a.isElastic, b.isElastic);
+    }
     int order = 0;
     try {
       order = a.key == null || b.key == null ? 0 : plugin.compareGroups(a.key, b.key);

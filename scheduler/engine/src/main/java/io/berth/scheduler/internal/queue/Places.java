@@ -9,6 +9,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulingObserver;
 import io.berth.scheduler.internal.holds.Holds;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -43,6 +44,8 @@ final class Places {
   private final SchedulingObserver observer;
   private final boolean popFromBackoff;
   private @Nullable Function<PodInfo, Role> roles;
+  private boolean elasticIsReady;
+  private Instant nextEarlyTurn = Instant.MIN;
   private long sequence;
   private boolean drained;
 
@@ -125,7 +128,35 @@ final class Places {
   private void classify(QueuedPod pod) {
     if (roles != null && !pod.isResize()) {
       pod.role = roles.apply(pod.pod());
+      elasticIsReady |= pod.isElastic();
     }
+  }
+
+  /**
+   * Ends the backoff of the gangs that an event has woken, if an elastic member has become ready and could take their room. This happens at
+   * most once a second, since a gang that fails may wake the member again.
+   */
+  void putMinimumsBeforeElastic() {
+    boolean due = elasticIsReady && backoff.size() > 0 && !timers.now().isBefore(nextEarlyTurn);
+    elasticIsReady = false;
+    List<QueuedPod> gangs = !due ? List.of()
+        : backoff.sorted().stream().filter(pod -> pod.role instanceof Role.Member && pod.hasRejectors()).toList();
+    for (QueuedPod member : gangs) {
+      nextEarlyTurn = timers.now().plusSeconds(1);
+      backoff.remove(member);
+      moveToActive(member, QueueEvents.POP_FROM_BACKOFF_Q, true);
+    }
+  }
+
+  /** Takes the head of the active queue. A member whose group has got its core in the meantime goes back to its new place. */
+  private @Nullable QueuedPod pollActive() {
+    QueuedPod pod = active.poll();
+    while (pod != null && !pod.isElastic() && !pod.isResize() && roles != null && roles.apply(pod.pod()) instanceof Role.Elastic elastic) {
+      pod.role = elastic;
+      active.add(pod);
+      pod = active.poll();
+    }
+    return pod;
   }
 
   /** Runs PreEnqueue for a pod in any place, and returns whether it passes. A gated pod moves to the pool; any other stays where it is. */
@@ -190,7 +221,7 @@ final class Places {
     if (popFromBackoff && active instanceof GroupedQueue && (drained || active.isEmpty())) {
       endBackoffEarly();
     }
-    QueuedPod pod = active.poll();
+    QueuedPod pod = pollActive();
     drained = active.isEmpty();
     if (pod == null && popFromBackoff) {
       pod = backoff.pollRejected();

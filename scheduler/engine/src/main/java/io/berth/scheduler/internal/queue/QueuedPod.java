@@ -4,6 +4,7 @@ import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.model.annotation.Group;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -80,7 +81,12 @@ public final class QueuedPod implements QueuedPodInfo {
 
   /** Returns whether the pod may be taken out of its backoff when no other pod waits. */
   boolean mayPopEarly() {
-    return hasRejectors() && !(role instanceof Role.Member member && !member.broken());
+    return hasRejectors() && !(role instanceof Role.Member member && !member.broken())
+        && !(role instanceof Role.Elastic elastic && elastic.needsGroupCycle());
+  }
+
+  boolean isElastic() {
+    return role instanceof Role.Elastic;
   }
 
   void setPlace(@Nullable QueuePlace next) {
@@ -103,6 +109,9 @@ public final class QueuedPod implements QueuedPodInfo {
   /** Returns the time by which QueueSort plugins order equal priorities. */
   @Override
   public Instant timestamp() {
+    if (isElastic()) {
+      return timestamp.plus(ChronoUnit.CENTURIES.getDuration()); // after all other pods, and in order among themselves
+    }
     return role instanceof Role.Member member && member.broken() ? Instant.EPOCH : timestamp;
   }
 

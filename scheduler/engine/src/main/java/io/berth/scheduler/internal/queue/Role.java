@@ -23,4 +23,11 @@ public sealed interface Role {
    * @param broken whether the group has bound members that wait for this one. It goes first among equals then, and may be popped early
    */
   record Member(boolean broken) implements Role {}
+
+  /**
+   * A member of a pod group that has its core. It goes after the other pods of its priority, and after those of other tenant queues.
+   *
+   * @param needsGroupCycle whether it serves its whole backoff, like a {@link Member}
+   */
+  record Elastic(boolean needsGroupCycle) implements Role {}
 }

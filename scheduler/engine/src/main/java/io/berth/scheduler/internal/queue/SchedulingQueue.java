@@ -397,6 +397,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   /** After each change: timers are set for what is due next, and gauges are told. */
   private void settle() {
+    places.putMinimumsBeforeElastic();
     if (!closed) {
       backoffEnds.at(places.backoff.nextEnd());
       stayEnds.at(places.pool.nextDeadline());

@@ -1,0 +1,160 @@
+package io.berth.framework.podgroup.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The succeeded members of one group, by run. A <em>run</em> is the members of one controller, such as a Job; pods without a controller are
+ * one run. Succeeded members count for their own run, and for a run that had started before they ended.
+ *
+ * <p>For example, a nightly Job names the same PodGroup each time. Monday's pods ended before any of Tuesday's started, so Tuesday's run
+ * needs its whole minimum. A Job of workers and a Job of servers that ran side by side count for each other.
+ *
+ * <p>The pods of a controller keep counting after they are deleted. If the controller reports more succeeded pods, its number counts.
+ */
+final class Runs {
+  /** By the UID of the controller, oldest first. */
+  private final Map<String, Run> runs = new LinkedHashMap<>();
+  private final ToIntFunction<String> reported;
+  private @Nullable Map<String, Integer> counted;
+
+  /** Times are compared as the API writes them, in which the order of texts is that of time. */
+  private static final class Run {
+    final String uid;
+    /** The leaves of the succeeded pods, by their keys. */
+    final Map<String, String> succeeded = new HashMap<>();
+    /** The keys of the succeeded pods that count after their deletion. */
+    final Set<String> lasting = new HashSet<>();
+    final Map<String, Integer> succeededByLeaf = new HashMap<>();
+    String leaf = "";
+    int existing;
+    int living;
+    int pending;
+    @Nullable String firstStart;
+    String lastStart = "";
+    String lastEnd = "";
+
+    Run(String uid) {
+      this.uid = uid;
+    }
+
+    void setSucceeded(String key, @Nullable String newLeaf) {
+      String old = newLeaf == null ? succeeded.remove(key) : succeeded.put(key, newLeaf);
+      Stream.ofNullable(old).forEach(each -> succeededByLeaf.merge(each, -1, Integer::sum));
+      Stream.ofNullable(newLeaf).forEach(each -> succeededByLeaf.merge(each, 1, Integer::sum));
+    }
+
+    boolean countsFor(Run other) {
+      return equals(other)
+          || (other.firstStart != null && (other.firstStart.compareTo(lastEnd) < 0 || other.firstStart.compareTo(lastStart) <= 0));
+    }
+  }
+
+  /** Creates the runs of a group, given the number of succeeded pods that a controller reports, by its UID. */
+  Runs(ToIntFunction<String> reported) {
+    this.reported = reported;
+  }
+
+  void add(Member member) {
+    Run run = tally(member, 1);
+    Pod pod = member.pod.pod();
+    run.leaf = member.leaf;
+    if (member.phase == Member.Phase.SUCCEEDED) {
+      run.setSucceeded(member.pod.key(), member.leaf);
+      // A server or an evicted pod also ends as succeeded if it exits with 0, but it is replaced.
+      if (!run.uid.isEmpty() && !member.pod.terminating() && !requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always")) {
+        run.lasting.add(member.pod.key());
+      }
+      run.lastEnd = pod.getStatus().getContainerStatuses().stream().map(ContainerStatus::getState).filter(Objects::nonNull)
+          .map(ContainerState::getTerminated).filter(Objects::nonNull).map(state -> requireNonNullElse(state.getFinishedAt(), ""))
+          .reduce(run.lastEnd, Runs::later);
+    } else if (run.lasting.remove(member.pod.key())) { // its operator has started the job again
+      run.setSucceeded(member.pod.key(), null);
+    }
+    String start = member.phase == Member.Phase.BOUND || member.phase == Member.Phase.SUCCEEDED ? startOf(pod) : null;
+    if (start != null) {
+      run.firstStart = run.firstStart == null || start.compareTo(run.firstStart) < 0 ? start : run.firstStart;
+      run.lastStart = later(run.lastStart, start);
+    }
+  }
+
+  private static @Nullable String startOf(Pod pod) {
+    PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+    return status.getStartTime() != null || "Pending".equals(status.getPhase()) ? status.getStartTime() : pod.getMetadata().getCreationTimestamp();
+  }
+
+  private static String later(String a, String b) {
+    return a.compareTo(b) >= 0 ? a : b;
+  }
+
+  void remove(Member member) {
+    Run run = tally(member, -1);
+    if (member.phase == Member.Phase.SUCCEEDED && !run.lasting.contains(member.pod.key())) {
+      run.setSucceeded(member.pod.key(), null);
+    }
+  }
+
+  private Run tally(Member member, int difference) {
+    Run run = runs.computeIfAbsent(member.run, Run::new);
+    run.existing += difference;
+    run.living += member.isPlaced() || member.phase == Member.Phase.PENDING ? difference : 0;
+    run.pending += member.phase == Member.Phase.PENDING ? difference : 0;
+    counted = null;
+    return run;
+  }
+
+  /** Drops the runs that have no pod and count for no other run. Call it between changes. */
+  void forgetEnded() {
+    List<Run> living = living();
+    runs.values().removeIf(run -> run.existing == 0 && (run.succeeded.isEmpty() || living.stream().noneMatch(run::countsFor)));
+    counted = null;
+  }
+
+  void recount() {
+    counted = null;
+  }
+
+  private List<Run> living() {
+    return runs.values().stream().filter(run -> run.living > 0).toList();
+  }
+
+  /** Returns the succeeded members of a leaf that count for the oldest run with pending members, or else for any that has not ended. */
+  int succeededIn(String leaf) {
+    if (counted == null) {
+      List<Run> living = living();
+      counted = countFor(living.stream().filter(run -> run.pending > 0).findFirst().map(List::of).orElse(living));
+    }
+    return counted.getOrDefault(leaf, 0);
+  }
+
+  /** Returns whether a succeeded member counts for any run that has not ended. */
+  boolean anyHasSucceeded() {
+    return countFor(living()).values().stream().anyMatch(count -> count > 0);
+  }
+
+  private Map<String, Integer> countFor(List<Run> current) {
+    Map<String, Integer> byLeaf = new HashMap<>();
+    for (Run run : runs.values()) {
+      int unseen = Math.max(0, reported.applyAsInt(run.uid) - run.succeeded.size());
+      if ((unseen > 0 || !run.succeeded.isEmpty()) && (current.isEmpty() || current.stream().anyMatch(run::countsFor))) {
+        run.succeededByLeaf.forEach((leaf, count) -> byLeaf.merge(leaf, count, Integer::sum));
+        byLeaf.merge(run.leaf, unseen, Integer::sum);
+      }
+    }
+    return byLeaf;
+  }
+}

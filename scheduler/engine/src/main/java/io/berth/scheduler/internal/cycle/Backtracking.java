@@ -1,0 +1,297 @@
+package io.berth.scheduler.internal.cycle;
+
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The search for a group's minimum that tries every choice, up to a limit of steps. It has two stages.
+ *
+ * <ol>
+ *   <li>A <em>layout</em> selects the subgroups that take part, and a domain for each. A layout that {@link RoomBound} rules out is dropped
+ *       before any plugin runs.
+ *   <li>Within a layout, equal members of a leaf form a <em>kind</em>. Each step puts one member of a kind on its first open node. If that
+ *       leads nowhere, the node is closed for the whole kind, so no order of equal members is tried twice.
+ * </ol>
+ *
+ * <p>For example, subgroups of two, two and three nodes each need one rack, and the racks have three and four nodes. The bound drops each
+ * layout that puts a pair beside the three, and the first layout that remains is filled without a step back.
+ */
+final class Backtracking {
+  /** The steps in one layout, beside two for each member. */
+  private static final int STEPS_PER_LAYOUT = 2000;
+  private static final int LAYOUTS_AT_THE_LIMIT = 5;
+  /** A bound over so many nodes costs as much as placing a member. */
+  private static final int NODES_PER_STEP = 100;
+
+  private final SearchTrial trial;
+  private final Seating seating;
+  private final PlacementRunner placements;
+  private final int stepsPerLayout;
+  private final Map<PodGroupInfo, List<Kind>> kindsByLeaf = new HashMap<>();
+  private final Map<PodGroupInfo, Domain> layout = new LinkedHashMap<>();
+  private int stepsHere;
+  private int stepsInAll;
+  private boolean gaveUp;
+
+  /** The waiting members of a leaf that the default plugins treat alike. */
+  private static final class Kind {
+    final PodGroupInfo leaf;
+    final List<PodInfo> pods;
+    /** The nodes that fit such a member now, or may once other members are placed. */
+    final BitSet possible;
+    final boolean dependsOnOrder;
+    /** The nodes that are still to be tried, in order. */
+    int[] open = {};
+    int seated;
+
+    Kind(PodGroupInfo leaf, List<PodInfo> pods, BitSet possible) {
+      this.leaf = leaf;
+      this.pods = pods;
+      this.possible = possible;
+      this.dependsOnOrder = Seating.dependsOnOrder(pods.get(0));
+    }
+
+    boolean hasAffinity() {
+      return !pods.get(0).requiredAffinityTerms().isEmpty();
+    }
+
+    int candidates() {
+      return open.length == 0 ? 0 : pods.size() - seated;
+    }
+
+    long request(ResourceName name) {
+      return pods.get(0).resources().onNode().get(name);
+    }
+  }
+
+  Backtracking(SearchTrial trial, Seating seating, PlacementRunner placements, int members) {
+    this.trial = trial;
+    this.seating = seating;
+    this.placements = placements;
+    this.stepsPerLayout = STEPS_PER_LAYOUT + 2 * members;
+    this.stepsInAll = LAYOUTS_AT_THE_LIMIT * stepsPerLayout;
+  }
+
+  /** Returns whether a limit of steps has cut off some choices. */
+  boolean gaveUp() {
+    return gaveUp;
+  }
+
+  /** Seats members until a node of the tree has its minimum within the domain. Returns false, and seats none, if it finds no way. */
+  boolean reachMinimum(PodGroupInfo top, Domain domain) {
+    findKinds(top, domain);
+    var bound = new RoomBound(trial.snapshot());
+    int mark = seating.size();
+    return bound.allows(List.of(demand(top, domain, fewestMissing(top))))
+        && bound.allows(neededLeaves(top).map(leaf -> demand(leaf, domain, missing(leaf))).toList())
+        && layWithin(top, domain, false, () -> seatLayout(top, mark));
+  }
+
+  private void findKinds(PodGroupInfo top, Domain domain) {
+    kindsByLeaf.clear();
+    Map<Integer, BitSet> possible = new HashMap<>();
+    top.tree().forEach(leaf -> {
+      Map<Integer, List<PodInfo>> byShape =
+          seating.waiting(leaf).stream().collect(Collectors.groupingBy(seating::shapeOf, TreeMap::new, Collectors.toList()));
+      byShape.forEach((shape, pods) -> kindsByLeaf.computeIfAbsent(leaf, unused -> new ArrayList<>())
+          .add(new Kind(leaf, pods, possible.computeIfAbsent(shape, unused -> seating.possibleNodes(pods.get(0), domain)))));
+    });
+  }
+
+  private List<Kind> kindsOf(PodGroupInfo leaf) {
+    return kindsByLeaf.getOrDefault(leaf, List.of());
+  }
+
+  private int missing(PodGroupInfo node) {
+    return Math.max(0, node.minPods() - node.count(seating::countIn));
+  }
+
+  /** Returns the number of further members without which the node cannot have its minimum. */
+  private int fewestMissing(PodGroupInfo node) {
+    return Math.max(missing(node), node.children().stream().mapToInt(this::fewestMissing).sorted().limit(node.minChildren()).sum());
+  }
+
+  /** Returns the leaves that are part of every layout. */
+  private static Stream<PodGroupInfo> neededLeaves(PodGroupInfo node) {
+    if (node.children().isEmpty()) {
+      return Stream.of(node);
+    }
+    return node.minChildren() < node.children().size() ? Stream.empty() : node.children().stream().flatMap(Backtracking::neededLeaves);
+  }
+
+  private RoomBound.Demand demand(PodGroupInfo node, Domain domain, int count) {
+    var nodes = new BitSet();
+    Map<Resources, Integer> requests = new LinkedHashMap<>();
+    node.tree().flatMap(leaf -> kindsOf(leaf).stream()).forEach(kind -> {
+      nodes.or(kind.possible);
+      requests.merge(kind.pods.get(0).resources().onNode(), kind.pods.size(), Integer::sum);
+    });
+    nodes.and(domain.bits());
+    return new RoomBound.Demand(count, requests, nodes);
+  }
+
+  private boolean spend(int steps) {
+    stepsInAll -= steps;
+    gaveUp |= stepsInAll < 0;
+    return stepsInAll >= 0;
+  }
+
+  /**
+   * Adds a node of the tree to the layout, and then tries the choices below it, each followed by the rest.
+   *
+   * @param forAncestor whether an ancestor lacks pods, so that any subgroup may be of use
+   */
+  private boolean layWithin(PodGroupInfo node, Domain domain, boolean forAncestor, BooleanSupplier rest) {
+    layout.put(node, domain);
+    try {
+      if (node.children().isEmpty()) {
+        return spend(1 + domain.nodes.length / NODES_PER_STEP) && mayFit(domain) && rest.getAsBoolean();
+      }
+      boolean lacksPods = forAncestor || missing(node) > 0;
+      List<PodGroupInfo> open = node.children().stream().filter(child -> lacksPods || !child.hasMinimum(seating::countIn))
+          .sorted(Comparator.comparingInt(this::fewestMissing).reversed()).toList();
+      return layChildren(open, node.minChildren() - (node.children().size() - open.size()), domain, lacksPods, rest);
+    } finally {
+      layout.remove(node);
+    }
+  }
+
+  /** Tries the first child in each of its domains, and then the others without it. */
+  private boolean layChildren(List<PodGroupInfo> children, int needed, Domain parent, boolean lacksPods, BooleanSupplier rest) {
+    if (children.size() < needed || !spend(0)) {
+      return false;
+    }
+    if (children.isEmpty() || (needed <= 0 && !lacksPods)) {
+      return rest.getAsBoolean();
+    }
+    PodGroupInfo child = children.get(0);
+    List<PodGroupInfo> later = children.subList(1, children.size());
+    for (Domain domain : domainsOf(child, parent)) {
+      if (layWithin(child, domain, lacksPods, () -> layChildren(later, needed - 1, parent, lacksPods, rest))) {
+        return true;
+      }
+    }
+    return layChildren(later, child.hasMinimum(seating::countIn) ? needed - 1 : needed, parent, lacksPods, rest);
+  }
+
+  private List<Domain> domainsOf(PodGroupInfo node, Domain parent) {
+    List<Domain> all = placements.generate(node, 0, parent, trial.snapshot());
+    Set<String> taken = all.equals(List.of(parent)) ? Set.of() : seating.nodesOf(node);
+    return all.stream().filter(domain -> taken.stream().allMatch(domain::contains)).toList();
+  }
+
+  /** Returns whether each domain of the layout that overlaps this one may hold the leaves that lie in it. */
+  private boolean mayFit(Domain changed) {
+    var bound = new RoomBound(trial.snapshot());
+    return layout.values().stream().distinct().filter(domain -> domain.bits().intersects(changed.bits()))
+        .allMatch(domain -> bound.allows(layout.entrySet().stream()
+            .filter(entry -> entry.getKey().children().isEmpty() && domain.includes(entry.getValue()))
+            .map(entry -> demand(entry.getKey(), entry.getValue(), missing(entry.getKey()))).toList()));
+  }
+
+  /**
+   * Seats the kinds with the fewest nodes first, and among those the largest. Kinds with a required affinity go ahead, because only the
+   * first pod of a series may take a node that has no match. Each of them gets a turn at being that pod.
+   */
+  private boolean seatLayout(PodGroupInfo top, int mark) {
+    List<Kind> kinds = new ArrayList<>();
+    layout.forEach((leaf, domain) -> kindsOf(leaf).forEach(kind -> {
+      kind.open = Arrays.stream(seating.order(domain)).filter(kind.possible::get).toArray();
+      kinds.add(kind);
+    }));
+    kinds.sort(Comparator.comparing((Kind kind) -> !kind.hasAffinity()).thenComparingInt(kind -> kind.open.length)
+        .thenComparingLong(kind -> -kind.request(ResourceName.CPU)));
+    int withAffinity = (int) kinds.stream().filter(Kind::hasAffinity).count();
+    stepsHere = stepsPerLayout;
+    for (int turn = 0; turn < Math.max(1, withAffinity); turn++) {
+      if (isAttainable() && seatNext(kinds, () -> isAccepted(top, mark))) {
+        return true;
+      }
+      Collections.rotate(kinds.subList(0, withAffinity), -1);
+    }
+    return false;
+  }
+
+  private boolean seatNext(List<Kind> kinds, BooleanSupplier accepted) {
+    Set<PodGroupInfo> wanted =
+        layout.keySet().stream().filter(node -> missing(node) > 0).flatMap(PodGroupInfo::tree).collect(Collectors.toSet());
+    if (wanted.isEmpty()) {
+      return accepted.getAsBoolean();
+    }
+    // A member that no minimum needs may still be the match that another one waits for.
+    boolean mayHelp = kinds.stream().anyMatch(kind -> kind.dependsOnOrder && kind.candidates() > 0 && wanted.contains(kind.leaf));
+    List<Kind> turns = kinds.stream().filter(kind -> kind.candidates() > 0 && (mayHelp || wanted.contains(kind.leaf)))
+        .sorted(Comparator.comparing(kind -> !wanted.contains(kind.leaf))).toList();
+    Map<Kind, int[]> before = new HashMap<>();
+    try {
+      for (Kind kind : turns) {
+        before.put(kind, kind.open);
+        if (seatOneOf(kind, kinds, accepted)) {
+          return true;
+        }
+        if (stepsHere < 0 || !isAttainable()) {
+          return false;
+        }
+      }
+      return false;
+    } finally {
+      before.forEach((kind, open) -> kind.open = open);
+    }
+  }
+
+  /** Tries the kind's open nodes for its next member, and closes them. A node stays open if another member may make it fit. */
+  private boolean seatOneOf(Kind kind, List<Kind> kinds, BooleanSupplier accepted) {
+    int mark = seating.size();
+    while (kind.open.length > 0 && takeStep()) {
+      int node = seating.placeOnFirst(kind.pods.get(kind.seated), kind.leaf, kind.open);
+      if (node < 0) {
+        kind.open = kind.dependsOnOrder ? kind.open : new int[0];
+        return false;
+      }
+      kind.open = kind.dependsOnOrder ? kind.open : Arrays.stream(kind.open).dropWhile(other -> other != node).toArray();
+      kind.seated++;
+      if (seatNext(kinds, accepted)) {
+        return true;
+      }
+      kind.seated--;
+      seating.rollBackTo(mark);
+      kind.open = Arrays.stream(kind.open).filter(other -> other != node).toArray();
+    }
+    return false;
+  }
+
+  private boolean takeStep() {
+    stepsHere = spend(1) ? stepsHere - 1 : -1;
+    gaveUp |= stepsHere < 0;
+    return stepsHere >= 0;
+  }
+
+  /** Returns whether the members that still have an open node would complete each minimum of the layout. */
+  private boolean isAttainable() {
+    ToIntFunction<PodGroupInfo> candidates = leaf -> layout.containsKey(leaf) ? kindsOf(leaf).stream().mapToInt(Kind::candidates).sum() : 0;
+    return layout.keySet().stream().allMatch(node -> node.count(candidates) >= missing(node));
+  }
+
+  /** Asks the plugins about the placements of the subgroups. The caller asks about that of the top. */
+  private boolean isAccepted(PodGroupInfo top, int mark) {
+    return layout.entrySet().stream().allMatch(entry -> entry.getKey().equals(top)
+        || placements.feasible(entry.getKey(), entry.getValue(), seating.podsBelow(entry.getKey(), mark)).isSuccess());
+  }
+}
