@@ -22,7 +22,7 @@
 - for: [DefaultPreemption, QueueCapacity, OPSche]
   rules:
     - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list, watch]}
-- for: [DefaultPreemption, QueueCapacity.preemptAtLimit, FairShare, KaiPodGroups.stalenessGracePeriod, OPSche]
+- for: [DefaultPreemption, QueueCapacity.preemptAtLimit, FairShare, KaiPodGroups, OPSche]
   rules:
     - {apiGroups: [""], resources: [pods], verbs: [delete]}
 - for: [FairShare.respectBudgets, OPSche]
@@ -51,7 +51,7 @@
 - for: [VolumeBinding]
   rules:
     - {apiGroups: [""], resources: [persistentvolumeclaims, persistentvolumes], verbs: [update]}
-- for: [QueueCapacity, OPSche.movable]
+- for: [QueueCapacity, OPSche.movable, GenericWorkload, AllBeta, VolcanoPodGroups, SchedulerPluginsPodGroups]
   rules:
     - {apiGroups: [batch], resources: [jobs], verbs: [list, watch]}
 - for: [QueueCapacity]
@@ -79,6 +79,13 @@
 - for: [VolcanoPodGroups]
   rules:
     - {apiGroups: [scheduling.volcano.sh], resources: [podgroups], verbs: [list, watch]}
+    - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [list, watch]}
+- for: [VolcanoPodGroups.writePhase]
+  rules:
+    - {apiGroups: [scheduling.volcano.sh], resources: [podgroups], verbs: [update]}
+- for: [VolcanoPodGroups, SchedulerPluginsPodGroups]
+  rules:
+    - {apiGroups: [resource.k8s.io], resources: [deviceclasses], verbs: [list, watch]}
 - for: [SchedulerPluginsPodGroups]
   rules:
     - {apiGroups: [scheduling.x-k8s.io], resources: [podgroups], verbs: [list, watch]}

@@ -16,7 +16,6 @@ import io.berth.framework.VictimOrder;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
-import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
@@ -25,8 +24,8 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.AllOrNothing;
 import io.berth.preemption.Attempt.Unit;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -54,7 +53,6 @@ import java.util.stream.Stream;
 final class GangPreemption {
   private static final String PREFIX = "pod group preemption: ";
   private static final Set<String> RELEASED_LATE = Set.of("NodeVolumeLimits", "DynamicResources");
-  private static final Duration RETRY = Duration.ofSeconds(5);
 
   /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
   private static final long VIOLATION = 1L << 36;
@@ -303,36 +301,16 @@ final class GangPreemption {
         }
       }
       RoomRequest request = builder.build();
-      if (handle.room().open(request, new AllOrNothing()) instanceof RoomService.Opening.Refused refused) {
+      var listener = new AllOrNothing(handle);
+      if (handle.room().open(request, listener) instanceof RoomService.Opening.Refused refused) {
         return result(Code.UNSCHEDULABLE, refused.status().message(), Set.of());
       }
       handle.metrics().preemptionVictims(request.victims().size());
       if (gone.isEmpty()) { // this search has found room that the cycle missed, so no deletion will wake the members
-        retryLater(members);
+        listener.retryLater(members);
       }
       return result(Code.SUCCESS, "found a placement for podgroup, preempting " + request.victims().size() + " victims", Set.of());
     }
-  }
-
-  /** Gives up the room of all members with that of one, and has them search again. */
-  private final class AllOrNothing implements RoomListener {
-    @Override
-    public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
-      if (!bound) {
-        handle.schedulingExecutor().execute(() -> reservation.abandon("pod " + placement.pod().key() + " has lost its room"));
-      }
-    }
-
-    @Override
-    public void ended(Reservation reservation) {
-      if (reservation.state() == Reservation.State.ABANDONED) {
-        retryLater(reservation.request().placements().stream().map(RoomRequest.Placement::pod).toList());
-      }
-    }
-  }
-
-  private void retryLater(List<PodInfo> members) {
-    handle.timers().schedule(RETRY, () -> handle.schedulingExecutor().execute(() -> handle.activator().activate(members)));
   }
 
   private static boolean hasClaims(PodInfo pod) {

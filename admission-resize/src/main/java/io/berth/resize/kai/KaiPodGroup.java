@@ -15,9 +15,12 @@ import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Kind;
 import io.fabric8.kubernetes.model.annotation.Plural;
 import io.fabric8.kubernetes.model.annotation.Version;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -45,6 +48,7 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
   private ObjectMeta metadata = new ObjectMeta();
   private Spec spec = Spec.UNSET;
   private @Nullable Boolean safeToDisrupt;
+  private Map<String, String> settings = Map.of();
   private @Nullable Status status;
 
   /**
@@ -127,6 +131,14 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
         && (metadata.getAnnotations() == null || !"false".equals(metadata.getAnnotations().get("kai.scheduler/safe-to-disrupt")));
   }
 
+  /**
+   * Returns the fields of the spec that {@link Spec} lacks, as text, if they are set: {@code stalenessGracePeriod},
+   * {@code preemptionDelay}, {@code markUnschedulable} and {@code schedulingBackoff}.
+   */
+  public Map<String, String> otherSettings() {
+    return settings;
+  }
+
   /** The spec as it is stored, with the fields that the released record cannot gain. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -138,12 +150,18 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
       @Nullable Integer minSubGroup,
       @Nullable List<Map<String, Object>> subGroups,
       @Nullable Map<String, Object> topologyConstraint,
-      @Nullable Boolean safeToDisrupt) {}
+      @Nullable Boolean safeToDisrupt,
+      @Nullable String stalenessGracePeriod,
+      @Nullable String preemptionDelay,
+      @Nullable Boolean markUnschedulable,
+      @Nullable Integer schedulingBackoff) {}
 
   @JsonProperty("spec")
   StoredSpec storedSpec() {
     return new StoredSpec(spec.queue, spec.preemptibility, spec.priorityClassName, spec.minMember, spec.minSubGroup, spec.subGroups,
-        spec.topologyConstraint, safeToDisrupt);
+        spec.topologyConstraint, safeToDisrupt, settings.get("stalenessGracePeriod"), settings.get("preemptionDelay"),
+        Optional.ofNullable(settings.get("markUnschedulable")).map(Boolean::valueOf).orElse(null),
+        Optional.ofNullable(settings.get("schedulingBackoff")).map(Integer::valueOf).orElse(null));
   }
 
   @JsonProperty("spec")
@@ -151,6 +169,14 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
     spec = stored == null ? Spec.UNSET : new Spec(stored.queue, stored.preemptibility, stored.priorityClassName, stored.minMember,
         stored.minSubGroup, stored.subGroups, stored.topologyConstraint);
     safeToDisrupt = stored == null ? null : stored.safeToDisrupt;
+    Map<String, String> given = new TreeMap<>();
+    if (stored != null) {
+      given.compute("stalenessGracePeriod", (name, none) -> stored.stalenessGracePeriod);
+      given.compute("preemptionDelay", (name, none) -> stored.preemptionDelay);
+      given.compute("markUnschedulable", (name, none) -> Objects.toString(stored.markUnschedulable, null));
+      given.compute("schedulingBackoff", (name, none) -> Objects.toString(stored.schedulingBackoff, null));
+    }
+    settings = Collections.unmodifiableMap(given);
   }
 
   /** Returns a copy with another spec. */
@@ -159,6 +185,7 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
     copy.metadata = new ObjectMetaBuilder(metadata).build();
     copy.spec = other;
     copy.safeToDisrupt = safeToDisrupt;
+    copy.settings = settings;
     copy.status = status;
     return copy;
   }
@@ -201,7 +228,7 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
   public boolean equals(@Nullable Object other) {
     return other instanceof KaiPodGroup that
         && metadata.equals(that.metadata) && spec.equals(that.spec) && Objects.equals(status, that.status)
-        && Objects.equals(safeToDisrupt, that.safeToDisrupt);
+        && Objects.equals(safeToDisrupt, that.safeToDisrupt) && settings.equals(that.settings);
   }
 
   @Override

@@ -79,7 +79,16 @@ public final class CapacityCheck {
 
   /** Returns the first bound that pending pods exceed together, or {@code null}. A claim that they share counts once. */
   public @Nullable Hold holdTogether(List<QueuePod> pods) {
+    return holdTogether(pods, QueueAmounts.ZERO);
+  }
+
+  /** As {@link #holdTogether(List)}, with an amount for pods of the first one's job that do not exist yet. */
+  public @Nullable Hold holdTogether(List<QueuePod> pods, QueueAmounts toCome) {
     Map<String, QueueUsage> sums = new LinkedHashMap<>();
+    if (!toCome.isZero()) {
+      Membership job = accounting.membership(pods.get(0));
+      tree.path(job.queue()).forEach(queue -> sums.put(queue.name(), QueueUsage.placed(toCome, job.preemptible())));
+    }
     Set<String> claims = new HashSet<>();
     for (QueuePod pod : pods) {
       Membership member = accounting.membership(pod);
@@ -99,7 +108,7 @@ public final class CapacityCheck {
       }
     });
     return breaches.stream().min(Comparator.comparing(breach -> breach.bound() != Bound.LIMIT))
-        .map(breach -> Hold.of(breach, pods.size())).orElse(null);
+        .map(breach -> Hold.of(breach, toCome.isZero() ? pods.size() : Hold.WHOLE_GROUP)).orElse(null);
   }
 
   /** Counts a pending pod as placed in later checks on this object. */

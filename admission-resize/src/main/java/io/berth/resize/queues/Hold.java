@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The reason why a pod cannot be placed in its queue. It omits current usage, so it stays equal while other pods come and go. */
 public final class Hold {
+  /** The number of pods for a request that includes pods which do not exist yet. */
+  static final int WHOLE_GROUP = 0;
+
   private final String queue;
   private final Object cause;
 
@@ -13,8 +16,9 @@ public final class Hold {
     @Override
     public String toString() {
       String wayOut = request.compareTo(max) > 0 ? "lower the request" : "wait for other pods to end";
-      return bound.reason() + (pods > 1 ? ": the gang's " : ": the pod's ") + resource + " request of "
-          + resource.format(request) + (pods > 1 ? " for " + pods + " pods" : "") + " would take queue " + queue
+      String scope = pods == WHOLE_GROUP ? " in minResources" : pods > 1 ? " for " + pods + " pods" : "";
+      return bound.reason() + (pods != 1 ? ": the gang's " : ": the pod's ") + resource + " request of "
+          + resource.format(request) + scope + " would take queue " + queue
           + " over its " + resource + " " + bound + " of " + resource.format(max)
           + "; " + wayOut + (bound == Bound.QUOTA ? ", make the job preemptible" : "") + " or raise spec.resources." + resource.key() + "."
           + bound + (max.signum() <= 0 ? " (unset means 0, -1 means unlimited)" : "");

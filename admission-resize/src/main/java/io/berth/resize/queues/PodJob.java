@@ -4,6 +4,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,9 @@ public final class PodJob {
    * @param role the origin of the role
    */
   public record Sources(String queue, String priority, String preemptibility, String role) {}
+
+  private static final String REQUIRED_PLACEMENT = "kai.scheduler/topology-required-placement";
+  private static final String PREFERRED_PLACEMENT = "kai.scheduler/topology-preferred-placement";
 
   private final Membership membership;
   private final int priority;
@@ -73,7 +77,10 @@ public final class PodJob {
     return owners.owners().isEmpty() ? Map.of() : owners.top().annotations();
   }
 
-  /** Returns the highest owner with the annotation {@value KaiPodGroup#MIN_MEMBER}, but for a CronJob its Job; or {@code null}. */
+  /**
+   * Returns the highest owner with the annotation {@value KaiPodGroup#MIN_MEMBER}, or else with one for a required or preferred placement;
+   * but for a CronJob its Job. Returns {@code null} if there is none.
+   */
   public @Nullable OwnerRef gangOwner() {
     int at = gangOwnerIndex();
     return at < 0 ? null : owners.owners().get(at > 0 && owners.owners().get(at).ref().kind().equals("CronJob") ? at - 1 : at).ref();
@@ -86,8 +93,13 @@ public final class PodJob {
   }
 
   private int gangOwnerIndex() {
+    int at = highestWith(KaiPodGroup.MIN_MEMBER);
+    return at >= 0 ? at : Math.max(highestWith(REQUIRED_PLACEMENT), highestWith(PREFERRED_PLACEMENT));
+  }
+
+  private int highestWith(String annotation) {
     int at = owners.owners().size() - 1;
-    while (at >= 0 && !owners.owners().get(at).annotations().containsKey(KaiPodGroup.MIN_MEMBER)) {
+    while (at >= 0 && !owners.owners().get(at).annotations().containsKey(annotation)) {
       at--;
     }
     return at;
@@ -116,7 +128,9 @@ public final class PodJob {
     lines.put("priority", priority + " (" + sources.priority + ")");
     lines.put("preemptibility", (membership.preemptible() ? "preemptible" : "non-preemptible") + " (" + sources.preemptibility + ")");
     lines.put("group", membership.podGroup().isEmpty()
-        ? (gang == null ? "none" : gang + " (its annotation " + KaiPodGroup.MIN_MEMBER + ")")
+        ? (gang == null ? "none" : gang + " (its annotation "
+            + Stream.of(KaiPodGroup.MIN_MEMBER, REQUIRED_PLACEMENT).filter(gangAnnotations()::containsKey).findFirst()
+                .orElse(PREFERRED_PLACEMENT) + ")")
         : "PodGroup " + membership.podGroup() + " (annotation " + KaiPodGroup.ANNOTATION + " of the pod)");
     lines.put("role", role.name().toLowerCase(Locale.ROOT) + " (" + sources.role + ")");
     return lines;

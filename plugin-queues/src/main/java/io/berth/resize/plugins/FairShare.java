@@ -34,6 +34,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueRank;
+import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
@@ -94,6 +95,9 @@ public final class FairShare
     if (!shared.args.equals(args)) {
       throw new IllegalArgumentException("all profiles share the queues, so give " + NAME + " the same arguments in each");
     }
+    if (args.reclaim()) {
+      queues.gangs().allowReclaim();
+    }
     shared.profiles.put(handle.profileName(), handle);
   }
 
@@ -132,7 +136,7 @@ public final class FairShare
 
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
-    return Set.of(ResourceKind.RESOURCE_SLICES, ResourceKind.POD_DISRUPTION_BUDGETS);
+    return Set.of(KaiPodGroup.KIND, ResourceKind.RESOURCE_SLICES, ResourceKind.POD_DISRUPTION_BUDGETS);
   }
 
   @Override

@@ -3,11 +3,23 @@ package io.berth.resize.plugins;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.Resources;
+import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
+import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.QueueTree;
+import io.berth.resize.queues.QueueUsage;
+import java.math.BigDecimal;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class Gangs {
   private final Handle handle;
   private final SchedulerQueues queues;
+  private final MinResources minResources;
+  private boolean reclaims;
   /** The last answer. All members of a gang are checked in a row, and each check would visit all of them. */
   private @Nullable Answer last;
 
@@ -23,6 +37,13 @@ final class Gangs {
   Gangs(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
+    minResources = MinResources.of(handle);
+    minResources.useQueues(queues);
+  }
+
+  /** Records that queues reclaim room from each other. */
+  void allowReclaim() {
+    reclaims = true;
   }
 
   /** Must be called when usage, a bound or a reservation changes. */
@@ -34,7 +55,63 @@ final class Gangs {
   @Nullable Hold hold(CapacityCheck check, PodInfo pod, QueuePod counted) {
     Hold own = check.hold(counted);
     Answer gang = own == null || own.isOverBound() ? answer(pod) : null;
-    return gang == null || gang.hold == null ? own : gang.hold;
+    if (gang != null && gang.hold != null) {
+      return gang.hold;
+    }
+    return own == null ? holdAtStart(pod, counted) : own;
+  }
+
+  /**
+   * Returns why the queues of a group's first pod have no room for its {@link MinResources}, or {@code null}. A group that may preempt at
+   * the limit starts, and each later member preempts for itself.
+   */
+  @Nullable Hold holdAtStart(PodInfo pod, QueuePod counted) {
+    MinResources.Start start = minResources.startOf(pod);
+    if (start == null || queues.hasVictimsAtLimit(pod)) {
+      return null;
+    }
+    Map<String, QueueUsage> kept = new HashMap<>();
+    start.kept().forEach((other, amounts) -> {
+      Membership job = queues.job(other).membership();
+      queues.accounting().tree().path(job.queue())
+          .forEach(queue -> kept.merge(queue.name(), QueueUsage.placed(QueueAmounts.of(amounts), job.preemptible()), QueueUsage::plus));
+    });
+    PodGroupState group = handle.podGroups().of(pod);
+    List<QueuePod> core = group == null ? List.of() : group.missingCore().stream().map(queues::counted).filter(Objects::nonNull).toList();
+    Hold hold = new CapacityCheck(
+        queues.accounting(), (unused, queue) -> queues.planned().reserved(queue).plus(kept.getOrDefault(queue, QueueUsage.ZERO)))
+        .holdTogether(core.isEmpty() ? List.of(counted) : core, QueueAmounts.of(start.toCome()));
+    if (hold != null) {
+      minResources.retryAfterRelease(pod, start);
+    }
+    return hold;
+  }
+
+  /**
+   * Returns a test for the pods whose queues may have to give up room if the pod's job needs these amounts. Such a queue is above its quota,
+   * and the job stays within its own queue's quota or below the other's usage. Shares cannot tell, as they omit pods that do not exist yet.
+   */
+  Predicate<PodInfo> borrowersFrom(PodInfo pod, Resources needed) {
+    QueueTree tree = queues.accounting().tree();
+    QueueInfo own = reclaims ? tree.queue(queues.job(pod).membership().queue()) : null;
+    if (own == null) {
+      return other -> false;
+    }
+    QueueAmounts amounts = QueueAmounts.of(needed);
+    QueueAmounts after = tree.usage(own.name()).allocated().plus(amounts);
+    return other -> {
+      QueueInfo theirs = queues.counted(other) == null ? null : tree.queue(queues.job(other).membership().queue());
+      return theirs != null && !theirs.equals(own) && Stream.of(QueueResource.values()).anyMatch(resource -> {
+        BigDecimal used = tree.usage(theirs.name()).allocated().get(resource);
+        return amounts.get(resource).signum() > 0 && isAboveQuota(theirs, resource, used)
+            && (!isAboveQuota(own, resource, after.get(resource)) || after.get(resource).compareTo(used) <= 0);
+      });
+    };
+  }
+
+  private static boolean isAboveQuota(QueueInfo queue, QueueResource resource, BigDecimal amount) {
+    BigDecimal quota = queue.bound(Bound.QUOTA, resource);
+    return quota != null && amount.compareTo(quota) > 0;
   }
 
   /** Returns the demand of the missing core of the pod's gang, or {@code null} if the pod is placed alone. */

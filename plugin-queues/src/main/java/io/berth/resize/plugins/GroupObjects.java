@@ -2,6 +2,7 @@ package io.berth.resize.plugins;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
@@ -12,28 +13,37 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The trees that a source makes of the objects of one kind. Each is built once for each version of its object's spec. */
 final class GroupObjects<T extends HasMetadata> {
+  /** A standby may wait long for its start. */
+  private static final int MAX_MISSING = 10_000;
+
+  private final ResourceKind<T> kind;
   private final Informer<T> informer;
   private final Function<T, PodGroupInfo> build;
   private final Map<String, Tree> trees = new HashMap<>();
   private final Consumer<String> changed;
+  /** The missing objects that pods have named before the start, when it is not known yet whether the cluster has the kind. */
+  private @Nullable Set<String> missingAtStart = new TreeSet<>();
 
   /** A tree with its leaves by name, or why the object is invalid. */
   private record Tree(@Nullable PodGroupInfo root, Map<String, PodGroupInfo> leaves, String problem) {}
 
   /** Follows the kind. The links of its pods are the objects' keys. {@code build} throws IllegalArgumentException for an invalid spec. */
   GroupObjects(Handle handle, String source, ResourceKind<T> kind, Function<T, Object> spec, Function<T, PodGroupInfo> build) {
+    this.kind = kind;
     this.informer = handle.informer(kind);
     this.build = build;
     this.changed = key -> handle.podGroups().changed(source, key);
     onChange(informer, spec, object -> {
-      String key = object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
+      String key = keyOf(object);
       trees.remove(key);
       changed.accept(key);
     });
@@ -61,6 +71,33 @@ final class GroupObjects<T extends HasMetadata> {
     });
   }
 
+  static String keyOf(HasMetadata object) {
+    return object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
+  }
+
+  Informer<T> informer() {
+    return informer;
+  }
+
+  /** Returns the object with this {@code namespace/name}, or {@code null}. */
+  @Nullable T get(@Nullable String key) {
+    int slash = key == null ? -1 : key.indexOf('/');
+    return key == null || slash < 0 ? null : informer.get(key.substring(0, slash), key.substring(slash + 1));
+  }
+
+  @Nullable ObjectRef<T> ref(@Nullable String key) {
+    T object = get(key);
+    return object == null ? null : ObjectRef.of(kind, object);
+  }
+
+  /** Must be called when the scheduler starts. */
+  void start() {
+    if (missingAtStart != null && !informer.isAvailable()) {
+      missingAtStart.forEach(changed);
+    }
+    missingAtStart = null;
+  }
+
   /** Builds all trees again, because another input has changed. */
   void rebuildAll() {
     List<String> keys = trees.keySet().stream().sorted().toList();
@@ -78,7 +115,12 @@ final class GroupObjects<T extends HasMetadata> {
     String key = pod.namespace() + "/" + name;
     T object = informer.get(pod.namespace(), name);
     if (object == null) {
-      return new Resolution.Blocked("PodGroup " + key + " does not exist; create it or correct the " + link);
+      if (missingAtStart != null && missingAtStart.size() < MAX_MISSING) {
+        missingAtStart.add(key);
+      }
+      return new Resolution.Blocked("PodGroup " + key + (informer.isAvailable()
+          ? " does not exist; create it or correct the " + link
+          : " cannot be read; install the CustomResourceDefinition of " + kind + ", and grant list and watch"));
     }
     Tree tree = trees.computeIfAbsent(key, unused -> tree(object));
     try {
@@ -108,7 +150,7 @@ final class GroupObjects<T extends HasMetadata> {
   }
 
   static PodGroupInfo.Builder root(HasMetadata object) {
-    return PodGroupInfo.builder("PodGroup", object.getMetadata().getNamespace() + "/" + object.getMetadata().getName());
+    return PodGroupInfo.builder("PodGroup", keyOf(object));
   }
 
   static String annotation(PodInfo pod, String key) {

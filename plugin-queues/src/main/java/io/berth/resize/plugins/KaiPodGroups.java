@@ -4,8 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.PluginFactory;
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.Status;
 import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.GoDurations;
@@ -13,6 +17,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
@@ -24,36 +29,53 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Places KAI's PodGroups as gangs, with their subgroups and topology constraints. The pods of an owner with the annotation
  * {@value KaiPodGroup#MIN_MEMBER} are a gang too. Enable it after {@link QueueCapacity}, which reads the owners.
  */
-public final class KaiPodGroups implements PodGroupSource {
+public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, LifecycleExtensions {
   /** The plugin's name in a profile. */
   public static final String NAME = "KaiPodGroups";
 
   private static final String SUBGROUP = "kai.scheduler/subgroup-name";
+  private static final String GRACE_PERIOD = "kai.scheduler/staleness-grace-period";
+  private static final String SKIP_POD_GROUPER = "kai.scheduler/skip-podgrouper";
+  private static final String OWNER_LINK = "owner ";
   private static final int MAX_DEPTH = 32;
+  /** The API groups of the workloads whose minimum the pod-grouper reads from their spec. Berth reads only the metadata of owners. */
+  private static final Set<String> OPERATORS = Set.of("kubeflow.org", "trainer.kubeflow.org", "ray.io", "jobset.x-k8s.io",
+      "leaderworkerset.x-k8s.io", "grove.io", "nvidia.com", "serving.knative.dev", "amlarc.azureml.com");
 
   private final SchedulerQueues queues;
   private final Informer<SpecObject.KaiTopology> topologies;
   private final GroupObjects<KaiPodGroup> groups;
   /** The links of the owners that name a Topology. */
   private final Set<String> ownersWithTopology = new TreeSet<>();
-  private final @Nullable StaleGangs stale;
+  private final StaleGangs stale;
+  private final JobSets jobSets;
+  private final GroupWarnings warnings;
+  private final Duration gracePeriod;
+  private final boolean waitForPodGrouper;
 
-  private KaiPodGroups(Handle handle, Duration gracePeriod) {
-    stale = gracePeriod.isNegative() ? null : new StaleGangs(handle, gracePeriod);
+  private KaiPodGroups(Handle handle, Duration gracePeriod, boolean waitForPodGrouper) {
+    this.gracePeriod = gracePeriod;
+    this.waitForPodGrouper = waitForPodGrouper;
+    stale = new StaleGangs(handle, this::gracePeriodOf);
+    jobSets = new JobSets(handle, job -> handle.podGroups().changed(NAME, OWNER_LINK + job));
+    warnings = new GroupWarnings(handle);
     queues = SchedulerQueues.of(handle);
     if (!queues.checkedProfiles().contains(handle.profileName())) {
       throw new IllegalArgumentException("profile " + handle.profileName() + ": enable " + QueueCapacity.NAME + " before " + NAME);
     }
     queues.accounting().placeGangsWhole();
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
-    groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, KaiPodGroup::getSpec, this::build);
+    groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, group -> List.of(group.getSpec(), group.otherSettings()), this::build);
     queues.onJobChange(pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
     GroupObjects.onChange(topologies, SpecObject::getSpec, topology -> {
       groups.rebuildAll();
@@ -69,7 +91,8 @@ public final class KaiPodGroups implements PodGroupSource {
 
   /**
    * Returns the plugin's factory. The argument {@code stalenessGracePeriod} is the time after which the running members of a gang or
-   * subgroup below its minimum are evicted. By default, or if it is negative, they never are.
+   * subgroup below its minimum are evicted. By default, or if it is negative, they never are. A gang's own period comes first. With
+   * {@code waitForPodGrouper}, the pods of operators such as Kubeflow's and KubeRay wait until KAI's pod-grouper gives them a PodGroup.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
@@ -80,8 +103,14 @@ public final class KaiPodGroups implements PodGroupSource {
     if (gracePeriod == null) {
       reader.problems().add(reader.path("stalenessGracePeriod"), "is \"" + text + "\"; use a duration such as 60s");
     }
+    boolean waitForPodGrouper = reader.bool("waitForPodGrouper", false);
     reader.finish();
-    return handle -> new KaiPodGroups(handle, requireNonNull(gracePeriod));
+    return handle -> new KaiPodGroups(handle, requireNonNull(gracePeriod), waitForPodGrouper);
+  }
+
+  /** Returns the argument {@code waitForPodGrouper}. */
+  public boolean waitsForPodGrouper() {
+    return waitForPodGrouper;
   }
 
   @Override
@@ -92,7 +121,7 @@ public final class KaiPodGroups implements PodGroupSource {
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
     return Set.of(
-        SpecObject.KaiTopology.KIND, ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
+        KaiPodGroup.KIND, SpecObject.KaiTopology.KIND, ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
   }
 
   @Override
@@ -100,7 +129,7 @@ public final class KaiPodGroups implements PodGroupSource {
     String group = GroupObjects.annotation(pod, KaiPodGroup.ANNOTATION);
     List<OwnerReference> owners = requireNonNullElse(pod.pod().getMetadata().getOwnerReferences(), List.of());
     if (group.isEmpty()) {
-      return owners.isEmpty() ? null : "owner " + pod.namespace() + "/" + owners.get(0).getName();
+      return owners.isEmpty() ? null : OWNER_LINK + pod.namespace() + "/" + owners.get(0).getName();
     }
     return pod.namespace() + "/" + group;
   }
@@ -120,28 +149,104 @@ public final class KaiPodGroups implements PodGroupSource {
 
   @Override
   public void membersChanged(PodGroupState group) {
-    if (stale != null) {
-      stale.changed(group);
+    stale.changed(group);
+  }
+
+  @Override
+  public void start() {
+    groups.start();
+  }
+
+  @Override
+  public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
+    if (namesGroup(pod)) {
+      return groups.ref(groupKeyOf(pod));
     }
+    PodJob job = queues.job(pod);
+    OwnerRef owner = waitForPodGrouper && needsPodGrouper(pod, job) ? job.topOwner() : job.gangOwner();
+    return owner == null ? null : ref(owner);
+  }
+
+  private static ObjectRef<?> ref(OwnerRef owner) {
+    return new ObjectRef<>(ResourceKind.metadataOf(owner.apiVersion(), owner.kind()), owner.namespace(), owner.name(), owner.uid());
+  }
+
+  private static boolean namesGroup(PodInfo pod) {
+    return !GroupObjects.annotation(pod, KaiPodGroup.ANNOTATION).isEmpty();
+  }
+
+  /** Holds no pod, but warns of the settings of its gang that are ignored. */
+  @Override
+  public Status preEnqueue(PodInfo pod) {
+    KaiPodGroup group = namesGroup(pod) ? groups.get(groupKeyOf(pod)) : null;
+    PodJob job = namesGroup(pod) ? null : queues.job(pod);
+    if (group != null) {
+      IgnoredSettings.ofKai(group).forEach(problem -> warnings.warn(ObjectRef.of(KaiPodGroup.KIND, group), problem));
+    } else if (job != null && !job.awaitsOwner() && !(waitForPodGrouper && needsPodGrouper(pod, job))) {
+      Stream<String> ungrouped = Stream.of("its pods are placed one by one until they name a PodGroup; run KAI's pod-grouper, and set the "
+          + "argument waitForPodGrouper of " + NAME).filter(unused -> job.gangOwner() == null && needsPodGrouper(pod, job));
+      OwnerRef owner = job.topOwner();
+      Stream.concat(ungrouped, IgnoredSettings.ofKai(pod, job))
+          .forEach(problem -> warnings.warn(owner == null ? GroupWarnings.subjectOf(pod) : ref(owner), problem));
+    }
+    return Status.SUCCESS;
+  }
+
+  private static boolean namesOtherGroup(PodInfo pod) {
+    return !GroupObjects.annotation(pod, VolcanoPodGroups.ANNOTATION).isEmpty() || pod.labels().containsKey(SchedulerPluginsPodGroups.LABEL);
+  }
+
+  /** Returns whether the pod belongs to an operator's workload, and neither opts out of the pod-grouper nor has a group of another format. */
+  private static boolean needsPodGrouper(PodInfo pod, PodJob job) {
+    Stream<String> versions = Stream.concat(Stream.ofNullable(job.topOwner()).map(OwnerRef::apiVersion),
+        Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream).map(OwnerReference::getApiVersion));
+    return versions.anyMatch(version -> version != null && OPERATORS.contains(version.substring(0, Math.max(0, version.indexOf('/')))))
+        && !GroupObjects.annotation(pod, SKIP_POD_GROUPER).equals("true") && !"true".equals(job.topOwnerAnnotations().get(SKIP_POD_GROUPER))
+        && !namesOtherGroup(pod);
+  }
+
+  /** Returns the period of the member's PodGroup, or else of its owner's or its own annotation, or else the plugin's. */
+  private Duration gracePeriodOf(PodInfo member) {
+    KaiPodGroup group = namesGroup(member) ? groups.get(groupKeyOf(member)) : null;
+    PodJob job = queues.job(member);
+    String own = Stream.of(group == null ? "" : GroupObjects.text(group.otherSettings(), "stalenessGracePeriod"),
+        GroupObjects.text(job.topOwnerAnnotations(), GRACE_PERIOD), GroupObjects.text(job.gangAnnotations(), GRACE_PERIOD),
+        GroupObjects.annotation(member, GRACE_PERIOD)).filter(text -> !text.isEmpty()).findFirst().orElse("");
+    Duration parsed = own.isEmpty() ? gracePeriod : GoDurations.parse(own);
+    if (parsed == null) {
+      warnings.warn(requireNonNullElse(objectOf(member), GroupWarnings.subjectOf(member)),
+          "its staleness grace period is invalid, so it is not evicted; use a duration such as 60s");
+    }
+    return requireNonNullElse(parsed, Duration.ofSeconds(-1));
   }
 
   private Resolution ofOwner(PodInfo pod) {
     PodJob job = queues.job(pod);
+    if (waitForPodGrouper && needsPodGrouper(pod, job)) {
+      return new Resolution.Blocked("waiting for KAI's pod-grouper to add the annotation " + KaiPodGroup.ANNOTATION + " for " + job.topOwner()
+          + "; check that it runs for the scheduler " + pod.schedulerName() + ", or turn waitForPodGrouper off");
+    }
     OwnerRef owner = job.gangOwner();
     if (owner == null) {
       return Resolution.NONE;
     }
     Map<String, String> annotations = job.gangAnnotations();
-    String topology = annotations.getOrDefault("kai.scheduler/topology", "");
-    if (!topology.isEmpty()) {
-      ownersWithTopology.add(requireNonNull(groupKeyOf(pod)));
-    }
+    BiConsumer<PodGroupInfo.Builder, Map<String, String>> constrain = (node, given) -> {
+      String topology = GroupObjects.text(given, "kai.scheduler/topology");
+      if (!topology.isEmpty()) {
+        ownersWithTopology.add(requireNonNull(groupKeyOf(pod)));
+      }
+      constrain(node, topology, GroupObjects.text(given, "kai.scheduler/topology-required-placement"),
+          GroupObjects.text(given, "kai.scheduler/topology-preferred-placement"));
+    };
     try {
-      PodGroupInfo.Builder root = PodGroupInfo.builder(owner.kind(), pod.namespace() + "/" + owner.name())
-          .minPods(GroupObjects.number(annotations, KaiPodGroup.MIN_MEMBER, 1));
-      constrain(root, topology, annotations.getOrDefault("kai.scheduler/topology-required-placement", ""),
-          annotations.getOrDefault("kai.scheduler/topology-preferred-placement", ""));
-      return GroupObjects.flat(root.build());
+      PodGroupInfo.Builder root = PodGroupInfo.builder(owner.kind(), pod.namespace() + "/" + owner.name());
+      int minimum = GroupObjects.number(annotations, KaiPodGroup.MIN_MEMBER, 1);
+      constrain.accept(root, annotations);
+      if (owner.kind().equals("JobSet") && annotations.containsKey(KaiPodGroup.MIN_MEMBER)) {
+        return jobSets.resolve(owner, pod.pod().getMetadata().getOwnerReferences().get(0).getName(), root, minimum, constrain);
+      }
+      return GroupObjects.flat(root.minPods(minimum).build());
     } catch (IllegalArgumentException e) {
       return new Resolution.Blocked(owner + ": " + e.getMessage());
     }
@@ -190,15 +295,19 @@ public final class KaiPodGroups implements PodGroupSource {
     if (topology == null) {
       throw new IllegalArgumentException("Topology " + name + " does not exist; create it or correct the topology constraint");
     }
-    List<String> levels = topology.getSpec().get("levels") instanceof List<?> all
-        ? all.stream().map(level -> level instanceof Map<?, ?> fields ? GroupObjects.text(fields, "nodeLabel") : "").toList()
+    List<Map<?, ?>> levels = topology.getSpec().get("levels") instanceof List<?> all
+        ? all.stream().<Map<?, ?>>map(level -> level instanceof Map<?, ?> fields ? fields : Map.of()).toList()
         : List.of();
-    for (String level : List.of(required, preferred)) {
-      if (!level.isEmpty() && !levels.contains(level)) {
-        throw new IllegalArgumentException("Topology " + name + " has no level " + level + "; use one of " + levels);
+    List<String> labels = levels.stream().map(level -> GroupObjects.text(level, "nodeLabel")).toList();
+    List<String> aliases = levels.stream().map(level -> GroupObjects.text(level, "alias")).toList();
+    ToIntFunction<String> depth = level -> {
+      int at = labels.contains(level) ? labels.indexOf(level) : aliases.indexOf(level);
+      if (at < 0 && !level.isEmpty()) {
+        throw new IllegalArgumentException("Topology " + name + " has no level " + level + "; use one of " + labels);
       }
-    }
-    int end = required.isEmpty() ? 0 : levels.indexOf(required) + 1;
-    node.topology(levels.subList(0, end), levels.subList(end, preferred.isEmpty() ? end : Math.max(end, levels.indexOf(preferred) + 1)));
+      return level.isEmpty() ? 0 : at + 1;
+    };
+    int end = depth.applyAsInt(required);
+    node.topology(labels.subList(0, end), labels.subList(end, Math.max(end, depth.applyAsInt(preferred))));
   }
 }

@@ -12,11 +12,14 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.AllOrNothing;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -74,6 +77,11 @@ final class LimitPreemption {
     }
   }
 
+  boolean hasVictims(PodInfo pod) {
+    return profiles.contains(pod.schedulerName()) && !pod.neverPreempts()
+        && !placedIn(queues.job(pod).membership().queue()).headMap(queues.priority(pod), false).isEmpty();
+  }
+
   /** Reports a change that may give a held pod victims or a node. */
   void changed() {
     if (!searching && !waiting.isEmpty()) {
@@ -127,32 +135,49 @@ final class LimitPreemption {
     }
   }
 
+  /** A gang searches once for its whole core, as the member with the lowest priority. */
   private void serve(PodInfo pod) {
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    List<PodInfo> core = gang == null || gang.hasMinimum() ? List.of(pod) : gang.missingCore();
+    if (core.isEmpty() || !pod.uid().equals(Collections.min(core, Comparator.comparingInt(queues::priority)).uid())) {
+      return;
+    }
     QueuePod counted = requireNonNull(queues.counted(pod));
     String queue = queues.accounting().membership(counted).queue();
     Collection<Set<String>> lower = placedIn(queue).headMap(queues.priority(pod), false).values();
-    PodWait wait = lower.isEmpty() ? null : handle.podWait(pod.uid());
-    if (wait == null || !Set.of(QueueCapacity.NAME).containsAll(wait.holds().keySet()) || !pod.schedulingGates().isEmpty()
-        || pod.terminating() || handle.room().reservationOf(pod) != null || queues.planned().newCapacityCheck().hold(counted) == null) {
+    if (lower.isEmpty() || !core.stream().allMatch(this::waitsOnlyForItsQueue)
+        || queues.gangs().hold(queues.planned().newCapacityCheck(), pod, counted) == null) {
       return;
     }
-    Object shape = List.of(queue, queues.priority(pod), queues.accounting().demand(counted, ""), PodShape.of(pod.pod()));
+    Object shape = gang != null ? pod.uid() : List.of(queue, queues.priority(pod), queues.accounting().demand(counted, ""), PodShape.of(pod.pod()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
-    if (refused.contains(shape) || !handle.podGroups().canBePlacedAlone(pod)
-        || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
+    if (refused.contains(shape) || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return;
     }
     List<PodInfo> candidates = lower.stream().flatMap(Set::stream).map(key -> queues.info(requireNonNull(queues.accounting().pod(key))))
         .filter(other -> queues.priority(other) < queues.priority(pod)).sorted(queues.victimOrder()).toList();
-    LimitSearch.Result found = new LimitSearch(handle, budgets, pod, rules, candidates).find();
+    var search = new LimitSearch(handle, budgets, pod, rules, candidates);
+    LimitSearch.Result found = gang == null ? search.find() : search.findFor(gang, core);
     if (found == null) {
       refused.add(shape);
-      return;
+    } else {
+      open(found, "Preempted by " + (gang == null ? "pod " + pod.key() : "gang " + gang.root().name()) + " at a limit of queue " + queue);
     }
-    RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).place(pod, found.node());
-    found.victims().forEach(victim -> request.evict(victim, "Preempted by pod " + pod.key() + " at a limit of queue " + queue));
+  }
+
+  private boolean waitsOnlyForItsQueue(PodInfo pod) {
+    PodWait wait = handle.podWait(pod.uid());
+    return wait != null && Set.of(QueueCapacity.NAME).containsAll(wait.holds().keySet()) && pod.schedulingGates().isEmpty()
+        && !pod.terminating() && !pod.neverPreempts() && handle.room().reservationOf(pod) == null;
+  }
+
+  private void open(LimitSearch.Result found, String message) {
+    RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION);
+    found.placed().forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
+    found.victims().forEach(victim -> request.evict(victim, message));
     found.leaving().forEach(request::await);
-    if (handle.room().open(request.build(), new RoomListener() {}) instanceof RoomService.Opening.Opened && !found.victims().isEmpty()) {
+    RoomListener listener = found.placed().size() > 1 ? new AllOrNothing(handle) : new RoomListener() {};
+    if (handle.room().open(request.build(), listener) instanceof RoomService.Opening.Opened && !found.victims().isEmpty()) {
       handle.metrics().preemptionVictims(found.victims().size());
     }
   }

@@ -11,20 +11,24 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for victims, on any nodes, without which one pod is within the limits of its queues and fits a node. It takes the shortest
- * prefix of the candidates that suffices, and then spares what it can. Each step is a trial, in which the queues' accounting follows.
+ * The search for victims, on any nodes, without which a pod or the core of a gang is within the limits of its queues and fits. It
+ * takes the shortest prefix of the candidates that suffices, and then spares what it can. Each step is a trial, in which
+ * the queues' accounting follows.
  */
 final class LimitSearch {
   private static final int COMPARED_NODES = 4;
@@ -36,7 +40,8 @@ final class LimitSearch {
   private final List<PodInfo> leaving;
   private final List<PodInfo> candidates;
 
-  record Result(String node, List<PodInfo> victims, List<PodInfo> leaving) {}
+  /** The pods that get room, each with its node, and those that leave for them. */
+  record Result(List<PodInfo> placed, List<PodInfo> victims, List<PodInfo> leaving) {}
 
   /** The pods are those of lower priority, least important first. Pods that a disruption budget protects are taken last. */
   LimitSearch(Handle handle, DisruptionBudgets budgets, PodInfo preemptor, VictimRules rules, List<PodInfo> lower) {
@@ -68,8 +73,27 @@ final class LimitSearch {
     List<PodInfo> picks = shortestPrefix(candidates, prefix -> !fitting(prefix, nodes).isEmpty());
     Set<String> vacated = Stream.concat(picks.stream(), leaving.stream()).map(PodInfo::nodeName).collect(Collectors.toSet());
     return fitting(picks, nodes).stream().sorted(Comparator.comparing(node -> !vacated.contains(node))).limit(COMPARED_NODES)
-        .map(node -> new Result(node, withGroups(spare(picks, node)), leaving))
+        .map(node -> new Result(List.of(preemptor.withNodeName(node)), withGroups(spare(picks, node)), leaving))
         .min(Comparator.comparingInt(result -> result.victims.size())).orElse(null);
+  }
+
+  /** As {@link #find}, for members that need their gang's search. They take the nodes of the victims first, so that fewer are needed. */
+  @Nullable Result findFor(PodGroupState gang, List<PodInfo> core) {
+    Function<List<PodInfo>, PodGroupFit> search = picks -> {
+      List<PodInfo> gone = Stream.concat(leaving.stream(), withGroups(picks).stream()).toList();
+      Set<String> vacated = gone.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+      return handle.planning().trial(trial -> {
+        gone.forEach(trial::remove);
+        return gang.search(trial, core, node -> vacated.contains(node) ? 0 : 1);
+      });
+    };
+    Predicate<List<PodInfo>> suffices = picks -> search.apply(picks).status().isSuccess();
+    if (!suffices.test(candidates)) {
+      return null;
+    }
+    List<PodInfo> picks = shortestPrefix(candidates, suffices);
+    List<PodInfo> kept = spareEach(picks, picks, suffices);
+    return new Result(search.apply(kept).placed(), withGroups(kept), leaving);
   }
 
   /** Returns the picks that the node and the limits need. Most of those on other nodes are spared at once. */
@@ -81,6 +105,12 @@ final class LimitSearch {
       long here = picks.stream().filter(pod -> pod.nodeName().equals(node)).count();
       kept = new ArrayList<>(shortestPrefix(hereFirst, prefix -> prefix.size() >= here && suffices.test(prefix)));
     }
+    return spareEach(picks, kept, suffices);
+  }
+
+  /** Returns the pods that are enough, without each pick that the others can do without. The most important is tried first. */
+  private static List<PodInfo> spareEach(List<PodInfo> picks, List<PodInfo> enough, Predicate<List<PodInfo>> suffices) {
+    List<PodInfo> kept = enough;
     for (int i = picks.size() - 1; i >= 0; i--) {
       List<PodInfo> fewer = new ArrayList<>(kept);
       if (fewer.remove(picks.get(i)) && suffices.test(fewer)) {

@@ -168,7 +168,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
 
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
-    return Set.of(ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
+    return Set.of(KaiPodGroup.KIND, ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
   }
 
   /** A nominated pod passes, because only a failed cycle releases the node's room that its nomination holds. */
@@ -194,7 +194,8 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     OwnerRef owner = job.membership().podGroup().isEmpty() ? job.gangOwner() : null;
     if (owner != null && !owner.equals(lastGang) && handle.planning().isRunning()) {
       lastGang = owner;
-      String note = owner + " is a gang by its annotation " + KaiPodGroup.MIN_MEMBER + ", but its pods are placed one by one; enable "
+      String by = job.gangAnnotations().containsKey(KaiPodGroup.MIN_MEMBER) ? KaiPodGroup.MIN_MEMBER : "for a placement";
+      String note = owner + " is a gang by its annotation " + by + ", but its pods are placed one by one; enable "
           + KaiPodGroups.NAME;
       handle.eventRecorder().event(pod, null, EventNote.warning("GangIgnored", "Scheduling", note, handle.profileName()));
     }
@@ -208,7 +209,8 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     if (pending == null || queues.isSuspended()) {
       return otherwise;
     }
-    Hold hold = capacity.hold(pending);
+    Hold own = capacity.hold(pending);
+    Hold hold = own == null && !isNominated(pod) ? queues.gangs().holdAtStart(pod, pending) : own;
     if ((hold != null || held.contains(pod)) && isInItsCycle(pod)) {
       held.set(pod, hold);
       if (hold != null && preEnqueueEnabled && !isNominated(pod)) {

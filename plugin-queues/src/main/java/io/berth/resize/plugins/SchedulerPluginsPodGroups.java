@@ -1,26 +1,54 @@
 package io.berth.resize.plugins;
 
+import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Handle;
+import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.PluginFactory;
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.internal.GroupWarnings;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places the PodGroups of kubernetes-sigs/scheduler-plugins as gangs, by {@code minMember}. No member waits in Permit, so
- * {@code minResources} and {@code scheduleTimeoutSeconds} are not needed. The status is left to that project's controller.
+ * Places the PodGroups of kubernetes-sigs/scheduler-plugins as gangs, by {@code minMember} and {@code minResources}. No member waits in
+ * Permit, so {@code scheduleTimeoutSeconds} is not needed. The status is left to that project's controller.
  */
-public final class SchedulerPluginsPodGroups implements PodGroupSource {
+public final class SchedulerPluginsPodGroups implements PodGroupSource, PreEnqueuePlugin, PreFilterPlugin, EnqueueExtensions, LifecycleExtensions {
   /** The plugin's name in a profile. */
   public static final String NAME = "SchedulerPluginsPodGroups";
 
-  private static final String LABEL = "scheduling.x-k8s.io/pod-group";
+  static final String LABEL = "scheduling.x-k8s.io/pod-group";
 
   private final GroupObjects<SpecObject.SchedulerPluginsPodGroup> groups;
+  private final MinResources minResources;
+  private final Lister<DeviceClass> deviceClasses;
+  private final GroupWarnings warnings;
 
   private SchedulerPluginsPodGroups(Handle handle) {
-    groups = new GroupObjects<>(handle, NAME, SpecObject.SchedulerPluginsPodGroup.KIND, SpecObject::getSpec,
-        group -> GroupObjects.root(group).minPods(GroupObjects.number(group.getSpec(), "minMember", 1)).build());
+    groups = new GroupObjects<>(handle, NAME, SpecObject.SchedulerPluginsPodGroup.KIND, SpecObject::getSpec, SchedulerPluginsPodGroups::build);
+    minResources = MinResources.of(handle);
+    minResources.follow(NAME, groups.informer(), this::groupKeyOf);
+    deviceClasses = handle.lister(ResourceKind.DEVICE_CLASSES);
+    warnings = new GroupWarnings(handle);
+  }
+
+  private static PodGroupInfo build(SpecObject group) {
+    MinResources.read(group);
+    return GroupObjects.root(group).minPods(GroupObjects.number(group.getSpec(), "minMember", 1)).build();
   }
 
   /** Returns the plugin's factory. */
@@ -42,5 +70,42 @@ public final class SchedulerPluginsPodGroups implements PodGroupSource {
   @Override
   public Resolution resolve(PodInfo pod) {
     return groups.resolve(pod, pod.labels().getOrDefault(LABEL, ""), "label " + LABEL, leaves -> leaves.values().iterator().next());
+  }
+
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return Set.of(SpecObject.SchedulerPluginsPodGroup.KIND, ResourceKind.DEVICE_CLASSES);
+  }
+
+  @Override
+  public void start() {
+    groups.start();
+  }
+
+  @Override
+  public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
+    return groups.ref(groupKeyOf(pod));
+  }
+
+  /** Rejects the first pod of a group while the cluster lacks room for its {@code minResources}. */
+  @Override
+  public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+    return groupKeyOf(pod) == null ? PreFilterDecision.SKIP : minResources.check(pod, snapshot, deviceClasses);
+  }
+
+  @Override
+  public List<ClusterEventWithHint<?>> eventsToRegister() {
+    return MinResources.events();
+  }
+
+  /** Holds no pod, but warns of the settings of its group that are ignored. */
+  @Override
+  public Status preEnqueue(PodInfo pod) {
+    SpecObject.SchedulerPluginsPodGroup group = groups.get(groupKeyOf(pod));
+    if (group != null) {
+      IgnoredSettings.ofSchedulerPlugins(group)
+          .forEach(problem -> warnings.warn(ObjectRef.of(SpecObject.SchedulerPluginsPodGroup.KIND, group), problem));
+    }
+    return Status.SUCCESS;
   }
 }

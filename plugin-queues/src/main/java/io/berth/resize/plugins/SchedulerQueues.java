@@ -225,6 +225,11 @@ final class SchedulerQueues implements QueueListener {
     }
   }
 
+  /** Returns whether the pod may preempt at a limit, and its queue runs pods of a lower priority. */
+  boolean hasVictimsAtLimit(PodInfo pod) {
+    return limitPreemption != null && limitPreemption.hasVictims(pod);
+  }
+
   private void retryAtLimit() {
     if (limitPreemption != null) {
       limitPreemption.changed();

@@ -25,6 +25,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 public abstract class SpecObject implements HasMetadata {
   private ObjectMeta metadata = new ObjectMeta();
   private Map<String, Object> spec = Map.of();
+  private @Nullable Map<String, Object> status;
 
   /** KAI's {@code Topology}: the node labels of the levels, the widest first. */
   @Group("kai.scheduler")
@@ -83,10 +84,20 @@ public abstract class SpecObject implements HasMetadata {
     this.spec = requireNonNullElse(spec, Map.of());
   }
 
+  /** Returns the status, or {@code null} if none was written. */
+  public @Nullable Map<String, Object> getStatus() {
+    return status;
+  }
+
+  /** Replaces the status. */
+  public void setStatus(@Nullable Map<String, Object> status) {
+    this.status = status;
+  }
+
   @Override
   public final boolean equals(@Nullable Object other) {
     return other instanceof SpecObject that && getApiVersion().equals(that.getApiVersion()) && metadata.equals(that.metadata)
-        && spec.equals(that.spec);
+        && spec.equals(that.spec) && Objects.equals(status, that.status);
   }
 
   @Override

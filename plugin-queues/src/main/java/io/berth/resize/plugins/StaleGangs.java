@@ -1,7 +1,5 @@
 package io.berth.resize.plugins;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.model.PodInfo;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Evicts the running members of a gang or subgroup that has been below its minimum for a grace period. The times are kept in memory. */
@@ -21,26 +20,32 @@ final class StaleGangs {
   private static final Duration RETRY = Duration.ofSeconds(10);
 
   private final Handle handle;
-  private final Duration gracePeriod;
+  private final Function<PodInfo, Duration> gracePeriodOf;
   private final PreemptionExecutor executor;
-  /** By the name of a gang's root, since when each member is stranded, by UID. */
-  private final Map<String, Map<String, Instant>> strandedSince = new HashMap<>();
+  /** By the name of a gang's root. */
+  private final Map<String, Stranded> stranded = new HashMap<>();
   private final Set<String> evicting = new HashSet<>();
 
-  StaleGangs(Handle handle, Duration gracePeriod) {
+  /** The grace period of a gang, and since when each member is stranded, by UID. */
+  private record Stranded(Duration gracePeriod, Map<String, Instant> since) {}
+
+  /** Takes the grace period of a member's gang, which is negative if the gang is never evicted. */
+  StaleGangs(Handle handle, Function<PodInfo, Duration> gracePeriodOf) {
     this.handle = handle;
-    this.gracePeriod = gracePeriod;
+    this.gracePeriodOf = gracePeriodOf;
     this.executor = new PreemptionExecutor(handle, KaiPodGroups.NAME);
   }
 
   void changed(PodGroupState gang) {
     String key = gang.root().toString();
-    Map<String, Instant> before = requireNonNullElse(strandedSince.remove(key), Map.of());
-    List<PodInfo> stranded = gang.stranded();
-    if (!stranded.isEmpty()) {
+    Stranded before = stranded.remove(key);
+    List<PodInfo> pods = gang.stranded();
+    Duration gracePeriod = pods.isEmpty() ? null : gracePeriodOf.apply(pods.get(0));
+    if (gracePeriod != null && !gracePeriod.isNegative()) {
+      Map<String, Instant> since = before == null || !before.gracePeriod.equals(gracePeriod) ? Map.of() : before.since;
       Instant now = handle.timers().now();
-      strandedSince.put(key, stranded.stream().collect(Collectors.toMap(PodInfo::uid, pod -> before.getOrDefault(pod.uid(), now))));
-      checkLater(stranded.stream().filter(pod -> !before.containsKey(pod.uid())).toList(), gracePeriod);
+      stranded.put(key, new Stranded(gracePeriod, pods.stream().collect(Collectors.toMap(PodInfo::uid, pod -> since.getOrDefault(pod.uid(), now)))));
+      checkLater(pods.stream().filter(pod -> !since.containsKey(pod.uid())).toList(), gracePeriod);
     }
   }
 
@@ -56,9 +61,13 @@ final class StaleGangs {
       return;
     }
     changed(gang);
-    Map<String, Instant> since = strandedSince.getOrDefault(gang.root().toString(), Map.of());
+    Stranded state = stranded.get(gang.root().toString());
+    if (state == null) {
+      return;
+    }
+    Duration gracePeriod = state.gracePeriod;
     Instant limit = handle.timers().now().minus(gracePeriod);
-    List<PodInfo> due = pods.stream().filter(pod -> !since.getOrDefault(pod.uid(), Instant.MAX).isAfter(limit)).toList();
+    List<PodInfo> due = pods.stream().filter(pod -> !state.since.getOrDefault(pod.uid(), Instant.MAX).isAfter(limit)).toList();
     // A standby writes nothing, and a gang for which room is being made is about to be whole again.
     if (!handle.planning().isRunning() || gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null)) {
       checkLater(due, RETRY);

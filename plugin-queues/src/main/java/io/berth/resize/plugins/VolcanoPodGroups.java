@@ -1,38 +1,112 @@
 package io.berth.resize.plugins;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Handle;
+import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.PluginFactory;
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.config.ArgsReader;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimRank;
+import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GroupWarnings;
+import io.berth.framework.resource.Resources;
+import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.Usage;
+import io.berth.resize.queues.QueueAccounting;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
+import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places Volcano's PodGroups as gangs, by {@code minMember} and {@code minTaskMember}. A group with a hard {@code networkTopology} or a
- * {@code subGroupPolicy} stays pending. Volcano's queues and {@code minResources} are ignored, and no status is written.
+ * Places Volcano's PodGroups as gangs, by {@code minMember}, {@code minTaskMember}, {@code minResources} and {@code priorityClassName}. A
+ * group with a hard {@code networkTopology} or a {@code subGroupPolicy} stays pending. Volcano's queues are ignored, with a warning.
  */
-public final class VolcanoPodGroups implements PodGroupSource {
+public final class VolcanoPodGroups 
+    implements PodGroupSource, PreEnqueuePlugin, PreFilterPlugin, EnqueueExtensions, PreemptionExtensions, LifecycleExtensions {
   /** The plugin's name in a profile. */
   public static final String NAME = "VolcanoPodGroups";
 
-  private static final String ANNOTATION = "scheduling.k8s.io/group-name";
+  static final String ANNOTATION = "scheduling.k8s.io/group-name";
   private static final String TASK = "volcano.sh/task-spec";
   private static final String OTHER_TASKS = "(other)";
 
-  private final GroupObjects<SpecObject.VolcanoPodGroup> groups;
+  private static final String CLASS = "priorityClassName";
+  /** The prefix of the groups that Volcano's controller creates for pods that name none. */
+  private static final String GENERATED = "podgroup-";
 
-  private VolcanoPodGroups(Handle handle) {
+  private final Handle handle;
+  private final boolean writePhase;
+  private final GroupObjects<SpecObject.VolcanoPodGroup> groups;
+  private final Usage<String> pods;
+  private final MinResources minResources;
+  private final Lister<DeviceClass> deviceClasses;
+  private final Informer<PriorityClass> priorityClasses;
+  private final GroupWarnings warnings;
+  /** The keys of the groups that name a priority class. */
+  private final Set<String> ranked = new TreeSet<>();
+
+  private VolcanoPodGroups(Handle handle, boolean writePhase) {
+    this.handle = handle;
+    this.writePhase = writePhase;
     groups = new GroupObjects<>(handle, NAME, SpecObject.VolcanoPodGroup.KIND, SpecObject::getSpec, VolcanoPodGroups::build);
+    pods = handle.usage(this::groupKeyOf, pod -> Resources.EMPTY);
+    minResources = MinResources.of(handle);
+    minResources.follow(NAME, groups.informer(), this::groupKeyOf);
+    deviceClasses = handle.lister(ResourceKind.DEVICE_CLASSES);
+    priorityClasses = handle.informer(QueueAccounting.PRIORITY_CLASSES);
+    warnings = new GroupWarnings(handle);
+    VolcanoPhases.follow(handle, groups, pods, writePhase);
+    GroupObjects.onChange(groups.informer(), group -> GroupObjects.text(group.getSpec(), CLASS), group -> rerank(GroupObjects.keyOf(group)));
+    GroupObjects.onChange(priorityClasses, each -> requireNonNullElse(each.getValue(), 0), each -> List.copyOf(ranked).forEach(this::rerank));
   }
 
-  /** Returns the plugin's factory. */
+  /** Returns the plugin's factory with default arguments. */
   public static PluginFactory factory() {
-    return VolcanoPodGroups::new;
+    return factory(Map.of());
+  }
+
+  /**
+   * Returns the plugin's factory. With the argument {@code writePhase} it sets the phase of all PodGroups, for which some operators wait
+   * before they create pods. That is off by default, because Volcano's own scheduler writes the same field.
+   *
+   * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
+   */
+  public static PluginFactory factory(Map<String, ?> args) {
+    ArgsReader reader = ArgsReader.of(NAME + "Args", args);
+    boolean writePhase = reader.bool("writePhase", false);
+    reader.finish();
+    return handle -> new VolcanoPodGroups(handle, writePhase);
+  }
+
+  /** Returns the argument {@code writePhase}. */
+  public boolean writesPhase() {
+    return writePhase;
   }
 
   @Override
@@ -53,6 +127,87 @@ public final class VolcanoPodGroups implements PodGroupSource {
         leaves -> requireNonNull(leaves.getOrDefault(task, leaves.get(OTHER_TASKS))));
   }
 
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return Set.of(SpecObject.VolcanoPodGroup.KIND, ResourceKind.DEVICE_CLASSES, QueueAccounting.PRIORITY_CLASSES);
+  }
+
+  @Override
+  public void start() {
+    groups.start();
+  }
+
+  @Override
+  public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
+    return groups.ref(groupKeyOf(pod));
+  }
+
+  /** Rejects the first pod of a group while the cluster lacks room for its {@code minResources}. */
+  @Override
+  public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+    return groupKeyOf(pod) == null ? PreFilterDecision.SKIP : minResources.check(pod, snapshot, deviceClasses);
+  }
+
+  @Override
+  public List<ClusterEventWithHint<?>> eventsToRegister() {
+    return MinResources.events();
+  }
+
+  /** Holds no pod, but warns of the settings of the pod and its group that are ignored. */
+  @Override
+  public Status preEnqueue(PodInfo pod) {
+    SpecObject.VolcanoPodGroup group = groups.get(groupKeyOf(pod));
+    ObjectRef<?> subject = group == null ? null : ObjectRef.of(SpecObject.VolcanoPodGroup.KIND, group);
+    Stream.concat(IgnoredSettings.ofVolcano(pod.pod().getMetadata()), group == null ? Stream.empty() : problems(pod, group))
+        .forEach(problem -> warnings.warn(subject == null ? GroupWarnings.subjectOf(pod) : subject, problem));
+    return Status.SUCCESS;
+  }
+
+  private Stream<String> problems(PodInfo pod, SpecObject group) {
+    VictimRank own = rankOf(pod);
+    if (own == null && !GroupObjects.text(group.getSpec(), CLASS).isEmpty()) {
+      return Stream.concat(IgnoredSettings.ofVolcano(group), Stream.of("spec." + CLASS + " is ignored, because the class does not exist"));
+    }
+    return own == null || own.priority() == handle.room().victimRules(EvictionCause.PREEMPTION, pod).rankOf(pod).priority()
+        ? IgnoredSettings.ofVolcano(group)
+        : Stream.concat(IgnoredSettings.ofVolcano(group), Stream.of("spec." + CLASS + " is ignored for pods with a queue; set it in the pods"));
+  }
+
+  /** Volcano's controller gives a pod its group only after the pod exists, and the scheduler may have placed it by then. */
+  @Override
+  public void membersChanged(PodGroupState group) {
+    ObjectRef<?> object = groups.ref(group.root().name());
+    if (object != null && object.name().startsWith(GENERATED) && !group.hasMinimum() && !group.placed().isEmpty()) {
+      warnings.warn(object, "its pods may be placed before Volcano's controller adds them; create a PodGroup, and name it in the pod template");
+    }
+  }
+
+  @Override
+  public @Nullable VictimRank rankOf(PodInfo pod) {
+    SpecObject group = ranked.isEmpty() ? null : groups.get(groupKeyOf(pod));
+    PriorityClass named = group == null || pod.isSystemCritical() ? null : priorityClasses.get(GroupObjects.text(group.getSpec(), CLASS));
+    return named == null ? null : new VictimRank(requireNonNullElse(named.getValue(), 0), false);
+  }
+
+  /** Allows every victim. A rule other than {@link VictimEligibility#ALL} keeps dry runs from being cached across a change of ranks. */
+  @Override
+  public VictimEligibility victimsOf(PodInfo preemptor) {
+    return ranked.isEmpty() ? VictimEligibility.ALL : (unused, victim, node) -> PreemptionEligibility.ELIGIBLE;
+  }
+
+  private void rerank(String key) {
+    SpecObject group = groups.get(key);
+    boolean hasClass = group != null && !GroupObjects.text(group.getSpec(), CLASS).isEmpty();
+    if (hasClass) {
+      ranked.add(key);
+    } else if (!ranked.remove(key)) {
+      return;
+    }
+    List<PodInfo> pending = pods.charges(key).stream().filter(charge -> !charge.allocated()).map(Charge::pod).toList();
+    handle.queueOrder().keysChanged(pending.stream().map(PodInfo::uid).toList());
+    handle.activator().activate(pending);
+  }
+
   /** As in Volcano, the minimums of the tasks count only if {@code minMember} covers their sum. */
   private static PodGroupInfo build(SpecObject group) {
     Map<String, Object> spec = group.getSpec();
@@ -63,6 +218,7 @@ public final class VolcanoPodGroups implements PodGroupSource {
     if (spec.get("subGroupPolicy") instanceof List<?> policies && !policies.isEmpty()) {
       throw new IllegalArgumentException("spec.subGroupPolicy is not supported; remove it");
     }
+    MinResources.read(group);
     int minimum = GroupObjects.number(spec, "minMember", 1);
     Map<?, ?> byTask = GroupObjects.object(spec, "minTaskMember");
     List<PodGroupInfo> tasks = new ArrayList<>(byTask.keySet().stream().map(String::valueOf).sorted()

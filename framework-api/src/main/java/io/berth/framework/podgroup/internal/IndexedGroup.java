@@ -253,7 +253,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   /** Returns why too few pods exist for the member to be placed, or {@code null} if there are enough. */
-  @Nullable String missingQuorum(PodInfo pod) {
+  public @Nullable String missingQuorum(PodInfo pod) {
     return pathOf(pod).stream().filter(node -> !node.hasMinimum(this::existingIn)).findFirst()
         .map(node -> "waiting for " + root + " to meet its quorum: " + shortage(node)).orElse(null);
   }

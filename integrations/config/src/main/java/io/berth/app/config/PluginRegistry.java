@@ -42,7 +42,7 @@ public final class PluginRegistry {
     registry = registry.with(QueueCapacity.NAME, QueueCapacity::factory).offByDefault(QueueCapacity.NAME);
     registry = registry.with(FairShare.NAME, FairShare::factory).offByDefault(FairShare.NAME);
     registry = registry.with(KaiPodGroups.NAME, KaiPodGroups::factory).offByDefault(KaiPodGroups.NAME)
-        .withoutArgs(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
+        .with(VolcanoPodGroups.NAME, VolcanoPodGroups::factory).offByDefault(VolcanoPodGroups.NAME)
         .withoutArgs(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
     registry = registry.with(GpuPacking.NAME, GpuPacking::factory).offByDefault(GpuPacking.NAME);
     return registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);

@@ -25,14 +25,11 @@ final class KaiFields {
   @JsonIgnoreProperties
   private interface AllRead {}
 
-  @JsonIgnoreProperties({"preemptionDelay", "stalenessGracePeriod", "schedulingBackoff", "markUnschedulable"})
-  private interface PartlyRead {}
-
   /** Makes the mapper notice unknown fields in the specs of queues and PodGroups. */
   static JsonMapper.Builder strictSpecs(JsonMapper.Builder mapper) {
     // A PodGroup's spec is decoded through a record that is not public.
     Stream.of(KaiPodGroup.class.getDeclaredClasses()).filter(type -> type.getSimpleName().endsWith("Spec"))
-        .forEach(type -> mapper.addMixIn(type, PartlyRead.class));
+        .forEach(type -> mapper.addMixIn(type, AllRead.class));
     return mapper.addMixIn(KaiQueue.Spec.class, AllRead.class).addMixIn(KaiQueue.Share.class, AllRead.class);
   }
 

@@ -75,6 +75,9 @@ final class Kinds {
     if (source != null) {
       return "kind " + name + " is left out, so a gang is placed pod by pod; enable " + source;
     }
+    if (apiVersion.startsWith("scheduling.k8s.io/v1alpha") && kind.endsWith("PodGroup")) {
+      return "kind " + name + " is left out, so a gang is placed pod by pod; convert it to scheduling.k8s.io/v1beta1";
+    }
     for (String known : Stream.concat(TYPES.keySet().stream(), ofPlugins.keySet().stream()).toList()) {
       if (known.endsWith(" " + kind) || known.equalsIgnoreCase(name)) {
         return "kind " + name + " is not known, and the object is left out; only " + known + " is read";

@@ -14,6 +14,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.CompositePodGroup;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSchedulingGroup;
@@ -57,6 +58,7 @@ public final class UpstreamPodGroups implements PodGroupSource {
   /** By root, why its tree is invalid; empty if it is valid. */
   private final Map<Ref, String> faults = new HashMap<>();
   private final UpstreamConditions conditions;
+  private final GroupWarnings warnings;
 
   /** The identity of an object of either kind. */
   record Ref(boolean composite, String namespace, String name) {
@@ -82,6 +84,7 @@ public final class UpstreamPodGroups implements PodGroupSource {
     leaves = handle.informer(POD_GROUPS);
     composites = handle.featureGates().enabled(FeatureGates.COMPOSITE_POD_GROUP) ? handle.informer(CompositePodGroup.KIND) : null;
     conditions = new UpstreamConditions(handle, leaves, composites);
+    warnings = new GroupWarnings(handle);
     follow(leaves, false, this::read);
     if (composites != null) {
       follow(composites, true, this::read);
@@ -301,6 +304,10 @@ public final class UpstreamPodGroups implements PodGroupSource {
   @Override
   public void statusChanged(PodGroupInfo group, Status status) {
     String[] key = group.name().split("/", 2);
+    PodGroup leaf = group.kind().equals(POD_GROUPS.kind()) ? leaves.get(key[0], key[1]) : null;
+    if (leaf != null && leaf.getSpec() != null && !leaf.getSpec().getResourceClaims().isEmpty()) {
+      warnings.warn(ObjectRef.of(POD_GROUPS, leaf), "spec.resourceClaims is ignored; name a ResourceClaim in the pods");
+    }
     conditions.set(new Ref(!group.kind().equals(POD_GROUPS.kind()), key[0], key[1]), status);
   }
 }

@@ -128,6 +128,11 @@ public final class ControlPlane {
     warnOfMissingPods(input);
   }
 
+  /** Returns the pods that {@link #load} has left out, with the UIDs and owners that the controllers see. */
+  public List<Pod> omittedPods() {
+    return informers.withPrefix(ResourceKind.PODS, "").stream().filter(informers::isOmitted).toList();
+  }
+
   private Pod asIfStored(Pod given) {
     String uid = Workloads.hasUid(given) ? given.getMetadata().getUid() : Ownership.uidFor(Workloads.subject(given));
     Pod pod = Fields.with(ownership.link(PodStates.withAssumedStatus(given)), "metadata.uid", uid);

@@ -14,8 +14,13 @@ import io.berth.simulator.controllers.OwnerGarbageCollector;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The controllers of a simulation's workloads and devices, and the ending of deleted pods. */
@@ -58,10 +63,24 @@ final class Controllers implements SimulationFeature {
     plane = new ControlPlane(assembly.cluster(), assembly.time(), departures, watched, problems);
     plane.load(input.toStore(), input.omitted());
     input.leftOut().forEach(plane::leaveOut);
+    if (watched.stream().anyMatch(kind -> kind.kind().equals("PodGroup")) && !problems.hasErrors()) {
+      storeSucceededMembers(plane);
+    }
     if (watched.contains(KaiQueue.KIND)) {
       storeCustomOwners(input, watched);
     }
     return plane;
+  }
+
+  /** Shows the scheduler the succeeded pods that may count for a gang: those with the group or the owner of a pod that has not ended. */
+  private void storeSucceededMembers(ControlPlane loaded) {
+    Function<Pod, Object> gang = pod -> List.of(pod.getMetadata().getNamespace(), SimulatedGangs.groupNamedBy(pod)
+        .orElse(pod.getMetadata().getOwnerReferences().stream().map(OwnerReference::getUid).findFirst().orElse(pod.getMetadata().getUid())));
+    List<Pod> succeeded = loaded.omittedPods().stream().filter(pod -> "Succeeded".equals(pod.getStatus().getPhase())).toList();
+    if (!succeeded.isEmpty()) {
+      Set<Object> living = assembly.cluster().list(ResourceKind.PODS).stream().map(gang).collect(Collectors.toSet());
+      assembly.cluster().createAll(succeeded.stream().filter(pod -> living.contains(gang.apply(pod)) && assembly.cluster().get(pod) == null).toList());
+    }
   }
 
   /** Stores the custom workloads of the input, whose labels give the queue of the pods that they own. */

@@ -7,6 +7,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.opsche.plan.Verdict;
 import io.berth.plugins.schedulinggates.SchedulingGates;
 import io.berth.scheduler.Explanation;
@@ -109,6 +110,9 @@ public final class PendingReasons {
     String detail = DynamicResources.NAME.equals(plugin) ? ClaimReasons.of(pod, world.cluster(), namesakes) : "";
     if (SchedulingGates.NAME.equals(plugin)) {
       detail = String.join(", ", hold.pod().schedulingGates());
+    }
+    if (PodGroupSource.GANG_SCHEDULING.equals(plugin)) {
+      detail = world.gangs().missingQuorum(hold.pod()).orElse("");
     }
     String reason = detail.isEmpty() ? hold.holds().get(plugin) : detail;
     return "is held back by " + plugin + (reason.isEmpty() ? "" : ": " + reason);

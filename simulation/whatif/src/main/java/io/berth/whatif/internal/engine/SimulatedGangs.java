@@ -1,55 +1,87 @@
 package io.berth.whatif.internal.engine;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
+import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GroupWarnings;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.simulator.RecordedEvent;
 import io.berth.whatif.internal.input.WorkloadNames;
-import io.berth.whatif.internal.rules.CustomWorkloads;
-import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.berth.whatif.internal.rules.GangFormat;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
-import java.util.Collections;
+import io.fabric8.kubernetes.api.model.PodSchedulingGroup;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The gangs of a simulation: the source for custom workloads, and the facts that answers need. */
 public final class SimulatedGangs implements SimulationFeature {
-  private static final String ONE_BY_ONE = "is a gang, but its pods are placed one by one";
-  private static final List<String> SOURCES = List.of(KaiPodGroups.NAME, VolcanoPodGroups.NAME);
-
   private final Assembly assembly;
-  private final Map<String, Set<String>> sourcesByProfile = new HashMap<>();
+  private final Map<String, GangGaps.Setup> setups = new HashMap<>();
+  /** The scheduler's warnings of ignored settings. */
+  private final Set<String> ignored = new LinkedHashSet<>();
 
   SimulatedGangs(Assembly assembly) {
     this.assembly = assembly;
   }
 
-  /** The controllers of KAI and Volcano would create PodGroups for custom workloads. */
+  /** Operators or KAI's pod-grouper would create PodGroups for custom workloads. */
   @Override
   public Profile adapt(Profile profile) {
     Profile.Builder builder = profile.toBuilder();
-    Set<String> enabled = SOURCES.stream().filter(builder::isEnabled).collect(Collectors.toSet());
-    sourcesByProfile.put(profile.schedulerName(), enabled);
-    return enabled.isEmpty() ? profile : builder.enable(WorkloadGangs.NAME, WorkloadGangs::new).build();
+    List<GangFormat> formats = Stream.of(GangFormat.values()).filter(format -> builder.isEnabled(format.plugin())).toList();
+    Set<GangFormat> awaiting = EnumSet.noneOf(GangFormat.class);
+    setups.put(profile.schedulerName(), new GangGaps.Setup(formats, awaiting, builder.isEnabled(QueueCapacity.NAME)));
+    formats.forEach(format -> profile.plugins().stream().filter(enabled -> enabled.name().equals(format.plugin()))
+        .forEach(enabled -> builder.replace(enabled.name(), handle -> {
+          Plugin plugin = enabled.factory().create(handle);
+          if ((plugin instanceof KaiPodGroups kai && kai.waitsForPodGrouper()) || (plugin instanceof VolcanoPodGroups volcano && volcano.writesPhase())) {
+            awaiting.add(format);
+          }
+          return plugin;
+        })));
+    return formats.isEmpty() ? profile : builder.enable(WorkloadGangs.NAME, handle -> new WorkloadGangs(handle, formats)).build();
+  }
+
+  @Override
+  public void eventRecorded(RecordedEvent event) {
+    if (event.reason().equals(GroupWarnings.REASON)) {
+      ignored.add(event.note());
+    }
+  }
+
+  /** Returns the present reason of a member that lacks its quorum. The scheduler renews such reasons only after a second. */
+  Optional<String> missingQuorum(PodInfo pod) {
+    return of(pod.pod()).filter(IndexedGroup.class::isInstance).map(group -> ((IndexedGroup) group).missingQuorum(pod));
+  }
+
+  /** Returns the name of the PodGroup that a pod names, in any format. */
+  static Optional<String> groupNamedBy(Pod pod) {
+    Map<String, String> annotations = pod.getMetadata().getAnnotations();
+    PodSchedulingGroup own = pod.getSpec().getSchedulingGroup();
+    return Stream.of(own == null ? null : own.getPodGroupName(), annotations.get(KaiPodGroup.ANNOTATION),
+        annotations.get("scheduling.k8s.io/group-name"), pod.getMetadata().getLabels().get("scheduling.x-k8s.io/pod-group"))
+        .filter(Objects::nonNull).findFirst();
   }
 
   /** Returns the pod's group, if the scheduler knows one. */
@@ -60,8 +92,7 @@ public final class SimulatedGangs implements SimulationFeature {
   /** Returns whether the pod is in a group that the name, as users give it, can mean. */
   boolean isMember(Pod pod, String name) {
     return of(pod).filter(group -> WorkloadNames.matches(name, group.root().kind(), group.root().name())).isPresent()
-        || (of(pod).isPresent() && pod.getSpec().getSchedulingGroup() != null && WorkloadNames.matches(
-            name, "PodGroup", pod.getMetadata().getNamespace() + "/" + pod.getSpec().getSchedulingGroup().getPodGroupName()));
+        || groupNamedBy(pod).filter(group -> WorkloadNames.matches(name, "PodGroup", pod.getMetadata().getNamespace() + "/" + group)).isPresent();
   }
 
   /** Returns one of these pods for each group that they are in. */
@@ -88,55 +119,18 @@ public final class SimulatedGangs implements SimulationFeature {
         : "; " + fit.status().message();
   }
 
-  /** Warns of each object that asks for a gang, if pods of it are to be placed by a profile without the source. */
+  /** Warns of the settings for gangs that have had no effect on these pods, and of gangs that a cluster would not have. */
   void warnOfIgnored(List<Manifest> input, List<Pod> toPlace, Function<Pod, Stream<String>> owners, Problems problems) {
-    Map<String, Manifest> gangs = new HashMap<>();
-    input.stream().filter(manifest -> isGang(manifest.object()) || hasGangPolicy(manifest.object()))
-        .forEach(manifest -> gangs.put(manifest.subject(), manifest));
-    Set<String> reported = new HashSet<>();
-    for (Pod pod : gangs.isEmpty() ? List.<Pod>of() : toPlace) {
-      String namespace = pod.getMetadata().getNamespace();
-      String group = "PodGroup " + namespace + "/" + pod.getMetadata().getAnnotations().get(KaiPodGroup.ANNOTATION);
-      Manifest gang = Stream.concat(Stream.of(group), owners.apply(pod)).map(gangs::get).filter(Objects::nonNull).findFirst().orElse(null);
-      Set<String> enabled = sourcesByProfile.get(requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME));
-      Manifest byLabel = gangs.get("PodGroup " + namespace + "/" + pod.getMetadata().getLabels().get(KaiPodGroup.ANNOTATION));
-      if (gang == null && byLabel != null && reported.add(byLabel.subject())) {
-        String advice = "give its pods " + KaiPodGroup.ANNOTATION + " as an annotation, not as a label";
-        problems.warning(advice, new Problem(byLabel.origin(), byLabel.subject(), "", ONE_BY_ONE, advice));
-      }
-      if (gang == null || enabled == null) {
-        continue;
-      }
-      if (hasGangPolicy(gang.object())) {
-        if (pod.getSpec().getSchedulingGroup() == null && reported.add(gang.subject())) {
-          String advice = "a simulation ignores spec.scheduling; add a PodGroup, and name it in the template's schedulingGroup";
-          problems.warning(advice, new Problem(gang.origin(), gang.subject(), "", ONE_BY_ONE, advice));
-        }
-        continue;
-      }
-      String custom = gang.object().getMetadata().getAnnotations().get(Workloads.CUSTOM_SOURCE);
-      String subject = custom == null ? gang.subject() : custom.replace("/", " " + namespace + "/");
-      List<String> sources = custom == null ? List.of(KaiPodGroups.NAME) : SOURCES;
-      if (Collections.disjoint(enabled, sources) && reported.add(subject)) {
-        String advice = "enable " + String.join(" or ", sources) + " with --config";
-        problems.warning(advice, new Problem(gang.origin(), subject, "", ONE_BY_ONE, advice));
+    var gaps = new GangGaps(setups, input, problems);
+    Set<Object> workloads = new HashSet<>();
+    for (Pod pod : toPlace) {
+      ObjectMeta meta = pod.getMetadata();
+      if (meta.getOwnerReferences().isEmpty() || workloads.add(List.of(meta.getNamespace(), meta.getOwnerReferences(), groupNamedBy(pod)))) {
+        gaps.check(pod, owners.apply(pod));
+        of(pod).filter(group -> group instanceof IndexedGroup indexed && indexed.sourceName().equals(WorkloadGangs.NAME))
+            .ifPresent(group -> gaps.checkRuledGang(pod, owners.apply(pod), group.root().kind()));
       }
     }
-  }
-
-  /** On a cluster, the Job controller creates a PodGroup for such a Job. */
-  private static boolean hasGangPolicy(HasMetadata object) {
-    return object instanceof Job job && Optional.ofNullable(job.getSpec()).map(JobSpec::getScheduling)
-        .map(scheduling -> scheduling.getSchedulingPolicy()).map(policy -> policy.getGang()).isPresent();
-  }
-
-  private static boolean isGang(HasMetadata object) {
-    if (object instanceof KaiPodGroup group) {
-      KaiPodGroup.Spec spec = group.getSpec();
-      return requireNonNullElse(spec.minMember(), 1) > 1 || !requireNonNullElse(spec.subGroups(), List.of()).isEmpty();
-    }
-    Map<String, String> annotations = requireNonNullElse(object.getMetadata().getAnnotations(), Map.of());
-    return !(object instanceof Pod) && Stream.of(KaiPodGroup.MIN_MEMBER, CustomWorkloads.TOTAL_MINIMUM)
-        .anyMatch(key -> !annotations.getOrDefault(key, "1").matches("[01]"));
+    ignored.forEach(message -> problems.warning(message.replaceFirst("^.*?: ", ""), new Problem(null, "", "", message, "")));
   }
 }

@@ -7,13 +7,16 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Handle;
 import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.plugins.SpecObject;
 import io.berth.whatif.internal.rules.CustomWorkloads;
+import io.berth.whatif.internal.rules.GangFormat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.ArrayList;
@@ -33,8 +36,11 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
 
   /** A pod with one of these names a PodGroup, which then decides. */
   private static final List<String> OWN_GROUPS = List.of(KaiPodGroup.ANNOTATION, "scheduling.k8s.io/group-name");
+  private static final String OWN_GROUP_LABEL = "scheduling.x-k8s.io/pod-group";
 
   private final Handle handle;
+  private final List<GangFormat> formats;
+  private final @Nullable Lister<SpecObject.KaiTopology> topologies;
   private final Map<String, Deployment> byLink = new HashMap<>();
   /** The Deployments of each custom object, by their links. */
   private final Map<String, Map<String, Deployment>> byObject = new HashMap<>();
@@ -48,8 +54,10 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   /** A pod's place in the list of {@link #sizes}. */
   private record Seat(String link, int position) {}
 
-  WorkloadGangs(Handle handle) {
+  WorkloadGangs(Handle handle, List<GangFormat> formats) {
     this.handle = handle;
+    this.formats = formats;
+    topologies = formats.contains(GangFormat.KAI) ? handle.lister(SpecObject.KaiTopology.KIND) : null;
     handle.informer(ResourceKind.PODS).addHandler(new ResourceEventHandler<>() {
       @Override
       public void onAdd(Pod pod) {}
@@ -131,7 +139,9 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   public @Nullable String groupKeyOf(PodInfo pod) {
     String id = pod.labels().get(CustomWorkloads.SELECTOR_LABEL);
     Map<String, String> annotations = requireNonNullElse(pod.pod().getMetadata().getAnnotations(), Map.of());
-    return id == null || OWN_GROUPS.stream().anyMatch(annotations::containsKey) ? null : pod.namespace() + "/" + id;
+    return id == null || OWN_GROUPS.stream().anyMatch(annotations::containsKey) || pod.labels().containsKey(OWN_GROUP_LABEL)
+        ? null
+        : pod.namespace() + "/" + id;
   }
 
   @Override
@@ -151,9 +161,9 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
     int gang = first < 0 ? -1 : first + seatOf(pod, minimum(own));
     List<PodGroupInfo> leaves =
         requireNonNull(byObject.get(objectOf(own))).values().stream().filter(part -> part.equals(own) || isIn(part, gang))
-            .map(WorkloadGangs::leaf)
+            .map(this::leaf)
             .sorted(Comparator.comparing(PodGroupInfo::name)).toList();
-    int total = number(own, CustomWorkloads.TOTAL_MINIMUM, 0);
+    int total = inFormat(own, CustomWorkloads.TOTAL_MINIMUM);
     String[] object = objectOf(own).split("/", 2);
     PodGroupInfo root = PodGroupInfo.builder(object[0], object[1] + (gang < 0 ? "" : "-" + gang)).minPods(total)
         .children(leaves, leaves.size())
@@ -185,26 +195,39 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   }
 
   /** Returns whether the Deployment has pods for the gang of this number, which is negative for an object's only gang. */
-  private static boolean isIn(Deployment part, int gang) {
+  private boolean isIn(Deployment part, int gang) {
     int first = number(part, CustomWorkloads.FIRST_GANG, -1);
     return (first < 0 || gang < 0)
         ? first == gang
         : gang >= first && (gang - first + 1L) * minimum(part) <= requireNonNullElse(part.getSpec().getReplicas(), 1);
   }
 
-  private static int minimum(Deployment deployment) {
-    return number(deployment, CustomWorkloads.MINIMUM, 0);
+  private int minimum(Deployment deployment) {
+    return inFormat(deployment, CustomWorkloads.MINIMUM);
+  }
+
+  private int inFormat(Deployment deployment, String key) {
+    GangFormat format = GangFormat.of(objectOf(deployment).replaceFirst("/.*", ""), handle.profileName(), formats);
+    return number(deployment, format.keyOf(key), number(deployment, key, 0));
   }
 
   private static int number(Deployment deployment, String key, int absent) {
     return Integer.parseInt(annotation(deployment, key, Integer.toString(absent)));
   }
 
-  private static PodGroupInfo leaf(Deployment deployment) {
+  private PodGroupInfo leaf(Deployment deployment) {
     return PodGroupInfo.builder("part", deployment.getMetadata().getName()).minPods(minimum(deployment)).build();
   }
 
-  private static List<String> keys(Deployment deployment, String annotation) {
-    return Stream.of(annotation(deployment, annotation, "")).filter(key -> !key.isEmpty()).toList();
+  private List<String> keys(Deployment deployment, String annotation) {
+    return Stream.of(annotation(deployment, annotation, "")).filter(key -> !key.isEmpty()).map(this::labelOf).toList();
+  }
+
+  /** Returns the node label of a level, which may be named by its alias in one of KAI's topologies. */
+  private String labelOf(String level) {
+    return Stream.ofNullable(topologies).flatMap(lister -> lister.list().stream())
+        .<Object>flatMap(topology -> topology.getSpec().get("levels") instanceof List<?> levels ? levels.stream() : Stream.empty())
+        .map(each -> each instanceof Map<?, ?> fields && level.equals(fields.get("alias")) ? fields.get("nodeLabel") : null)
+        .filter(Objects::nonNull).map(String::valueOf).findFirst().orElse(level);
   }
 }

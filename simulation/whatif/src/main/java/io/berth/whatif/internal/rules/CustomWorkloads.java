@@ -56,6 +56,9 @@ public final class CustomWorkloads {
   /** The annotation with the node label whose value the gang should share. */
   public static final String PREFERRED_KEY = "berth.io/preferred-topology-key";
 
+  /** The annotation by which a rule marks the pods of an object with a setting that it cannot simulate. Its value is the warning. */
+  public static final String NOT_SIMULATED = "berth.io/not-simulated";
+
   private final WorkloadRules rules;
   private final Inventory cluster;
   private final Problems problems;

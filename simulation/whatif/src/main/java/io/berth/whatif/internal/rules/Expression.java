@@ -97,6 +97,7 @@ final class Expression {
         .addVar("vars", SimpleType.DYN)
         .addVar("item", SimpleType.DYN)
         .addVar("index", SimpleType.INT)
+        .addVar("format", SimpleType.STRING)
         .addCompilerLibraries(CelExtensions.optional(), CelExtensions.bindings(), CelExtensions.math(), CelExtensions.strings(),
             CelExtensions.comprehensions(), CelExtensions.lists(CelListsExtensions.Function.FLATTEN))
         .addRuntimeLibraries(CelExtensions.optional(), CelExtensions.math(), CelExtensions.strings(), CelExtensions.comprehensions(),

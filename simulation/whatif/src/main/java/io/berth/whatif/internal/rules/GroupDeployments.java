@@ -25,7 +25,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Creates the Deployments that run the groups of pods of custom objects, and hands existing pods over to them. */
 final class GroupDeployments {
@@ -82,15 +84,20 @@ final class GroupDeployments {
    * Volcano, a total below that sum replaces them.
    */
   static Deployment inGang(Deployment deployment, Group group, Rule.Pods pods) {
-    ToLongFunction<Group> minimum = each -> Math.max(0, Math.min(each.minimum(), each.replicas()));
-    long sum = pods.groups().stream().mapToLong(minimum).sum();
-    long total = pods.gang().minimum();
     Map<String, String> annotations = new TreeMap<>(Map.of(
-        CustomWorkloads.TOTAL_MINIMUM, Long.toString(Math.min(total < 0 ? sum : total, Integer.MAX_VALUE)),
-        CustomWorkloads.MINIMUM, Long.toString(total > 0 && total < sum ? 0 : minimum.applyAsLong(group)),
-        CustomWorkloads.REQUIRED_KEY, pods.gang().requiredKey(),
-        CustomWorkloads.PREFERRED_KEY, pods.gang().preferredKey()));
-    annotations.values().removeAll(Set.of("", "0"));
+        CustomWorkloads.REQUIRED_KEY, pods.gang().requiredKey(), CustomWorkloads.PREFERRED_KEY, pods.gang().preferredKey()));
+    annotations.values().removeAll(Set.of(""));
+    long total = pods.gang().minimum();
+    for (GangFormat format : GangFormat.values()) {
+      ToLongFunction<Group> minimum = each -> Math.max(0, Math.min(each.minimums().getOrDefault(format, 0L), each.replicas()));
+      long sum = pods.groups().stream().mapToLong(minimum).sum();
+      Map.of(CustomWorkloads.TOTAL_MINIMUM, Math.min(total < 0 ? sum : total, Integer.MAX_VALUE),
+          CustomWorkloads.MINIMUM, total > 0 && total < sum ? 0 : minimum.applyAsLong(group)).forEach((key, value) -> {
+            if (!annotations.getOrDefault(key, "0").equals(value.toString())) {
+              annotations.put(format.keyOf(key), value.toString());
+            }
+          });
+    }
     if (group.firstGang() >= 0) {
       annotations.put(CustomWorkloads.FIRST_GANG, Long.toString(Math.min(group.firstGang(), Integer.MAX_VALUE)));
     }
@@ -99,8 +106,8 @@ final class GroupDeployments {
 
   /** Returns the Deployment of a group that a change removes. */
   static Deployment emptied(Deployment deployment) {
-    return deployment.edit().editMetadata().addToAnnotations(CustomWorkloads.MINIMUM, "0").endMetadata()
-        .editSpec().withReplicas(0).endSpec().build();
+    Map<String, String> none = Stream.of(GangFormat.values()).collect(Collectors.toMap(format -> format.keyOf(CustomWorkloads.MINIMUM), format -> "0"));
+    return deployment.edit().editMetadata().addToAnnotations(none).endMetadata().editSpec().withReplicas(0).endSpec().build();
   }
 
   /** Drops the fields that a Deployment must not have, and names containers, which operators do for their users. */

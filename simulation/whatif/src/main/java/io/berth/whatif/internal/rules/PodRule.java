@@ -2,6 +2,7 @@ package io.berth.whatif.internal.rules;
 
 import io.berth.framework.config.ArgsReader;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,16 +15,16 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
   /**
    * The equal pods that an object asks for.
    *
-   * @param minimum the number of these pods that the gang needs
-   * @param firstGang the number of the gang that the first {@code minimum} pods join; negative if the object is one gang
+   * @param minimums the number of these pods that the gang needs, in each format
+   * @param firstGang the number of the gang that the first pods join; negative if the object is one gang
    * @param labels the labels by which the operator marks these pods; empty if the rule names none
    * @param strategy the way in which changed pods are replaced, as in a Deployment
    * @param autoscaled whether the replicas are only a minimum
    */
-  record Group(String name, long replicas, long minimum, long firstGang, Map<?, ?> labels, Map<?, ?> template, Map<?, ?> strategy,
-      boolean autoscaled) {
+  record Group(String name, long replicas, Map<GangFormat, Long> minimums, long firstGang, Map<?, ?> labels, Map<?, ?> template,
+      Map<?, ?> strategy, boolean autoscaled) {
     Group withoutPods() {
-      return new Group(name, 0, 0, firstGang, labels, template, strategy, false);
+      return new Group(name, 0, Map.of(), firstGang, labels, template, strategy, false);
     }
   }
 
@@ -46,6 +47,16 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
     return Stream.concat(Stream.of(forEach, name, replicas, minimum, firstGang, labels, strategy, autoscaled), layers.stream());
   }
 
+  private Map<GangFormat, Long> minimums(Map<String, Object> ofGroup, CostBudget budget) {
+    Map<String, Object> variables = new HashMap<>(ofGroup);
+    Map<GangFormat, Long> minimums = new EnumMap<>(GangFormat.class);
+    for (GangFormat format : GangFormat.values()) {
+      variables.put("format", format.word());
+      minimums.put(format, minimum.evaluate(variables, budget, Long.class, "a whole number"));
+    }
+    return minimums;
+  }
+
   /** Evaluates the expressions with an object's variables; throws an {@link IllegalArgumentException} if one fails. */
   List<Group> groups(Map<String, Object> ofObject) {
     Map<String, Object> variables = new HashMap<>(ofObject);
@@ -63,7 +74,7 @@ record PodRule(Expression forEach, Expression name, Expression replicas, Express
       }
       groups.add(new Group(name.evaluate(variables, budget, String.class, "text"),
           replicas.evaluate(variables, budget, Long.class, "a whole number"),
-          minimum.evaluate(variables, budget, Long.class, "a whole number"),
+          minimums(variables, budget),
           firstGang.evaluate(variables, budget, Long.class, "a whole number"),
           labels.evaluate(variables, budget, Map.class, "an object"), template,
           strategy.evaluate(variables, budget, Map.class, "an object"),

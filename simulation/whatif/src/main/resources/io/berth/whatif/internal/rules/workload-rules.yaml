@@ -26,7 +26,10 @@ rules:
     replicas: |
       item.?suspend.orValue(false) ? 0 : item.?numOfHosts.orValue(1)
         * math.least(item.?maxReplicas.orValue(2147483647), math.greatest(item.?minReplicas.orValue(0), item.?replicas.orValue(0)))
-    minimum: item.?numOfHosts.orValue(1) * item.?minReplicas.or(item.?replicas).orValue(0)
+    # KAI takes minReplicas unless it is 0, and KubeRay only for Volcano with autoscaling.
+    minimum: |
+      (format == 'kai' ? item.?minReplicas.orValue(0) > 0 : format == 'volcano' && vars.cluster.?enableInTreeAutoscaling.orValue(false))
+        ? item.?numOfHosts.orValue(1) * item.?minReplicas.orValue(0) : 2147483647
     labels: "{'ray.io/cluster': vars.name, 'ray.io/node-type': 'worker', 'ray.io/group': item.groupName}"
     strategy: vars.strategy
     autoscaled: "!('replicas' in item) || vars.?generated.orValue(false) && vars.cluster.?enableInTreeAutoscaling.orValue(false)"
@@ -126,6 +129,9 @@ rules:
     overlays:
     - |
       !has(item.topology) ? {} : exclusiveTopology('jobset.sigs.k8s.io/job-key', metadata.name + '/' + item.name, item.topology)
+    - |
+      metadata.?annotations['kai.scheduler/batch-min-member'].orValue('') in ['', string(size(vars.jobs))] ? {} : {'metadata':
+        {'annotations': {'berth.io/not-simulated': 'kai.scheduler/batch-min-member is not simulated, so the gang needs all replicated jobs'}}}
 - {group: trainer.kubeflow.org, versions: [v1alpha1], kind: ClusterTrainingRuntime, clusterScoped: true, pods: []}
 - {group: trainer.kubeflow.org, versions: [v1alpha1], kind: TrainingRuntime, pods: []}
 # Without its runtime, a TrainJob is one Job with one container, as in the runtime torch-distributed.
@@ -186,7 +192,8 @@ rules:
         .map(i, vars.roles.map(role, {'role': role.role, 'size': role.size, 'index': string(i)})).flatten()
     name: "has(item.index) ? item.index + '-' + item.role : item.role"
     replicas: "has(item.index) ? item.size : item.size * vars.replicas"
-    minimum: "item.role == 'leader' && spec.?startupPolicy.orValue('') == 'LeaderReady' ? 0 : item.size"
+    # With LeaderReady, Volcano's minResources keep the room of the workers.
+    minimum: "format == 'kai' && item.role == 'leader' && spec.?startupPolicy.orValue('') == 'LeaderReady' ? 0 : item.size"
     firstGang: int(item.?index.orValue('0'))
     labels: |
       {'leaderworkerset.sigs.k8s.io/name': metadata.name, ?'leaderworkerset.sigs.k8s.io/group-index': item.?index,
@@ -215,7 +222,21 @@ rules:
     minimum: item.?minAvailable.or(item.?replicas).orValue(0)
     labels: "{'volcano.sh/job-name': metadata.name, 'volcano.sh/task-spec': item.?name.orValue('default' + string(index))}"
     template: "{'spec': {'schedulerName': spec.?schedulerName.orValue('volcano'), ?'priorityClassName': spec.?priorityClassName}}"
-    overlays: [item.template]
+    overlays:
+    - item.template
+    - |
+      spec.?volumes.orValue([]).transformList(i, volume, {'spec': {'volumes': [has(volume.volumeClaimName)
+        ? dyn({'name': 'job-volume-' + string(i), 'persistentVolumeClaim': {'claimName': volume.volumeClaimName}})
+        : {'name': 'job-volume-' + string(i), 'emptyDir': {}}]}})
+    - "spec.?queue.orValue('default') == 'default' ? {} : {'metadata': {'annotations': {'scheduling.volcano.sh/queue-name': spec.queue}}}"
+    - |
+      cel.bind(gaps, [
+          has(spec.networkTopology) ? 'spec.networkTopology is not simulated, and berth run keeps a job with a hard one pending' : '',
+          has(item.partitionPolicy) ? 'partitionPolicy is not simulated, and berth run keeps such a job pending' : '',
+          has(item.dependsOn) ? 'dependsOn is not simulated, so all tasks start together' : '',
+          spec.?volumes.orValue([]).exists(volume, !has(volume.volumeClaimName)) ? 'the new claims of spec.volumes are not simulated' : ''
+        ].filter(gap, gap != ''),
+        size(gaps) == 0 ? {} : {'metadata': {'annotations': {'berth.io/not-simulated': gaps.join('; ')}}})
 
 - group: sparkoperator.k8s.io
   versions: [v1beta2]
@@ -237,6 +258,8 @@ rules:
             string(dyn(spec.?dynamicAllocation[key].or(spec.?sparkConf['spark.dynamicAllocation.' + key]).orValue(0)))),
           dynamic[0] != 'true' ? int(dyn(instances.orValue(1)))
             : math.greatest(int(dyn(instances.orValue(0))), int(dynamic[1]), int(dynamic[2]))))
+    # The driver waits until there is room for the minResources of its PodGroup, which include the executors.
+    minimum: "format != 'kai' && spec.?batchScheduler.orValue('') in ['volcano', 'kube-scheduler'] ? 2147483647 : 0"
     labels: "{'sparkoperator.k8s.io/app-name': metadata.name, 'spark-role': item}"
     template: spec[item].?template.orValue({})
     overlays:

@@ -1,0 +1,3 @@
+---
+{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{schedulerName: kai-scheduler,
+      plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}, {name: KaiPodGroups}], disabled: [{name: PrioritySort}]}}}]}

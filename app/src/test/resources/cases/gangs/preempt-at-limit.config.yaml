@@ -1,0 +1,4 @@
+---
+{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{schedulerName: kai-scheduler,
+      plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}, {name: KaiPodGroups}], disabled: [{name: PrioritySort}]}},
+      pluginConfig: [{name: QueueCapacity, args: {preemptAtLimit: true}}]}]}

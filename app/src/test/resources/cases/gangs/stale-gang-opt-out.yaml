@@ -1,0 +1,16 @@
+---
+{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: team}, spec: {resources: {cpu: {quota: -1, limit: -1, overQuotaWeight: 1},
+      memory: {quota: -1, limit: -1, overQuotaWeight: 1}, gpu: {quota: -1, limit: -1, overQuotaWeight: 1}}}}
+---
+{apiVersion: v1, kind: Node, metadata: {name: g1, labels: {kubernetes.io/hostname: g1}}, status: {allocatable: {cpu: '16',
+      memory: 64Gi, pods: '110', nvidia.com/gpu: '2'}}}
+---
+{apiVersion: v1, kind: Node, metadata: {name: g2, labels: {kubernetes.io/hostname: g2}}, status: {allocatable: {cpu: '16',
+      memory: 64Gi, pods: '110', nvidia.com/gpu: '2'}}}
+---
+{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: serve}, spec: {queue: team, minMember: 4, stalenessGracePeriod: -1s}}
+---
+{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: serve}, spec: {replicas: 4, selector: {matchLabels: {app: serve}},
+    serviceName: serve, podManagementPolicy: Parallel, template: {metadata: {labels: {app: serve}, annotations: {pod-group-name: serve}},
+      spec: {schedulerName: kai-scheduler, containers: [{name: main, image: 'example.com/app:1', resources: {requests: {
+                cpu: '1'}, limits: {nvidia.com/gpu: '1'}}}]}}}}

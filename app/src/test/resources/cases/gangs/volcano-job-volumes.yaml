@@ -1,0 +1,17 @@
+---
+{apiVersion: v1, kind: Node, metadata: {name: g1, labels: {kubernetes.io/hostname: g1, example.com/rack: r1}}, status: {
+    allocatable: {cpu: '16', memory: 32Gi, pods: '110', nvidia.com/gpu: '1'}}}
+---
+{apiVersion: v1, kind: Node, metadata: {name: g2, labels: {kubernetes.io/hostname: g2, example.com/rack: r2}}, status: {
+    allocatable: {cpu: '16', memory: 32Gi, pods: '110', nvidia.com/gpu: '4'}}}
+---
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk}, spec: {capacity: {storage: 5Gi}, accessModes: [ReadWriteOnce],
+    storageClassName: manual, local: {path: /mnt/disk}, nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [
+              {key: kubernetes.io/hostname, operator: In, values: [g1]}]}]}}}}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: corpus}, spec: {storageClassName: manual, accessModes: [
+      ReadWriteOnce], resources: {requests: {storage: 5Gi}}, volumeName: disk}}
+---
+{apiVersion: batch.volcano.sh/v1alpha1, kind: Job, metadata: {name: fit}, spec: {schedulerName: volcano, minAvailable: 2,
+    volumes: [{mountPath: /corpus, volumeClaimName: corpus}], tasks: [{name: worker, replicas: 2, template: {spec: {restartPolicy: Never,
+            containers: [{name: main, image: example.com/app, resources: {requests: {cpu: '1'}, limits: {nvidia.com/gpu: '1'}}}]}}}]}}

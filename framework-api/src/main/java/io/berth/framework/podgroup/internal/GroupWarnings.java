@@ -1,0 +1,57 @@
+package io.berth.framework.podgroup.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns of a declaration of a gang that does not have the effect that its author expects: once, in the log and by an event. */
+public final class GroupWarnings {
+  /** The reason of the events, by which a simulation finds them. */
+  public static final String REASON = "GangSettingIgnored";
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupWarnings.class);
+  private static final int REMEMBERED = 10_000;
+
+  private final Handle handle;
+  /** The messages so far, with the most recently needed last. */
+  private final Set<String> reported = new LinkedHashSet<>();
+
+  /** Creates the warnings of one plugin. */
+  public GroupWarnings(Handle handle) {
+    this.handle = handle;
+  }
+
+  /** Warns of an object, unless the scheduler is a standby or has done so before. */
+  public void warn(ObjectRef<?> object, String problem) {
+    if (!handle.planning().isRunning()) {
+      return;
+    }
+    String message = object.kind().kind() + " " + object.key() + ": " + problem;
+    if (!reported.remove(message)) {
+      LOG.warn("{}", message);
+      handle.eventRecorder().event(object, EventNote.warning(REASON, "Scheduling", message, handle.profileName()));
+    }
+    reported.add(message);
+    if (reported.size() > REMEMBERED) {
+      reported.remove(reported.iterator().next());
+    }
+  }
+
+  /** Returns the pod's controller, so that the pods of a workload cause one warning; or else the pod. */
+  public static ObjectRef<?> subjectOf(PodInfo pod) {
+    OwnerReference owner = Member.controllerOf(pod);
+    return owner == null || owner.getApiVersion() == null || owner.getKind() == null
+        ? ObjectRef.of(ResourceKind.PODS, pod.pod())
+        : new ObjectRef<>(
+            ResourceKind.metadataOf(owner.getApiVersion(), owner.getKind()), pod.namespace(), owner.getName(), requireNonNullElse(owner.getUid(), ""));
+  }
+}

@@ -1,0 +1,115 @@
+package io.berth.resize.plugins;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.queues.OwnerRef;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Jobs of each JobSet, as subgroups. On a JobSet, {@value KaiPodGroup#MIN_MEMBER} counts replicated jobs, each with all its Jobs and
+ * their parallel pods. Jobs are watched from the first such JobSet on.
+ */
+final class JobSets implements EventSink<Job> {
+  private static final String PREFIX = "jobset.sigs.k8s.io/";
+
+  private final Handle handle;
+  private final Consumer<String> jobChanged;
+  /** By {@code namespace/name} of the JobSet, and then by name. */
+  private final Map<String, Map<String, Part>> sets = new HashMap<>();
+  private boolean watching;
+
+  /** The fields of a Job that shape the gang. The annotations are those of its template in the JobSet. */
+  private record Part(int pods, Map<String, String> labels, Map<String, String> annotations) {}
+
+  /** Takes a callback for {@code namespace/name} of each Job whose pods may have another tree now. */
+  JobSets(Handle handle, Consumer<String> jobChanged) {
+    this.handle = handle;
+    this.jobChanged = jobChanged;
+  }
+
+  /**
+   * Returns the place of a Job's pod in the gang of its JobSet.
+   *
+   * @param needed the number of replicated jobs that the gang needs
+   * @param constrain gives a Job's subgroup the topology that its annotations ask for
+   */
+  PodGroupSource.Resolution resolve(OwnerRef set, String job, PodGroupInfo.Builder root, int needed,
+      BiConsumer<PodGroupInfo.Builder, Map<String, String>> constrain) {
+    if (!watching) {
+      watching = true;
+      handle.watch(ResourceKind.of(Job.class).all(), this);
+    }
+    Map<String, Part> parts = sets.getOrDefault(set.namespace() + "/" + set.name(), Map.of());
+    if (!parts.containsKey(job)) {
+      return new PodGroupSource.Resolution.Blocked("waiting for Job " + job + " of " + set + "; the scheduler needs list and watch on Jobs");
+    }
+    Map<String, PodGroupInfo> leaves = new HashMap<>();
+    Map<String, List<String>> byReplicatedJob = new TreeMap<>();
+    parts.forEach((name, part) -> {
+      var leaf = PodGroupInfo.builder("Job", name).minPods(GroupObjects.number(part.annotations, KaiPodGroup.MIN_MEMBER, part.pods));
+      constrain.accept(leaf, part.annotations);
+      leaves.put(name, leaf.build());
+      byReplicatedJob.computeIfAbsent(part.labels.getOrDefault(PREFIX + "replicatedjob-name", name), unused -> new ArrayList<>()).add(name);
+    });
+    List<PodGroupInfo> replicated = byReplicatedJob.entrySet().stream().map(entry -> PodGroupInfo.builder("replicated job", entry.getKey())
+        .children(entry.getValue().stream().map(leaves::get).toList(), GroupObjects.number(
+            requireNonNull(parts.get(entry.getValue().get(0))).labels, PREFIX + "replicatedjob-replicas", entry.getValue().size()))
+        .build()).toList();
+    boolean allExist = parts.size() >= GroupObjects.number(requireNonNull(parts.get(job)).labels, PREFIX + "global-replicas", 0);
+    return new PodGroupSource.Resolution.Member(
+        root.children(replicated, allExist ? Math.min(needed, replicated.size()) : needed).build(), requireNonNull(leaves.get(job)));
+  }
+
+  @Override
+  public void added(Job job) {
+    JobSpec spec = Objects.requireNonNullElseGet(job.getSpec(), JobSpec::new);
+    int pods = Math.min(requireNonNullElse(spec.getParallelism(), 1), requireNonNullElse(spec.getCompletions(), Integer.MAX_VALUE));
+    set(job, new Part(pods, job.getMetadata().getLabels(), job.getMetadata().getAnnotations()));
+  }
+
+  @Override
+  public void updated(Job before, Job after) {
+    added(after);
+  }
+
+  @Override
+  public void deleted(Job job, boolean finalStateUnknown) {
+    set(job, null);
+  }
+
+  private void set(Job job, @Nullable Part part) {
+    ObjectMeta meta = job.getMetadata();
+    meta.getOwnerReferences().stream().filter(owner -> "JobSet".equals(owner.getKind())).findFirst().ifPresent(owner -> {
+      String key = meta.getNamespace() + "/" + owner.getName();
+      Map<String, Part> parts = sets.computeIfAbsent(key, unused -> new TreeMap<>());
+      if (!Objects.equals(part, part == null ? parts.remove(meta.getName()) : parts.put(meta.getName(), part))) {
+        parts.keySet().forEach(name -> jobChanged.accept(meta.getNamespace() + "/" + name));
+      }
+      sets.remove(key, Map.of());
+    });
+  }
+
+  @Override
+  public void synced() {}
+
+  @Override
+  public void stopped(@Nullable Throwable cause) {}
+}

@@ -1,0 +1,160 @@
+package io.berth.whatif.internal.engine;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.Profile;
+import io.berth.app.manifest.Problems;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.resize.queues.JobRules;
+import io.berth.whatif.internal.rules.CustomWorkloads;
+import io.berth.whatif.internal.rules.GangFormat;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The warnings of workloads whose pods a cluster would place differently than a simulation, or than their author expects. */
+final class GangGaps {
+  private static final String ONE_BY_ONE = "is a gang, but its pods are placed one by one";
+  private static final String VOLCANO_MINIMUM = "scheduling.volcano.sh/group-min-member";
+  private static final String KUEUE_QUEUE = "kueue.x-k8s.io/queue-name";
+  /** The kinds whose operators create pods only after the phase of Volcano's PodGroup has changed. */
+  private static final Set<String> WAITING_FOR_PHASE = Set.of("Job", "PyTorchJob");
+
+  private final Map<String, Setup> setups;
+  private final Problems problems;
+  private final Map<String, Manifest> bySubject = new HashMap<>();
+  private final Set<List<String>> reported = new HashSet<>();
+
+  /**
+   * The plugins of a profile that concern gangs.
+   *
+   * @param awaitingOperators the formats whose plugin has the argument that operators need
+   */
+  record Setup(List<GangFormat> formats, Set<GangFormat> awaitingOperators, boolean hasQueues) {}
+
+  /** Takes the setup of each profile by its name. */
+  GangGaps(Map<String, Setup> setups, List<Manifest> input, Problems problems) {
+    this.setups = setups;
+    this.problems = problems;
+    input.forEach(manifest -> bySubject.put(manifest.subject(), manifest));
+  }
+
+  /** Checks a pod that is to be placed, given the subjects of itself and its owners. */
+  void check(Pod pod, Stream<String> chain) {
+    List<Manifest> owners = chain.map(bySubject::get).filter(Objects::nonNull).toList();
+    String scheduler = requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME);
+    Setup setup = setups.get(scheduler);
+    for (Manifest owner : owners) {
+      checkOtherSystems(pod, owner);
+      if (label(owner, JobRules.DEFAULT_QUEUE_LABEL) != null && (setup == null || !setup.hasQueues)
+          && !pod.getMetadata().getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL)) {
+        setups.entrySet().stream().filter(other -> other.getValue().hasQueues).map(Map.Entry::getKey).sorted().findFirst()
+            .ifPresent(name -> warn(owner, "has a queue, but its pods ask for the scheduler " + scheduler + ", which has none",
+                "set schedulerName to " + name + " in its templates, as an operator such as KubeRay does itself"));
+      }
+    }
+    if (setup != null) {
+      checkGang(pod, owners, scheduler, setup);
+    }
+  }
+
+  private void checkOtherSystems(Pod pod, Manifest owner) {
+    Map<String, String> ofPod = pod.getMetadata().getAnnotations();
+    if (label(owner, KUEUE_QUEUE) != null && !(owner.object() instanceof Pod)) {
+      warn(owner, "is for Kueue, which is not simulated", "its pods are placed one by one, without Kueue's quotas and topology");
+    }
+    if (!annotations(owner.object()).getOrDefault(VOLCANO_MINIMUM, "1").matches("[01]") && !ofPod.containsKey("scheduling.k8s.io/group-name")) {
+      warn(owner, ONE_BY_ONE, "Volcano's controller reads " + VOLCANO_MINIMUM + " only after the pods exist; create a PodGroup, and name it "
+          + "in the pod template");
+    }
+    if (annotations(owner.object()).containsKey(Workloads.CUSTOM_SOURCE) && ofPod.containsKey(CustomWorkloads.NOT_SIMULATED)) {
+      warn(owner, requireNonNull(ofPod.get(CustomWorkloads.NOT_SIMULATED)), "");
+    }
+  }
+
+  private void checkGang(Pod pod, List<Manifest> owners, String scheduler, Setup setup) {
+    String prefix = "PodGroup " + pod.getMetadata().getNamespace() + "/";
+    Manifest gang = Stream.concat(Stream.ofNullable(bySubject.get(prefix + pod.getMetadata().getAnnotations().get(KaiPodGroup.ANNOTATION))),
+        owners.stream()).filter(manifest -> isGang(manifest.object()) || hasGangPolicy(manifest.object())).findFirst().orElse(null);
+    Manifest byLabel = bySubject.get(prefix + pod.getMetadata().getLabels().get(KaiPodGroup.ANNOTATION));
+    if (gang == null) {
+      if (byLabel != null && isGang(byLabel.object())) {
+        warn(byLabel, ONE_BY_ONE, "give its pods " + KaiPodGroup.ANNOTATION + " as an annotation, not as a label");
+      }
+    } else if (hasGangPolicy(gang.object())) {
+      if (pod.getSpec().getSchedulingGroup() == null) {
+        warn(gang, ONE_BY_ONE, "a simulation ignores spec.scheduling; add a PodGroup, and name it in the template's schedulingGroup");
+      }
+    } else if (!annotations(gang.object()).containsKey(Workloads.CUSTOM_SOURCE) && !setup.formats.contains(GangFormat.KAI)) {
+      warn(gang, ONE_BY_ONE, "enable " + KaiPodGroups.NAME + " with --config");
+    } else if (setup.formats.isEmpty()) {
+      warn(gang, ONE_BY_ONE, "enable " + KaiPodGroups.NAME + " or " + VolcanoPodGroups.NAME + " with --config");
+    }
+  }
+
+  /** Checks a pod that is in a gang by a workload rule alone. On a cluster, a controller must declare that gang. */
+  void checkRuledGang(Pod pod, Stream<String> chain, String kind) {
+    String scheduler = requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME);
+    Setup setup = requireNonNull(setups.get(scheduler));
+    GangFormat format = GangFormat.of(kind, scheduler, setup.formats);
+    boolean awaits = setup.awaitingOperators.contains(format);
+    chain.map(bySubject::get).filter(owner -> owner != null && annotations(owner.object()).containsKey(Workloads.CUSTOM_SOURCE)).forEach(owner -> {
+      if (!format.serves(kind)) {
+        warn(owner, "is a gang only in a simulation", "no controller gives it a PodGroup that " + format.plugin() + " reads");
+      } else if (format == GangFormat.KAI && !awaits) {
+        warn(owner, "is a gang only in a simulation", "for berth run, set the argument waitForPodGrouper of " + format.plugin());
+      } else if (format == GangFormat.VOLCANO && !awaits && WAITING_FOR_PHASE.contains(kind)) {
+        warn(owner, "gets pods only in a simulation", "for berth run, set the argument writePhase of " + format.plugin());
+      }
+    });
+  }
+
+  /** The Deployment of a custom workload is named as that workload. */
+  private void warn(Manifest manifest, String what, String advice) {
+    String custom = annotations(manifest.object()).get(Workloads.CUSTOM_SOURCE);
+    String subject = custom == null ? manifest.subject() : custom.replace("/", " " + manifest.object().getMetadata().getNamespace() + "/");
+    if (reported.add(List.of(subject, what))) {
+      problems.warning(advice.isEmpty() ? what : advice, new Problem(manifest.origin(), subject, "", what, advice));
+    }
+  }
+
+  private static Map<String, String> annotations(HasMetadata object) {
+    return requireNonNullElse(object.getMetadata().getAnnotations(), Map.of());
+  }
+
+  private static @Nullable String label(Manifest manifest, String key) {
+    return requireNonNullElse(manifest.object().getMetadata().getLabels(), Map.<String, String>of()).get(key);
+  }
+
+  /** On a cluster, the Job controller creates a PodGroup for such a Job. */
+  private static boolean hasGangPolicy(HasMetadata object) {
+    return object instanceof Job job && Optional.ofNullable(job.getSpec()).map(JobSpec::getScheduling)
+        .map(scheduling -> scheduling.getSchedulingPolicy()).map(policy -> policy.getGang()).isPresent();
+  }
+
+  private static boolean isGang(HasMetadata object) {
+    if (object instanceof KaiPodGroup group) {
+      KaiPodGroup.Spec spec = group.getSpec();
+      return requireNonNullElse(spec.minMember(), 1) > 1 || !requireNonNullElse(spec.subGroups(), List.of()).isEmpty();
+    }
+    Map<String, String> annotations = requireNonNullElse(object.getMetadata().getAnnotations(), Map.of());
+    return !(object instanceof Pod) && Stream.of(KaiPodGroup.MIN_MEMBER, CustomWorkloads.TOTAL_MINIMUM)
+        .anyMatch(key -> !annotations.getOrDefault(key, "1").matches("[01]"));
+  }
+}

@@ -1,0 +1,54 @@
+package io.berth.whatif.internal.rules;
+
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.SchedulerPluginsPodGroups;
+import io.berth.resize.plugins.VolcanoPodGroups;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/** The formats in which a controller may declare a custom workload as a gang. Its minimum can differ between them. */
+public enum GangFormat {
+  KAI("kai", KaiPodGroups.NAME, Set.of("Job")),
+  VOLCANO("volcano", VolcanoPodGroups.NAME, Set.of("JobSet")),
+  SCHEDULER_PLUGINS("scheduler-plugins", SchedulerPluginsPodGroups.NAME, Set.of("Job", "JobSet", "LeaderWorkerSet", "RayJob", "RayService"));
+
+  private final String word;
+  private final String plugin;
+
+  @SuppressWarnings("ImmutableEnumChecker") // the set is unmodifiable
+  private final Set<String> unserved;
+
+  GangFormat(String word, String plugin, Set<String> unserved) {
+    this.word = word;
+    this.plugin = plugin;
+    this.unserved = unserved;
+  }
+
+  /** Returns the value of the variable {@code format} in a rule. */
+  String word() {
+    return word;
+  }
+
+  /** Returns the name of the plugin that reads the format. */
+  public String plugin() {
+    return plugin;
+  }
+
+  /** Returns false for the bundled kinds that no controller gives a PodGroup of this format. {@code Job} is Volcano's. */
+  public boolean serves(String kind) {
+    return !unserved.contains(kind);
+  }
+
+  /** Returns the key that an annotation has for this format, if its value differs from that for the first. */
+  public String keyOf(String annotation) {
+    return this == KAI ? annotation : annotation + "." + word;
+  }
+
+  /** Returns the format that a kind most likely has in a profile. Operators send Volcano's gangs to the scheduler {@code volcano}. */
+  public static GangFormat of(String kind, String schedulerName, List<GangFormat> enabled) {
+    return Collections.min(enabled,
+        Comparator.comparing((GangFormat format) -> !format.serves(kind)).thenComparing(format -> !format.word.equals(schedulerName)));
+  }
+}
