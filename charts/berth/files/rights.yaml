@@ -82,7 +82,7 @@
     - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [list, watch]}
 - for: [VolcanoPodGroups.writePhase]
   rules:
-    - {apiGroups: [scheduling.volcano.sh], resources: [podgroups], verbs: [update]}
+    - {apiGroups: [scheduling.volcano.sh], resources: [podgroups, podgroups/status], verbs: [update]}
 - for: [VolcanoPodGroups, SchedulerPluginsPodGroups]
   rules:
     - {apiGroups: [resource.k8s.io], resources: [deviceclasses], verbs: [list, watch]}

@@ -130,7 +130,8 @@ public final class PodJob {
     lines.put("group", membership.podGroup().isEmpty()
         ? (gang == null ? "none" : gang + " (its annotation "
             + Stream.of(KaiPodGroup.MIN_MEMBER, REQUIRED_PLACEMENT).filter(gangAnnotations()::containsKey).findFirst()
-                .orElse(PREFERRED_PLACEMENT) + ")")
+                .orElse(PREFERRED_PLACEMENT)
+            + ")")
         : "PodGroup " + membership.podGroup() + " (annotation " + KaiPodGroup.ANNOTATION + " of the pod)");
     lines.put("role", role.name().toLowerCase(Locale.ROOT) + " (" + sources.role + ")");
     return lines;

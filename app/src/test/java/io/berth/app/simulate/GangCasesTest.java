@@ -55,24 +55,24 @@ class GangCasesTest {
 
   @ParameterizedTest
   @CsvSource({
-      "affinity-to-itself, fair-share, train, 4",
-      "elastic-before-minimum, fair-share, first, 2",
-      "elastic-before-minimum, fair-share, second, 2",
-      "finished-members-forgotten, fair-share, train-2, 1",
-      "gang-at-limit, preempt-at-limit, urgent, 2",
-      "gang-shares-new-claim, fair-share, train, 2",
-      "gang-strands-volume, fair-share, db, 2",
-      "jobset-minimum-counts-jobs, berth, train-, 0",
-      "jobset-minimum-counts-jobs, berth, plain-, 2",
-      "kai-topology-alias, kai, fit, 2",
-      "ray-gang-under-volcano, volcano, tune, 0",
-      "saved-gang-lacks-succeeded, fair-share, train-4, 1",
-      "second-run-not-whole, fair-share, tuesday, 0",
-      "subgroups-first-fit, fair-share, small, 4",
-      "subgroups-wrong-rack, fair-share, '', 7",
-      "volcano-group-priority, volcano, urgent, 2",
-      "volcano-job-volumes, volcano, fit, 0",
-      "volcano-min-resources, volcano, driver, 1"})
+    "affinity-to-itself, fair-share, train, 4",
+    "elastic-before-minimum, fair-share, first, 2",
+    "elastic-before-minimum, fair-share, second, 2",
+    "finished-members-forgotten, fair-share, train-2, 1",
+    "gang-at-limit, preempt-at-limit, urgent, 2",
+    "gang-shares-new-claim, fair-share, train, 2",
+    "gang-strands-volume, fair-share, db, 2",
+    "jobset-minimum-counts-jobs, berth, train-, 0",
+    "jobset-minimum-counts-jobs, berth, plain-, 2",
+    "kai-topology-alias, kai, fit, 2",
+    "ray-gang-under-volcano, volcano, tune, 0",
+    "saved-gang-lacks-succeeded, fair-share, train-4, 1",
+    "second-run-not-whole, fair-share, tuesday, 0",
+    "subgroups-first-fit, fair-share, small, 4",
+    "subgroups-wrong-rack, fair-share, '', 7",
+    "volcano-group-priority, volcano, urgent, 2",
+    "volcano-job-volumes, volcano, fit, 0",
+    "volcano-min-resources, volcano, driver, 1"})
   void placesSoManyPods(String name, String config, String prefix, int count) {
     assertThat(simulate(name, config).nodes(prefix)).hasSize(count);
   }
@@ -90,15 +90,15 @@ class GangCasesTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "kai-segments-ignored | kai | the annotation kai.scheduler/segment-size is ignored",
-      "kai-segments-ignored | kai | PyTorchJob default/fit: is a gang only in a simulation; for berth run, set the argument waitForPodGrouper",
-      "kueue-job-without-a-word | '' | Job default/fit: is for Kueue, which is not simulated",
-      "older-podgroup-half-placed | '' | v1alpha2 PodGroup is left out, so a gang is placed pod by pod",
-      "ray-outside-its-queue | two-profiles | RayCluster default/tune: has a queue, but its pods ask for the scheduler default-scheduler",
-      "volcano-annotation-ignored | volcano | Deployment default/infer: is a gang, but its pods are placed one by one",
-      "volcano-min-member-annotation | volcano | reads scheduling.volcano.sh/group-min-member only after the pods exist",
-      "volcano-job-topology-ignored | volcano | Job default/fit: spec.networkTopology is not simulated",
-      "volcano-job-volumes | volcano | Job default/fit: gets pods only in a simulation; for berth run, set the argument writePhase"})
+    "kai-segments-ignored | kai | the annotation kai.scheduler/segment-size is ignored",
+    "kai-segments-ignored | kai | PyTorchJob default/fit: is a gang only in a simulation; for berth run, set the argument waitForPodGrouper",
+    "kueue-job-without-a-word | '' | Job default/fit: is for Kueue, which is not simulated",
+    "older-podgroup-half-placed | '' | v1alpha2 PodGroup is left out, so a gang is placed pod by pod",
+    "ray-outside-its-queue | two-profiles | RayCluster default/tune: has a queue, but its pods ask for the scheduler default-scheduler",
+    "volcano-annotation-ignored | volcano | Deployment default/infer: is a gang, but its pods are placed one by one",
+    "volcano-min-member-annotation | volcano | reads scheduling.volcano.sh/group-min-member only after the pods exist",
+    "volcano-job-topology-ignored | volcano | Job default/fit: spec.networkTopology is not simulated",
+    "volcano-job-volumes | volcano | Job default/fit: gets pods only in a simulation; for berth run, set the argument writePhase"})
   void warnsOnce(String name, String config, String warning) {
     assertThat(simulate(name, config).warnings).containsOnlyOnce(warning);
   }

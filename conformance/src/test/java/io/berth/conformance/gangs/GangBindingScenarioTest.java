@@ -20,6 +20,7 @@ import io.berth.framework.PermitPlugin;
 import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
@@ -30,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The barrier before Bind. */
 class GangBindingScenarioTest {
@@ -89,6 +92,17 @@ class GangBindingScenarioTest {
   void anElasticMemberThatIsDeletedAtTheBarrierStopsNoOther() {
     waitingForOne(4).when("it is deleted", stage -> stage.delete("g-3")).then(reserved(3))
         .when("PreBind ends", stage -> answer.complete(Status.SUCCESS)).then(bound("g", 3)).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"g-0", "g-1"})
+  void aNodeThatIsDeletedBeforeTheBarrierOpensGetsNoMember(String member) {
+    waitingForOne(3).when("a member's node is deleted", stage -> stage.removeNode(
+        requireNonNull(stage.world().scheduler()).queue().waitOf("default/" + member).orElseThrow().pod().nodeName()))
+        .when("PreBind ends", stage -> answer.complete(Status.SUCCESS)).after(SETTLE).then(bound("g", 3))
+        .then(stage -> assertThat(stage.cluster().list(ResourceKind.PODS))
+            .allMatch(pod -> stage.cluster().node(pod.getSpec().getNodeName()) != null))
+        .run();
   }
 
   @Test

@@ -43,10 +43,12 @@ class GangSearchPropertyTest {
   }
 
   private static void judge(SmallCluster cluster, List<Pod> pods) {
-    int[] nodes = pods.stream().map(pod -> pod.getSpec().getNodeName()).mapToInt(node -> node == null ? -1 : node.charAt(1) - '0').toArray();
+    int[] nodes =
+        pods.stream().map(pod -> pod.getSpec().getNodeName()).mapToInt(node -> node == null ? -1 : node.charAt(1) - '0').toArray();
     assertThat(nodes).hasSameSizeAs(cluster.workers());
     if (Arrays.stream(nodes).allMatch(node -> node < 0)) {
-      assertThat(cluster.searchExhaustively()).as("a placement for %s, which waits with %s", cluster, pods.get(0).getStatus().getConditions())
+      assertThat(cluster.searchExhaustively())
+          .as("a placement for %s, which waits with %s", cluster, pods.get(0).getStatus().getConditions())
           .isEmpty();
       return;
     }

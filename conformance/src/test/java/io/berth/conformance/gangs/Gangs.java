@@ -12,8 +12,10 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.plugins.SpecObject;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
+import io.berth.simulator.RecordedEvent;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -21,6 +23,7 @@ import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroupBuilder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -120,6 +123,19 @@ public final class Gangs {
 
   public static Consumer<Stage> evicted(String... names) {
     return stage -> assertThat(stage.world().removed()).containsExactlyInAnyOrder(names);
+  }
+
+  /** Returns a PodGroup of Volcano or scheduler-plugins. */
+  static <T extends SpecObject> T declared(T group, String name, Map<String, Object> spec) {
+    group.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName(name).build());
+    group.setSpec(spec);
+    return group;
+  }
+
+  /** Returns the notes of the events with this reason about an object in the namespace {@code default}. */
+  static List<String> events(Stage stage, String name, String reason) {
+    return stage.cluster().events().stream().filter(event -> event.regarding().equals("default/" + name) && event.reason().equals(reason))
+        .map(RecordedEvent::note).toList();
   }
 
   static Consumer<Stage> condition(String group, String status) {

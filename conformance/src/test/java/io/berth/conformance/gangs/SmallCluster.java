@@ -87,7 +87,8 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
       boolean disks = random.nextInt(4) == 0;
       for (int i = 0; i < size; i++) {
         workers.add(equal && i > 0 ? workers.get(workers.size() - 1)
-            : new Worker(part, random.nextInt(1, 4), disks ? 10 * random.nextInt(1, 3) : 0, random.nextInt(5) == 0 ? random.nextInt(racks) : -1));
+            : new Worker(part, random.nextInt(1, 4), disks ? 10 * random.nextInt(1, 3) : 0,
+                random.nextInt(5) == 0 ? random.nextInt(racks) : -1));
       }
       parts.add(new Part(Math.max(1, size - random.nextInt(3) / 2), count == 1 ? Level.NONE : Level.sometimes(random, 40),
           Term.sometimes(random, 30, count), Term.sometimes(random, 20, count),
@@ -164,7 +165,8 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
   private boolean hasMatch(int member, Host host, int[] nodes) {
     Term near = parts.get(workers.get(member).part).near;
     List<Host> matches =
-        IntStream.range(0, nodes.length).filter(i -> nodes[i] >= 0 && near.selects(workers.get(i))).mapToObj(i -> hosts.get(nodes[i])).toList();
+        IntStream.range(0, nodes.length).filter(i -> nodes[i] >= 0 && near.selects(workers.get(i))).mapToObj(i -> hosts.get(nodes[i]))
+            .toList();
     return near.level == Level.NONE || (matches.isEmpty() && near.selects(workers.get(member)))
         || matches.stream().anyMatch(other -> other.domain(near.level) == host.domain(near.level));
   }
@@ -172,13 +174,16 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
   String manifests() {
     List<String> objects = new ArrayList<>(kai ? kaiGroup() : kubernetesGroups());
     objects.add(object("storage.k8s.io/v1", "CSIDriver", DRIVER, "spec: {storageCapacity: true}"));
-    objects.add(object("storage.k8s.io/v1", "StorageClass", "local", "provisioner: " + DRIVER + ", volumeBindingMode: WaitForFirstConsumer"));
-    objects.add(object("storage.k8s.io/v1", "StorageClass", "files", "provisioner: files.example.com, volumeBindingMode: WaitForFirstConsumer"));
+    objects
+        .add(object("storage.k8s.io/v1", "StorageClass", "local", "provisioner: " + DRIVER + ", volumeBindingMode: WaitForFirstConsumer"));
+    objects.add(
+        object("storage.k8s.io/v1", "StorageClass", "files", "provisioner: files.example.com, volumeBindingMode: WaitForFirstConsumer"));
     for (Host host : hosts) {
       String name = "n" + host.index;
       objects.add("""
           {apiVersion: v1, kind: Node, metadata: {name: %1$s, labels: {kubernetes.io/hostname: %1$s, rack: r%2$d, zone: z%3$d}},
-            status: {allocatable: {cpu: "%4$d", memory: 64Gi, pods: "110"}}}""".formatted(name, host.rack, host.domain(Level.ZONE), host.cpus));
+            status: {allocatable: {cpu: "%4$d", memory: 64Gi, pods: "110"}}}""".formatted(name, host.rack, host.domain(Level.ZONE),
+          host.cpus));
       objects.add(object("storage.k8s.io/v1", "CSINode", name, """
           spec: {drivers: [{name: %s, nodeID: x, topologyKeys: [kubernetes.io/hostname]},
             {name: files.example.com, nodeID: x, topologyKeys: [zone]}]}""".formatted(DRIVER)));
@@ -186,7 +191,8 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
           "storageClassName: local, capacity: %dGi, nodeTopology: {matchLabels: {kubernetes.io/hostname: %s}}".formatted(host.disk, name)));
     }
     IntStream.range(0, parts.size()).filter(part -> parts.get(part).shared != Shared.NONE).forEach(
-        part -> objects.add(claim("shared-" + part, "files", parts.get(part).shared == Shared.MANY ? "ReadWriteMany" : "ReadWriteOnce", 1)));
+        part -> objects
+            .add(claim("shared-" + part, "files", parts.get(part).shared == Shared.MANY ? "ReadWriteMany" : "ReadWriteOnce", 1)));
     IntStream.range(0, workers.size()).forEach(member -> objects.addAll(pod(member)));
     return "---\n" + String.join("\n---\n", objects);
   }
@@ -217,12 +223,15 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
   }
 
   private List<String> kaiGroup() {
-    Function<Level, String> in = each -> each == Level.NONE ? "" : ", topologyConstraint: {topology: t, requiredTopologyLevel: " + each.key + "}";
+    Function<Level, String> in =
+        each -> each == Level.NONE ? "" : ", topologyConstraint: {topology: t, requiredTopologyLevel: " + each.key + "}";
     String members = parts.size() == 1 ? "minMember: " + parts.get(0).minimum : "minSubGroup: " + neededParts + ", subGroups: "
-        + IntStream.range(0, parts.size()).mapToObj(i -> "{name: p" + i + ", minMember: " + parts.get(i).minimum + in.apply(parts.get(i).level) + "}").toList();
+        + IntStream.range(0, parts.size())
+            .mapToObj(i -> "{name: p" + i + ", minMember: " + parts.get(i).minimum + in.apply(parts.get(i).level) + "}").toList();
     return List.of(
         object("scheduling.run.ai/v2", "Queue", "q", "spec: {resources: {cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}}}"),
-        object("kai.scheduler/v1alpha1", "Topology", "t", "spec: {levels: [{nodeLabel: zone}, {nodeLabel: rack}, {nodeLabel: kubernetes.io/hostname}]}"),
+        object("kai.scheduler/v1alpha1", "Topology", "t",
+            "spec: {levels: [{nodeLabel: zone}, {nodeLabel: rack}, {nodeLabel: kubernetes.io/hostname}]}"),
         object("scheduling.run.ai/v2alpha2", "PodGroup", "g", "spec: {queue: q, " + members + in.apply(level) + "}"));
   }
 
@@ -230,12 +239,15 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
     Function<Level, String> in = each -> each == Level.NONE ? "" : ", schedulingConstraints: {topology: [{key: " + each.key + "}]}";
     String api = "scheduling.k8s.io/v1beta1";
     if (parts.size() == 1) {
-      return List.of(object(api, "PodGroup", "p0", "spec: {schedulingPolicy: {gang: {minCount: " + parts.get(0).minimum + "}}" + in.apply(level) + "}"));
+      return List.of(object(api, "PodGroup", "p0",
+          "spec: {schedulingPolicy: {gang: {minCount: " + parts.get(0).minimum + "}}" + in.apply(level) + "}"));
     }
     return Stream.concat(
-        Stream.of(object(api, "CompositePodGroup", "g", "spec: {schedulingPolicy: {gang: {minGroupCount: " + neededParts + "}}" + in.apply(level) + "}")),
+        Stream.of(object(api, "CompositePodGroup", "g",
+            "spec: {schedulingPolicy: {gang: {minGroupCount: " + neededParts + "}}" + in.apply(level) + "}")),
         IntStream.range(0, parts.size()).mapToObj(i -> object(api, "PodGroup", "p" + i,
-            "spec: {parentCompositePodGroupName: g, schedulingPolicy: {gang: {minCount: %d}}%s}".formatted(parts.get(i).minimum, in.apply(parts.get(i).level)))))
+            "spec: {parentCompositePodGroupName: g, schedulingPolicy: {gang: {minCount: %d}}%s}".formatted(parts.get(i).minimum,
+                in.apply(parts.get(i).level)))))
         .toList();
   }
 }

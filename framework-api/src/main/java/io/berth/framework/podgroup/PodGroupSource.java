@@ -41,7 +41,8 @@ public interface PodGroupSource extends Plugin {
 
   /**
    * Returns the object that gets an event with the reason while a pod with a group key waits, such as its PodGroup; or {@code null}. Also
-   * called for a pod that is blocked.
+   * called for a pod that is blocked. Pods in no group that have the same object are a job with a minimum of one: once one of them is
+   * placed, the others wait behind the minimums of other jobs.
    */
   default @Nullable ObjectRef<?> objectOf(PodInfo pod) {
     return null;

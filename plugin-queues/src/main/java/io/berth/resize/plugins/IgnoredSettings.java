@@ -30,7 +30,7 @@ final class IgnoredSettings {
       Map.entry("volcano.sh/task-topology-", "use pod affinity"),
       Map.entry("volcano.sh/network-topology-", NO_NETWORK),
       Map.entry("scheduling.volcano.sh/queue-", NO_QUEUES),
-      Map.entry("scheduling.volcano.sh/group-min-resources", "set spec.minResources of a PodGroup")));
+      Map.entry("scheduling.volcano.sh/group-min-", "set the minimum in a PodGroup, and name that in the pod template")));
   private static final Map<String, String> KAI_ANNOTATIONS = new TreeMap<>(Map.of(
       "kai.scheduler/segment-", "name a PodGroup that has a subgroup for each segment",
       "kai.scheduler/preemption-delay", "the job may preempt at once"));

@@ -59,7 +59,8 @@ final class JobSets implements EventSink<Job> {
     }
     Map<String, Part> parts = sets.getOrDefault(set.namespace() + "/" + set.name(), Map.of());
     if (!parts.containsKey(job)) {
-      return new PodGroupSource.Resolution.Blocked("waiting for Job " + job + " of " + set + "; the scheduler needs list and watch on Jobs");
+      return new PodGroupSource.Resolution.Blocked(
+          "waiting for Job " + job + " of " + set + "; the scheduler needs list and watch on Jobs");
     }
     Map<String, PodGroupInfo> leaves = new HashMap<>();
     Map<String, List<String>> byReplicatedJob = new TreeMap<>();

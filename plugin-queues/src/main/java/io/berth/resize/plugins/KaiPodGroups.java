@@ -121,7 +121,8 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
     return Set.of(
-        KaiPodGroup.KIND, SpecObject.KaiTopology.KIND, ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
+        KaiPodGroup.KIND, SpecObject.KaiTopology.KIND, ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS,
+        ResourceKind.RESOURCE_SLICES);
   }
 
   @Override
@@ -193,7 +194,8 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   }
 
   private static boolean namesOtherGroup(PodInfo pod) {
-    return !GroupObjects.annotation(pod, VolcanoPodGroups.ANNOTATION).isEmpty() || pod.labels().containsKey(SchedulerPluginsPodGroups.LABEL);
+    return !GroupObjects.annotation(pod, VolcanoPodGroups.ANNOTATION).isEmpty()
+        || pod.labels().containsKey(SchedulerPluginsPodGroups.LABEL);
   }
 
   /** Returns whether the pod belongs to an operator's workload, and neither opts out of the pod-grouper nor has a group of another format. */
@@ -223,8 +225,9 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   private Resolution ofOwner(PodInfo pod) {
     PodJob job = queues.job(pod);
     if (waitForPodGrouper && needsPodGrouper(pod, job)) {
-      return new Resolution.Blocked("waiting for KAI's pod-grouper to add the annotation " + KaiPodGroup.ANNOTATION + " for " + job.topOwner()
-          + "; check that it runs for the scheduler " + pod.schedulerName() + ", or turn waitForPodGrouper off");
+      return new Resolution.Blocked(
+          "waiting for KAI's pod-grouper to add the annotation " + KaiPodGroup.ANNOTATION + " for " + job.topOwner()
+              + "; check that it runs for the scheduler " + pod.schedulerName() + ", or turn waitForPodGrouper off");
     }
     OwnerRef owner = job.gangOwner();
     if (owner == null) {

@@ -149,7 +149,8 @@ final class LimitPreemption {
         || queues.gangs().hold(queues.planned().newCapacityCheck(), pod, counted) == null) {
       return;
     }
-    Object shape = gang != null ? pod.uid() : List.of(queue, queues.priority(pod), queues.accounting().demand(counted, ""), PodShape.of(pod.pod()));
+    Object shape =
+        gang != null ? pod.uid() : List.of(queue, queues.priority(pod), queues.accounting().demand(counted, ""), PodShape.of(pod.pod()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     if (refused.contains(shape) || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return;

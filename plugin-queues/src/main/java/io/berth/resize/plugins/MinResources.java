@@ -252,7 +252,8 @@ final class MinResources {
         retryAfterRelease(pod, start);
         return PreFilterDecision.reject(Status.unresolvable("its PodGroup needs " + format(name, needed.getExact(name)) + " of " + name
             + (start.toCome.get(name) > 0 ? " for its minResources" : "") + ", but " + format(name, free) + " is free"
-            + (kept.get(name) > 0 ? ", and " + format(name, kept.getExact(name)) + " is kept for the minResources of groups that have started" : "")));
+            + (kept.get(name) > 0
+                ? ", and " + format(name, kept.getExact(name)) + " is kept for the minResources of groups that have started" : "")));
       }
     }
     return PreFilterDecision.SKIP;
@@ -260,7 +261,8 @@ final class MinResources {
 
   private static boolean isDevice(ResourceName name, Lister<DeviceClass> deviceClasses) {
     return name.name().startsWith("deviceclass.resource.kubernetes.io/") || (name.isExtended()
-        && deviceClasses.list().stream().anyMatch(each -> each.getSpec() != null && name.name().equals(each.getSpec().getExtendedResourceName())));
+        && deviceClasses.list().stream()
+            .anyMatch(each -> each.getSpec() != null && name.name().equals(each.getSpec().getExtendedResourceName())));
   }
 
   private static String format(ResourceName name, BigInteger amount) {
@@ -270,7 +272,8 @@ final class MinResources {
 
   private static BigInteger free(ResourceName name, Snapshot snapshot) {
     return snapshot.nodes().stream().filter(node -> !node.unschedulable())
-        .map(node -> BigInteger.valueOf(Math.max(0, node.allocatable(name) - node.requested(name)))).reduce(BigInteger.ZERO, BigInteger::add);
+        .map(node -> BigInteger.valueOf(Math.max(0, node.allocatable(name) - node.requested(name))))
+        .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
   /** Returns the requests of the pods that members like this one may preempt, or reclaim from other queues. */
@@ -283,8 +286,9 @@ final class MinResources {
     Predicate<PodInfo> borrows = queues == null ? other -> false : queues.gangs().borrowersFrom(pod, needed);
     int priority = preemption.rankOf(pod).priority();
     return snapshot.nodes().stream().filter(node -> !node.unschedulable())
-        .flatMap(node -> node.pods().stream().filter(other -> other.resources().onNode().get(name) > 0).filter(other ->
-            (preemption.rankOf(other).priority() < priority && preemption.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)
+        .flatMap(node -> node.pods().stream().filter(other -> other.resources().onNode().get(name) > 0)
+            .filter(other -> (preemption.rankOf(other).priority() < priority
+                && preemption.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)
                 || (borrows.test(other) && reclaim.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)))
         .map(other -> other.resources().onNode().getExact(name)).reduce(BigInteger.ZERO, BigInteger::add);
   }
@@ -292,6 +296,7 @@ final class MinResources {
   /** Returns the events that may give a first pod its room. */
   static List<ClusterEventWithHint<?>> events() {
     return List.of(ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE_POD_SCALE_DOWN)),
-        ClusterEventWithHint.of(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_ALLOCATABLE).or(ActionType.UPDATE_NODE_TAINT)));
+        ClusterEventWithHint.of(EventResource.NODE,
+            ActionType.ADD.or(ActionType.UPDATE_NODE_ALLOCATABLE).or(ActionType.UPDATE_NODE_TAINT)));
   }
 }

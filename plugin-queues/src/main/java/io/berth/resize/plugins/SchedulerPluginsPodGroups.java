@@ -27,7 +27,13 @@ import org.jspecify.annotations.Nullable;
  * Places the PodGroups of kubernetes-sigs/scheduler-plugins as gangs, by {@code minMember} and {@code minResources}. No member waits in
  * Permit, so {@code scheduleTimeoutSeconds} is not needed. The status is left to that project's controller.
  */
-public final class SchedulerPluginsPodGroups implements PodGroupSource, PreEnqueuePlugin, PreFilterPlugin, EnqueueExtensions, LifecycleExtensions {
+public final class SchedulerPluginsPodGroups
+    implements
+      PodGroupSource,
+      PreEnqueuePlugin,
+      PreFilterPlugin,
+      EnqueueExtensions,
+      LifecycleExtensions {
   /** The plugin's name in a profile. */
   public static final String NAME = "SchedulerPluginsPodGroups";
 
@@ -39,7 +45,8 @@ public final class SchedulerPluginsPodGroups implements PodGroupSource, PreEnque
   private final GroupWarnings warnings;
 
   private SchedulerPluginsPodGroups(Handle handle) {
-    groups = new GroupObjects<>(handle, NAME, SpecObject.SchedulerPluginsPodGroup.KIND, SpecObject::getSpec, SchedulerPluginsPodGroups::build);
+    groups =
+        new GroupObjects<>(handle, NAME, SpecObject.SchedulerPluginsPodGroup.KIND, SpecObject::getSpec, SchedulerPluginsPodGroups::build);
     minResources = MinResources.of(handle);
     minResources.follow(NAME, groups.informer(), this::groupKeyOf);
     deviceClasses = handle.lister(ResourceKind.DEVICE_CLASSES);

@@ -44,7 +44,8 @@ final class StaleGangs {
     if (gracePeriod != null && !gracePeriod.isNegative()) {
       Map<String, Instant> since = before == null || !before.gracePeriod.equals(gracePeriod) ? Map.of() : before.since;
       Instant now = handle.timers().now();
-      stranded.put(key, new Stranded(gracePeriod, pods.stream().collect(Collectors.toMap(PodInfo::uid, pod -> since.getOrDefault(pod.uid(), now)))));
+      stranded.put(key,
+          new Stranded(gracePeriod, pods.stream().collect(Collectors.toMap(PodInfo::uid, pod -> since.getOrDefault(pod.uid(), now)))));
       checkLater(pods.stream().filter(pod -> !since.containsKey(pod.uid())).toList(), gracePeriod);
     }
   }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,10 +91,11 @@ final class VolcanoPhases {
     SpecObject.VolcanoPodGroup group = groups.get(key);
     return group == null || !isPending(group) || !pods.charges(key).isEmpty() ? List.of() : List.of(new Finding(
         ObjectRef.of(SpecObject.VolcanoPodGroup.KIND, group), "PhaseNotWritten", "PodGroup " + key + " is Pending and has no pods; if its "
-            + "operator waits for the phase, as for a Volcano Job or a PyTorchJob, set the argument writePhase of " + VolcanoPodGroups.NAME));
+            + "operator waits for the phase, as for a Volcano Job or a PyTorchJob, set the argument writePhase of "
+            + VolcanoPodGroups.NAME));
   }
 
-  /** Volcano's CustomResourceDefinition has no subresource for the status, so the whole object is written. */
+  /** Volcano's CustomResourceDefinition has no subresource for the status, so the whole object is written. If it has one, that drops the phase. */
   private void write(String key) {
     SpecObject.VolcanoPodGroup group = groups.get(key);
     String phase = group == null ? null : nextPhase(group);
@@ -104,14 +106,22 @@ final class VolcanoPhases {
       due.add(key);
       return;
     }
+    var unused = handle.writes().update(SpecObject.VolcanoPodGroup.KIND, inPhase(group, phase))
+        .thenCompose(
+            outcome -> outcome instanceof WriteOutcome.Done<SpecObject.VolcanoPodGroup> done && !phaseOf(done.object()).equals(phase)
+                ? handle.writes().updateStatus(SpecObject.VolcanoPodGroup.KIND, inPhase(done.object(), phase))
+                : CompletableFuture.completedStage(outcome))
+        .thenAcceptAsync(outcome -> written(key, outcome), handle.schedulingExecutor());
+  }
+
+  private static SpecObject.VolcanoPodGroup inPhase(SpecObject group, String phase) {
     var copy = new SpecObject.VolcanoPodGroup();
     copy.setMetadata(group.getMetadata());
     copy.setSpec(group.getSpec());
     Map<String, Object> status = new LinkedHashMap<>(requireNonNullElse(group.getStatus(), Map.of()));
     status.put(PHASE, phase);
     copy.setStatus(status);
-    var unused = handle.writes().update(SpecObject.VolcanoPodGroup.KIND, copy)
-        .thenAcceptAsync(outcome -> written(key, outcome), handle.schedulingExecutor());
+    return copy;
   }
 
   private void written(String key, WriteOutcome<?> outcome) {

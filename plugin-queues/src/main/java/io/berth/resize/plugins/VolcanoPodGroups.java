@@ -47,8 +47,14 @@ import org.jspecify.annotations.Nullable;
  * Places Volcano's PodGroups as gangs, by {@code minMember}, {@code minTaskMember}, {@code minResources} and {@code priorityClassName}. A
  * group with a hard {@code networkTopology} or a {@code subGroupPolicy} stays pending. Volcano's queues are ignored, with a warning.
  */
-public final class VolcanoPodGroups 
-    implements PodGroupSource, PreEnqueuePlugin, PreFilterPlugin, EnqueueExtensions, PreemptionExtensions, LifecycleExtensions {
+public final class VolcanoPodGroups
+    implements
+      PodGroupSource,
+      PreEnqueuePlugin,
+      PreFilterPlugin,
+      EnqueueExtensions,
+      PreemptionExtensions,
+      LifecycleExtensions {
   /** The plugin's name in a profile. */
   public static final String NAME = "VolcanoPodGroups";
 
@@ -82,8 +88,10 @@ public final class VolcanoPodGroups
     priorityClasses = handle.informer(QueueAccounting.PRIORITY_CLASSES);
     warnings = new GroupWarnings(handle);
     VolcanoPhases.follow(handle, groups, pods, writePhase);
-    GroupObjects.onChange(groups.informer(), group -> GroupObjects.text(group.getSpec(), CLASS), group -> rerank(GroupObjects.keyOf(group)));
-    GroupObjects.onChange(priorityClasses, each -> requireNonNullElse(each.getValue(), 0), each -> List.copyOf(ranked).forEach(this::rerank));
+    GroupObjects.onChange(groups.informer(), group -> GroupObjects.text(group.getSpec(), CLASS),
+        group -> rerank(GroupObjects.keyOf(group)));
+    GroupObjects.onChange(priorityClasses, each -> requireNonNullElse(each.getValue(), 0),
+        each -> List.copyOf(ranked).forEach(this::rerank));
   }
 
   /** Returns the plugin's factory with default arguments. */
@@ -170,7 +178,8 @@ public final class VolcanoPodGroups
     }
     return own == null || own.priority() == handle.room().victimRules(EvictionCause.PREEMPTION, pod).rankOf(pod).priority()
         ? IgnoredSettings.ofVolcano(group)
-        : Stream.concat(IgnoredSettings.ofVolcano(group), Stream.of("spec." + CLASS + " is ignored for pods with a queue; set it in the pods"));
+        : Stream.concat(IgnoredSettings.ofVolcano(group),
+            Stream.of("spec." + CLASS + " is ignored for pods with a queue; set it in the pods"));
   }
 
   /** Volcano's controller gives a pod its group only after the pod exists, and the scheduler may have placed it by then. */
@@ -178,7 +187,8 @@ public final class VolcanoPodGroups
   public void membersChanged(PodGroupState group) {
     ObjectRef<?> object = groups.ref(group.root().name());
     if (object != null && object.name().startsWith(GENERATED) && !group.hasMinimum() && !group.placed().isEmpty()) {
-      warnings.warn(object, "its pods may be placed before Volcano's controller adds them; create a PodGroup, and name it in the pod template");
+      warnings.warn(object,
+          "its pods may be placed before Volcano's controller adds them; create a PodGroup, and name it in the pod template");
     }
   }
 

@@ -177,10 +177,10 @@ final class Engine {
     index.follow(parts.room());
     JobCounts.follow(parts.roomHandles().get(profiles.keySet().iterator().next()), index);
     queue.classifyBy(pod -> {
-      IndexedGroup group = index.of(pod);
-      if (group != null && group.hasOnlyElasticPending()) {
+      if (index.isElastic(pod)) {
         return new Role.Elastic(index.needsGroupCycle(pod));
       }
+      IndexedGroup group = index.of(pod);
       boolean broken = group != null && group.isBroken();
       return broken || index.needsGroupCycle(pod) ? new Role.Member(broken) : Role.SINGLE;
     });

@@ -300,7 +300,8 @@ public final class InMemoryCluster implements Cluster {
 
   @Override
   public void event(ObjectRef<?> regarding, EventNote note) {
-    EventLog.Subject subject = new EventLog.Subject(regarding.key(), regarding.uid(), "");
+    // A reference has no version, so only the note can start a new series.
+    EventLog.Subject subject = new EventLog.Subject(regarding.key(), regarding.uid(), note.note());
     eventLog.add(subject, "", note, core.timers().now());
   }
 

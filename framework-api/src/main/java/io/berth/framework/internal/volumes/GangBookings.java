@@ -26,6 +26,7 @@ public final class GangBookings {
   /** Returns whether the capacity has these bytes beside those that the gang has booked. True if its free storage is unknown. */
   public boolean hasRoom(String gang, Capacity capacity, BigInteger wanted) {
     long free = capacity.free().valueCeil();
-    return free == 0 || bytes.getOrDefault(List.of(gang, capacity.key()), BigInteger.ZERO).add(wanted).compareTo(BigInteger.valueOf(free)) <= 0;
+    return free == 0
+        || bytes.getOrDefault(List.of(gang, capacity.key()), BigInteger.ZERO).add(wanted).compareTo(BigInteger.valueOf(free)) <= 0;
   }
 }

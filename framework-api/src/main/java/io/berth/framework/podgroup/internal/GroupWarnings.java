@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.LinkedHashSet;
@@ -48,10 +49,11 @@ public final class GroupWarnings {
 
   /** Returns the pod's controller, so that the pods of a workload cause one warning; or else the pod. */
   public static ObjectRef<?> subjectOf(PodInfo pod) {
-    OwnerReference owner = Member.controllerOf(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     return owner == null || owner.getApiVersion() == null || owner.getKind() == null
         ? ObjectRef.of(ResourceKind.PODS, pod.pod())
         : new ObjectRef<>(
-            ResourceKind.metadataOf(owner.getApiVersion(), owner.getKind()), pod.namespace(), owner.getName(), requireNonNullElse(owner.getUid(), ""));
+            ResourceKind.metadataOf(owner.getApiVersion(), owner.getKind()), pod.namespace(), owner.getName(),
+            requireNonNullElse(owner.getUid(), ""));
   }
 }

@@ -187,7 +187,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   /** Returns whether the group puts its core first and has it, so that its pending members are elastic. */
-  public boolean hasOnlyElasticPending() {
+  boolean hasOnlyElasticPending() {
     return root.putsCoreFirst() && hasMinimum();
   }
 

@@ -2,11 +2,12 @@ package io.berth.framework.podgroup.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A pod that a source has a link for, with the answer of the sources. Changed by {@link PodGroupIndex} only. */
@@ -34,6 +35,8 @@ final class Member {
   boolean resolved;
   List<Link> links = List.of();
   @Nullable IndexedGroup group;
+  /** The object of a group with a minimum of one. Its pods are scheduled by themselves, but all after the first are elastic. */
+  @Nullable ObjectRef<?> looseGroup;
   /** The label of the leaf, which outlives versions of the tree. */
   String leaf = "";
   /** The reason why the pod must wait although it has no group; empty if there is none. */
@@ -43,14 +46,9 @@ final class Member {
     this.pod = pod;
   }
 
-  static @Nullable OwnerReference controllerOf(PodInfo pod) {
-    return Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream)
-        .filter(owner -> Boolean.TRUE.equals(owner.getController())).findFirst().orElse(null);
-  }
-
   /** Returns the name of the pod's Deployment, which its ReplicaSet has before the hash of the template; or the empty string. */
   String deployment() {
-    OwnerReference owner = controllerOf(pod);
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     String suffix = "-" + pod.labels().get("pod-template-hash");
     return owner != null && "ReplicaSet".equals(owner.getKind()) && owner.getName().endsWith(suffix)
         ? owner.getName().substring(0, owner.getName().length() - suffix.length())

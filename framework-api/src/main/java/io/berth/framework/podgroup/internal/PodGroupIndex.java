@@ -10,6 +10,7 @@ import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.Placement;
@@ -54,6 +55,7 @@ public final class PodGroupIndex implements PodGroups {
   private final Set<Member> marked = new LinkedHashSet<>();
   private final Map<String, Set<Member>> byRun = new HashMap<>();
   private final Map<String, Integer> succeededByController = new HashMap<>();
+  private final Map<ObjectRef<?>, Integer> placedByLooseGroup = new HashMap<>();
   private Runnable onJobMember = () -> {};
   private @Nullable Searcher searcher;
   private Predicate<PodInfo> isVictim = pod -> false;
@@ -122,7 +124,8 @@ public final class PodGroupIndex implements PodGroups {
     if (succeededOf(uid) == succeeded) {
       return;
     }
-    List<IndexedGroup> affected = byRun.getOrDefault(uid, Set.of()).stream().map(member -> member.group).filter(Objects::nonNull).distinct().toList();
+    List<IndexedGroup> affected =
+        byRun.getOrDefault(uid, Set.of()).stream().map(member -> member.group).filter(Objects::nonNull).distinct().toList();
     affected.forEach(wakeUps::memberChanged);
     succeededByController.compute(uid, (key, before) -> succeeded == 0 ? null : succeeded);
     affected.forEach(IndexedGroup::recount);
@@ -138,9 +141,11 @@ public final class PodGroupIndex implements PodGroups {
   /** Returns the object that stands for the pod's group, also if that is invalid; or {@code null}. */
   public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
     Member member = member(pod);
-    if (member == null) {
-      return null;
-    }
+    return member == null ? null : objectOf(member);
+  }
+
+  private @Nullable ObjectRef<?> objectOf(Member member) {
+    PodInfo pod = member.pod;
     List<PodGroupSource> sources = member.group == null ? sourcesOf(pod) : List.of(member.group.source);
     try {
       return sources.stream().filter(source -> source.groupKeyOf(pod) != null).map(source -> source.objectOf(pod)).filter(Objects::nonNull)
@@ -223,6 +228,19 @@ public final class PodGroupIndex implements PodGroups {
         && (member.group.sharesCycle(pod) || !canBePlacedAlone(pod));
   }
 
+  /** Returns whether the pod's group puts its core first, and has that without the pod. */
+  public boolean isElastic(PodInfo pod) {
+    Member member = member(pod);
+    return member != null
+        && (member.group == null ? placedByLooseGroup.containsKey(member.looseGroup) : member.group.hasOnlyElasticPending());
+  }
+
+  private void countInLooseGroup(Member member, int difference) {
+    if (member.looseGroup != null && member.isPlaced()) {
+      placedByLooseGroup.merge(member.looseGroup, difference, (before, more) -> before + more == 0 ? null : before + more);
+    }
+  }
+
   /** Returns whether plugins of the pod's profile generate or reject placements. */
   public boolean hasPlacementPlugins(PodInfo pod) {
     return profilesWithPlacementPlugins.contains(pod.schedulerName());
@@ -261,10 +279,13 @@ public final class PodGroupIndex implements PodGroups {
       oldGroup.remove(member);
       byRun.computeIfPresent(member.run, (run, all) -> all.remove(member) && all.isEmpty() ? null : all);
     }
+    countInLooseGroup(member, -1);
     boolean exists = refresh(member);
     relink(member, exists ? linksOf(member.pod) : List.of());
     resolve(member);
     IndexedGroup group = member.group;
+    member.looseGroup = exists && group == null && member.blocked.isEmpty() ? objectOf(member) : null;
+    countInLooseGroup(member, 1);
     boolean moved = !oldAnswer.equals(List.of(group == null ? "" : group.id, member.leaf, member.blocked));
     if (moved && member.resolved) {
       regrouped(member);
@@ -389,7 +410,7 @@ public final class PodGroupIndex implements PodGroups {
       group.placed().forEach(pod -> nodeChanges.changed(pod.nodeName()));
     }
     member.leaf = found.leaf().toString();
-    OwnerReference controller = Member.controllerOf(member.pod);
+    OwnerReference controller = OwnerReferences.controllerOf(member.pod.pod());
     member.run = controller == null ? "" : requireNonNullElse(controller.getUid(), controller.getKind() + "/" + controller.getName());
     group.add(member);
     if (found.leaf().children().isEmpty() && !group.pathOf(member.pod).isEmpty()) {

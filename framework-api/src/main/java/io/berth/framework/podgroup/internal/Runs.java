@@ -76,7 +76,8 @@ final class Runs {
     if (member.phase == Member.Phase.SUCCEEDED) {
       run.setSucceeded(member.pod.key(), member.leaf);
       // A server or an evicted pod also ends as succeeded if it exits with 0, but it is replaced.
-      if (!run.uid.isEmpty() && !member.pod.terminating() && !requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always")) {
+      if (!run.uid.isEmpty() && !member.pod.terminating()
+          && !requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always")) {
         run.lasting.add(member.pod.key());
       }
       run.lastEnd = pod.getStatus().getContainerStatuses().stream().map(ContainerStatus::getState).filter(Objects::nonNull)
@@ -94,7 +95,8 @@ final class Runs {
 
   private static @Nullable String startOf(Pod pod) {
     PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
-    return status.getStartTime() != null || "Pending".equals(status.getPhase()) ? status.getStartTime() : pod.getMetadata().getCreationTimestamp();
+    return status.getStartTime() != null || "Pending".equals(status.getPhase()) ? status.getStartTime()
+        : pod.getMetadata().getCreationTimestamp();
   }
 
   private static String later(String a, String b) {

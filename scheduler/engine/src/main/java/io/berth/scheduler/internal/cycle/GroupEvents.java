@@ -36,7 +36,7 @@ public final class GroupEvents {
   /** Reports why a pod waits. A group that has its minimum does not wait. */
   void podWaits(PodInfo pod, String message) {
     IndexedGroup group = index.of(pod);
-    ObjectRef<?> object = group != null && group.hasMinimum() ? null : index.objectOf(pod);
+    ObjectRef<?> object = index.isElastic(pod) || (group != null && group.hasMinimum()) ? null : index.objectOf(pod);
     Sent last = object == null ? null : sent.get(object);
     Instant now = timers.now();
     if (object == null || (last != null && last.message.equals(message) && now.isBefore(last.time.plus(REPEAT)))) {

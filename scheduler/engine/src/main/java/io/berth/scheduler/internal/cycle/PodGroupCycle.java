@@ -249,8 +249,9 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
 
   @Override
   public List<Placement> placements(IndexedGroup group, Trial trial) {
-    Set<PodInfo> replaced = group.pending().stream().findFirst().map(group::otherRevisions).filter(old -> group.hasMinimumWithout(old::contains))
-        .orElse(Set.of());
+    Set<PodInfo> replaced =
+        group.pending().stream().findFirst().map(group::otherRevisions).filter(old -> group.hasMinimumWithout(old::contains))
+            .orElse(Set.of());
     List<PodInfo> placed =
         group.placed().stream().filter(pod -> !replaced.contains(pod) && trial.snapshot().node(pod.nodeName()) != null).toList();
     return group.pending().stream().limit(1)

@@ -246,7 +246,8 @@ final class PodGroupSearch {
         List<Seating.Seat> seats = seating.since(mark);
         feasible.add(byCost
             ? new Candidate(domain, seats, 0, -seating.costOf(seats))
-            : new Candidate(domain, seats, preferredDomainsInUse(node, domain), placements.score(node, domain, pods(seats), trial.snapshot())));
+            : new Candidate(domain, seats, preferredDomainsInUse(node, domain),
+                placements.score(node, domain, pods(seats), trial.snapshot())));
         seating.rollBackTo(mark);
       }
     }

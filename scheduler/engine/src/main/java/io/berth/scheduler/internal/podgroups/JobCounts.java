@@ -35,7 +35,8 @@ public final class JobCounts implements EventSink<Job> {
 
   @Override
   public void added(Job job) {
-    index.controllerChanged(job.getMetadata().getUid(), job.getStatus() == null ? 0 : requireNonNullElse(job.getStatus().getSucceeded(), 0));
+    index.controllerChanged(job.getMetadata().getUid(),
+        job.getStatus() == null ? 0 : requireNonNullElse(job.getStatus().getSucceeded(), 0));
   }
 
   @Override

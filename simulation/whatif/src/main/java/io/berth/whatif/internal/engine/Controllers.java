@@ -75,11 +75,13 @@ final class Controllers implements SimulationFeature {
   /** Shows the scheduler the succeeded pods that may count for a gang: those with the group or the owner of a pod that has not ended. */
   private void storeSucceededMembers(ControlPlane loaded) {
     Function<Pod, Object> gang = pod -> List.of(pod.getMetadata().getNamespace(), SimulatedGangs.groupNamedBy(pod)
-        .orElse(pod.getMetadata().getOwnerReferences().stream().map(OwnerReference::getUid).findFirst().orElse(pod.getMetadata().getUid())));
+        .orElse(
+            pod.getMetadata().getOwnerReferences().stream().map(OwnerReference::getUid).findFirst().orElse(pod.getMetadata().getUid())));
     List<Pod> succeeded = loaded.omittedPods().stream().filter(pod -> "Succeeded".equals(pod.getStatus().getPhase())).toList();
     if (!succeeded.isEmpty()) {
       Set<Object> living = assembly.cluster().list(ResourceKind.PODS).stream().map(gang).collect(Collectors.toSet());
-      assembly.cluster().createAll(succeeded.stream().filter(pod -> living.contains(gang.apply(pod)) && assembly.cluster().get(pod) == null).toList());
+      assembly.cluster()
+          .createAll(succeeded.stream().filter(pod -> living.contains(gang.apply(pod)) && assembly.cluster().get(pod) == null).toList());
     }
   }
 

@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
-import io.berth.app.manifest.Problems;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
@@ -70,7 +70,7 @@ final class GangGaps {
       }
     }
     if (setup != null) {
-      checkGang(pod, owners, scheduler, setup);
+      checkGang(pod, owners, setup);
     }
   }
 
@@ -79,16 +79,18 @@ final class GangGaps {
     if (label(owner, KUEUE_QUEUE) != null && !(owner.object() instanceof Pod)) {
       warn(owner, "is for Kueue, which is not simulated", "its pods are placed one by one, without Kueue's quotas and topology");
     }
-    if (!annotations(owner.object()).getOrDefault(VOLCANO_MINIMUM, "1").matches("[01]") && !ofPod.containsKey("scheduling.k8s.io/group-name")) {
-      warn(owner, ONE_BY_ONE, "Volcano's controller reads " + VOLCANO_MINIMUM + " only after the pods exist; create a PodGroup, and name it "
-          + "in the pod template");
+    if (!annotations(owner.object()).getOrDefault(VOLCANO_MINIMUM, "1").matches("[01]")
+        && !ofPod.containsKey("scheduling.k8s.io/group-name")) {
+      warn(owner, ONE_BY_ONE,
+          "Volcano's controller reads " + VOLCANO_MINIMUM + " only after the pods exist; create a PodGroup, and name it "
+              + "in the pod template");
     }
     if (annotations(owner.object()).containsKey(Workloads.CUSTOM_SOURCE) && ofPod.containsKey(CustomWorkloads.NOT_SIMULATED)) {
       warn(owner, requireNonNull(ofPod.get(CustomWorkloads.NOT_SIMULATED)), "");
     }
   }
 
-  private void checkGang(Pod pod, List<Manifest> owners, String scheduler, Setup setup) {
+  private void checkGang(Pod pod, List<Manifest> owners, Setup setup) {
     String prefix = "PodGroup " + pod.getMetadata().getNamespace() + "/";
     Manifest gang = Stream.concat(Stream.ofNullable(bySubject.get(prefix + pod.getMetadata().getAnnotations().get(KaiPodGroup.ANNOTATION))),
         owners.stream()).filter(manifest -> isGang(manifest.object()) || hasGangPolicy(manifest.object())).findFirst().orElse(null);
@@ -114,15 +116,16 @@ final class GangGaps {
     Setup setup = requireNonNull(setups.get(scheduler));
     GangFormat format = GangFormat.of(kind, scheduler, setup.formats);
     boolean awaits = setup.awaitingOperators.contains(format);
-    chain.map(bySubject::get).filter(owner -> owner != null && annotations(owner.object()).containsKey(Workloads.CUSTOM_SOURCE)).forEach(owner -> {
-      if (!format.serves(kind)) {
-        warn(owner, "is a gang only in a simulation", "no controller gives it a PodGroup that " + format.plugin() + " reads");
-      } else if (format == GangFormat.KAI && !awaits) {
-        warn(owner, "is a gang only in a simulation", "for berth run, set the argument waitForPodGrouper of " + format.plugin());
-      } else if (format == GangFormat.VOLCANO && !awaits && WAITING_FOR_PHASE.contains(kind)) {
-        warn(owner, "gets pods only in a simulation", "for berth run, set the argument writePhase of " + format.plugin());
-      }
-    });
+    chain.map(bySubject::get).filter(owner -> owner != null && annotations(owner.object()).containsKey(Workloads.CUSTOM_SOURCE))
+        .forEach(owner -> {
+          if (!format.serves(kind)) {
+            warn(owner, "is a gang only in a simulation", "no controller gives it a PodGroup that " + format.plugin() + " reads");
+          } else if (format == GangFormat.KAI && !awaits) {
+            warn(owner, "is a gang only in a simulation", "for berth run, set the argument waitForPodGrouper of " + format.plugin());
+          } else if (format == GangFormat.VOLCANO && !awaits && WAITING_FOR_PHASE.contains(kind)) {
+            warn(owner, "gets pods only in a simulation", "for berth run, set the argument writePhase of " + format.plugin());
+          }
+        });
   }
 
   /** The Deployment of a custom workload is named as that workload. */

@@ -55,7 +55,8 @@ public final class SimulatedGangs implements SimulationFeature {
     formats.forEach(format -> profile.plugins().stream().filter(enabled -> enabled.name().equals(format.plugin()))
         .forEach(enabled -> builder.replace(enabled.name(), handle -> {
           Plugin plugin = enabled.factory().create(handle);
-          if ((plugin instanceof KaiPodGroups kai && kai.waitsForPodGrouper()) || (plugin instanceof VolcanoPodGroups volcano && volcano.writesPhase())) {
+          if ((plugin instanceof KaiPodGroups kai && kai.waitsForPodGrouper())
+              || (plugin instanceof VolcanoPodGroups volcano && volcano.writesPhase())) {
             awaiting.add(format);
           }
           return plugin;
@@ -92,7 +93,8 @@ public final class SimulatedGangs implements SimulationFeature {
   /** Returns whether the pod is in a group that the name, as users give it, can mean. */
   boolean isMember(Pod pod, String name) {
     return of(pod).filter(group -> WorkloadNames.matches(name, group.root().kind(), group.root().name())).isPresent()
-        || groupNamedBy(pod).filter(group -> WorkloadNames.matches(name, "PodGroup", pod.getMetadata().getNamespace() + "/" + group)).isPresent();
+        || groupNamedBy(pod).filter(group -> WorkloadNames.matches(name, "PodGroup", pod.getMetadata().getNamespace() + "/" + group))
+            .isPresent();
   }
 
   /** Returns one of these pods for each group that they are in. */
@@ -125,7 +127,8 @@ public final class SimulatedGangs implements SimulationFeature {
     Set<Object> workloads = new HashSet<>();
     for (Pod pod : toPlace) {
       ObjectMeta meta = pod.getMetadata();
-      if (meta.getOwnerReferences().isEmpty() || workloads.add(List.of(meta.getNamespace(), meta.getOwnerReferences(), groupNamedBy(pod)))) {
+      if (meta.getOwnerReferences().isEmpty()
+          || workloads.add(List.of(meta.getNamespace(), meta.getOwnerReferences(), groupNamedBy(pod)))) {
         gaps.check(pod, owners.apply(pod));
         of(pod).filter(group -> group instanceof IndexedGroup indexed && indexed.sourceName().equals(WorkloadGangs.NAME))
             .ifPresent(group -> gaps.checkRuledGang(pod, owners.apply(pod), group.root().kind()));

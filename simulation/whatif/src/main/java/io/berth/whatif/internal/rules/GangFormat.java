@@ -12,7 +12,8 @@ import java.util.Set;
 public enum GangFormat {
   KAI("kai", KaiPodGroups.NAME, Set.of("Job")),
   VOLCANO("volcano", VolcanoPodGroups.NAME, Set.of("JobSet")),
-  SCHEDULER_PLUGINS("scheduler-plugins", SchedulerPluginsPodGroups.NAME, Set.of("Job", "JobSet", "LeaderWorkerSet", "RayJob", "RayService"));
+  SCHEDULER_PLUGINS("scheduler-plugins", SchedulerPluginsPodGroups.NAME,
+      Set.of("Job", "JobSet", "LeaderWorkerSet", "RayJob", "RayService"));
 
   private final String word;
   private final String plugin;

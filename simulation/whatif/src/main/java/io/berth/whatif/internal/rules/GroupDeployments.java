@@ -106,7 +106,8 @@ final class GroupDeployments {
 
   /** Returns the Deployment of a group that a change removes. */
   static Deployment emptied(Deployment deployment) {
-    Map<String, String> none = Stream.of(GangFormat.values()).collect(Collectors.toMap(format -> format.keyOf(CustomWorkloads.MINIMUM), format -> "0"));
+    Map<String, String> none =
+        Stream.of(GangFormat.values()).collect(Collectors.toMap(format -> format.keyOf(CustomWorkloads.MINIMUM), format -> "0"));
     return deployment.edit().editMetadata().addToAnnotations(none).endMetadata().editSpec().withReplicas(0).endSpec().build();
   }
 
