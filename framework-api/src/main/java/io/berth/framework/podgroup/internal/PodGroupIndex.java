@@ -11,6 +11,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.Placement;
@@ -151,6 +152,7 @@ public final class PodGroupIndex implements PodGroups {
       return sources.stream().filter(source -> source.groupKeyOf(pod) != null).map(source -> source.objectOf(pod)).filter(Objects::nonNull)
           .findFirst().orElse(null);
     } catch (RuntimeException e) {
+      PluginExceptions.report(e);
       LoggerFactory.getLogger(PodGroupIndex.class).debug("a source failed to name the group of pod {}", pod.key(), e);
       return null;
     }
