@@ -5,6 +5,7 @@ import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.GoDurations;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.config.Problems;
+import io.berth.framework.internal.ModelJson;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,7 +19,6 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.CoercionAction;
 import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.cfg.EnumFeature;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.type.LogicalType;
 
@@ -28,7 +28,7 @@ final class TypedArgs {
 
   private static final TreeBinder BINDER =
       new TreeBinder(
-          JsonMapper.builder()
+          ModelJson.builder()
               .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
               .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
               .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)

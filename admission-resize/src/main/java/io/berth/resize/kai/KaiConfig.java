@@ -21,6 +21,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 @Kind("Config")
 @Plural("configs")
 @JsonDeserialize(using = ValueDeserializer.None.class)
+@com.fasterxml.jackson.databind.annotation.JsonDeserialize // the same for fabric8 7
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @SuppressWarnings("serial") // written as JSON only

@@ -20,18 +20,18 @@ class AllowedDependenciesTest {
   private static final String TABLE = """
       (all)                     framework-api io.fabric8:kubernetes-model-* org.jspecify:jspecify org.slf4j:slf4j-api
                                 testkit:test org.junit.jupiter:*:test org.assertj:*:test
-      framework-api
+      framework-api             tools.jackson.core:* com.fasterxml.jackson.core:jackson-databind
       testkit                   org.junit.jupiter:* org.assertj:assertj-core
       scheduler
       plugins-default
       plugin-defaultpreemption
       plugin-dynamicresources   dev.cel:cel com.google.protobuf:protobuf-java
       plugin-opsche             tools.jackson.core:*
-      resize-accounting         tools.jackson.core:jackson-databind
-      plugin-queues             resize-accounting tools.jackson.core:jackson-databind
+      resize-accounting         *.jackson.core:jackson-databind
+      plugin-queues             resize-accounting *.jackson.core:jackson-databind
       default-profile           plugins-default plugin-defaultpreemption plugin-dynamicresources
       cluster-fabric8           io.fabric8:kubernetes-client* io.fabric8:kubernetes-httpclient-vertx-5 io.vertx:vertx-core
-                                tools.jackson.core:* com.google.protobuf:protobuf-java io.fabric8:mockwebserver:test
+                                *.jackson.core:* com.google.protobuf:protobuf-java io.fabric8:mockwebserver:test
       admission-webhook         resize-accounting plugin-queues io.vertx:vertx-core tools.jackson.core:*
       metrics-micrometer        io.micrometer:*
       solver-cpsat              plugin-opsche com.google.ortools:ortools-java

@@ -42,6 +42,7 @@ public final class LibraryVersions {
 
   private final ClassLoader loader;
   private final List<String> tooOld = new ArrayList<>();
+  private String remedy = "import berth-bom before other BOMs";
 
   private LibraryVersions(ClassLoader loader) {
     this.loader = loader;
@@ -81,12 +82,20 @@ public final class LibraryVersions {
   private Optional<String> message() {
     return tooOld.isEmpty()
         ? Optional.empty()
-        : Optional.of("Berth needs " + String.join(", ", tooOld) + "; import berth-bom before other BOMs, and do not pin older versions");
+        : Optional.of("Berth needs " + String.join(", ", tooOld) + "; " + remedy + ", and do not pin older versions");
   }
 
   private void requireCore() {
-    require(MODEL, "8.0");
-    require(CLIENT, "8.0");
+    require(MODEL, "7.9");
+    require(CLIENT, "7.9");
+    Optional<String> model = version(MODEL);
+    Optional<String> client = version(CLIENT);
+    if (tooOld.isEmpty() && model.isPresent() && client.isPresent() && numbers(model.get())[0] != numbers(client.get())[0]) {
+      tooOld.add("one version of fabric8 (found the model " + model.get() + " and the client " + client.get() + ")");
+    }
+    if (!tooOld.isEmpty()) {
+      remedy = "import berth-bom before other BOMs; to stay on fabric8 7, import io.fabric8:kubernetes-client-bom 7.9.0 before berth-bom";
+    }
     // Jackson 3.N is released with the annotations 2.(20+N).
     version(DATABIND).ifPresent(databind -> require(ANNOTATIONS, "2." + (20 + numbers(databind)[1])));
     if (has("io.berth.dynamicresources.DynamicResources")) {

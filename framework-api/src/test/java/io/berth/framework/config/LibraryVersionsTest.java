@@ -20,12 +20,21 @@ final class LibraryVersionsTest {
   private final List<URL> classPath = new ArrayList<>();
 
   @Test
-  void refusesFabric8SevenWithBothVersionsAndTheWayOut() throws IOException {
-    add("io.fabric8/kubernetes-model-core", "7.4.0", "io/fabric8/kubernetes/api/model/Pod");
+  void refusesFabric8BeforeSevenNineWithBothVersionsAndTheWayOut() throws IOException {
+    add("io.fabric8/kubernetes-model-core", "7.8.0", "io/fabric8/kubernetes/api/model/Pod");
 
     assertThat(refusal())
-        .contains("Berth needs io.fabric8:kubernetes-model-core 8.0 or newer (found 7.4.0); "
-            + "import berth-bom before other BOMs, and do not pin older versions");
+        .contains("Berth needs io.fabric8:kubernetes-model-core 7.9 or newer (found 7.8.0); import berth-bom before other BOMs; to stay "
+            + "on fabric8 7, import io.fabric8:kubernetes-client-bom 7.9.0 before berth-bom, and do not pin older versions");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7.9.0, 7.9.0, false", "8.0.0, 8.0.0, false", "8.0.0, 7.9.0, true", "7.9.0, 8.0.0, true"})
+  void theModelAndTheClientMustHaveOneMajorVersion(String model, String client, boolean refused) throws IOException {
+    add("io.fabric8/kubernetes-model-core", model, "io/fabric8/kubernetes/api/model/Pod");
+    add("io.fabric8/kubernetes-client", client, "io/fabric8/kubernetes/client/impl/KubernetesClientImpl");
+
+    assertThat(refusal().isPresent()).isEqualTo(refused);
   }
 
   @ParameterizedTest

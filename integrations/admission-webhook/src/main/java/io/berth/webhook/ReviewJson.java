@@ -3,6 +3,7 @@ package io.berth.webhook;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.berth.framework.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.GroupVersionResource;
@@ -39,7 +40,7 @@ final class ReviewJson {
   private static final Pattern AMOUNT =
       Pattern.compile("\\+?(\\d{1,40}(\\.\\d{0,40})?|\\.\\d{1,40})([KMGTPE]i|[numkMGTPE]|[eE][-+]?\\d\\d?)?");
 
-  private static final JsonMapper MAPPER = JsonMapper.builder()
+  private static final JsonMapper MAPPER = ModelJson.builder()
       .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
       .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
       .changeDefaultNullHandling(unused -> JsonSetter.Value.construct(Nulls.SKIP, Nulls.FAIL))

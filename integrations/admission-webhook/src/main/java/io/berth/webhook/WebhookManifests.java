@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.internal.ModelJson;
 import io.berth.resize.queues.JobRules;
 import io.berth.webhook.http.ServingCertificate;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
@@ -20,7 +21,6 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A builder of the YAML that installs the webhook: CRDs, RBAC, Service, Deployment and ValidatingWebhookConfiguration.
@@ -214,7 +214,7 @@ public final class WebhookManifests {
   }
 
   private static String json(Object value) {
-    return JsonMapper.shared().writeValueAsString(value);
+    return ModelJson.shared().writeValueAsString(value);
   }
 
   private static String base64(String text) {

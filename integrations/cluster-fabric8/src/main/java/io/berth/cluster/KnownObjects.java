@@ -99,7 +99,7 @@ final class KnownObjects<T extends HasMetadata> {
         metadata.remove("managedFields");
       }
       strings.share(tree);
-      T object = transform.apply(Beans.read(json, mapper -> mapper.convertValue(tree, kind.type())));
+      T object = transform.apply(Beans.read(json, tree, kind.type()));
       unreadable.remove(key);
       return object;
     } catch (RuntimeException e) {

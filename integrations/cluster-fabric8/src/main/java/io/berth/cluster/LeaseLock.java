@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -80,7 +81,7 @@ final class LeaseLock {
   /** Returns the Lease in an answer, or {@code null} if it has none. */
   @Nullable Lease read(Answer answer) {
     try {
-      JsonNode object = answer.isSuccess() ? json.unmarshal(answer.body(), JsonNode.class) : null;
+      JsonNode object = answer.isSuccess() ? JsonMapper.shared().readTree(answer.body()) : null;
       return object != null && object.has("metadata") ? new Lease(object) : null;
     } catch (RuntimeException unreadable) {
       return null;

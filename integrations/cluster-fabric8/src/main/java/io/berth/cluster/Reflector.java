@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -26,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
 /**
@@ -184,7 +184,7 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
   }
 
   private JsonNode tree(Answer answer) {
-    return json.unmarshal(new ByteArrayInputStream(answer.bytes()), JsonNode.class);
+    return JsonMapper.shared().readTree(answer.bytes());
   }
 
   private void list(int limit, String token, Set<String> listed) {
@@ -400,7 +400,7 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
 
     @Override
     public void event(String text) {
-      ifCurrent(() -> onEvent(json.unmarshal(text, JsonNode.class)));
+      ifCurrent(() -> onEvent(JsonMapper.shared().readTree(text)));
     }
 
     @Override

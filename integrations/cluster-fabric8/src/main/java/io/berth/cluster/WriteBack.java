@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Replaces an object without changing what its bean cannot represent.
@@ -140,8 +141,8 @@ final class WriteBack {
     return after;
   }
 
-  private JsonNode tree(String object) {
-    return json.unmarshal(object, JsonNode.class);
+  private static JsonNode tree(String object) {
+    return JsonMapper.shared().readTree(object);
   }
 
   private CompletionStage<Answer> conflict() {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 final class LeaderElectionTest {
@@ -89,7 +90,7 @@ final class LeaderElectionTest {
       return response(404, status(404, "NotFound", "no lease", ""));
     }
     if (!request.getMethod().equals("GET") && !request.getPath().contains("dryRun")) {
-      var sent = server.client().getKubernetesSerialization().unmarshal(request.getUtf8Body(), ObjectNode.class);
+      var sent = JsonMapper.shared().readValue(request.getUtf8Body(), ObjectNode.class);
       if (stored != null && !sent.at("/metadata/resourceVersion").asString("").equals("" + version)) {
         return response(409, status(409, "Conflict", "modified", ""));
       }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 final class WriteBackTest {
@@ -146,7 +147,7 @@ final class WriteBackTest {
   }
 
   private void assertCovered(Class<?> bean) {
-    ObjectNode members = json.unmarshal("{}", ObjectNode.class);
+    ObjectNode members = JsonNodeFactory.instance.objectNode();
     for (var field : bean.getDeclaredFields()) {
       JsonProperty property = field.getAnnotation(JsonProperty.class);
       if (property != null) {

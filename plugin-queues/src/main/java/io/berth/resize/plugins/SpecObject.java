@@ -19,6 +19,7 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** A custom resource of which a source of pod groups reads a few fields of the spec, as a JSON parser returns them. */
+@com.fasterxml.jackson.databind.annotation.JsonDeserialize // on fabric8 7, overrides the deserializer that all resources inherit
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @SuppressWarnings("serial") // written as JSON only

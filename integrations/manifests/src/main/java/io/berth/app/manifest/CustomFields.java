@@ -2,9 +2,10 @@ package io.berth.app.manifest;
 
 import io.berth.app.manifest.internal.TreeBinder;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ModelJson;
+import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.berth.resize.kai.KaiPodGroup;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,7 +14,6 @@ import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The fields of one object of a kind that only plugins read, except its metadata. Jackson binds them as it does on a real cluster, so the
@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class CustomFields {
   private static final TreeBinder BINDER =
-      new TreeBinder(KaiFields.strictSpecs(JsonMapper.builder()).annotationIntrospector(new StrictPodGroups()));
+      new TreeBinder(KaiFields.strictSpecs(ModelJson.builder()).annotationIntrospector(new StrictPodGroups()));
 
   private final ResourceKind<?> kind;
   private final Binder.Issues issues;

@@ -1,6 +1,7 @@
 package io.berth.simulator.record;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +46,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
 
   /** Loaded on first use: every simulation asks for the kinds, and few need the mapper. */
   static final class Json {
-    static final JsonMapper MAPPER = JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
+    static final JsonMapper MAPPER = ModelJson.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
 
     private Json() {}
   }

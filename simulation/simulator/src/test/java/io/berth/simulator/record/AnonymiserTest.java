@@ -2,6 +2,7 @@ package io.berth.simulator.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
@@ -13,7 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 class AnonymiserTest {
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonMapper JSON = ModelJson.shared();
   private final Anonymiser names = new Anonymiser();
 
   static List<RecordedKind<?>> kinds() {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.IoErrors;
+import io.berth.framework.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.Config;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
@@ -11,10 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -38,15 +39,27 @@ final class Documents {
 
   private static String position(RuntimeException malformed) {
     for (Throwable t = malformed; t != null; t = t.getCause()) {
-      if (t instanceof JacksonException jackson && jackson.getPath().size() > 1) {
-        String path = jackson.getPath().stream()
-            .map(step -> step.getPropertyName() == null ? "[" + step.getIndex() + "]" : "." + step.getPropertyName())
-            .collect(Collectors.joining());
-        return path.substring(1) + " has the wrong type";
+      List<String> path = pathOf(t);
+      if (path.size() > 1) {
+        return String.join("", path).substring(1) + " has the wrong type";
       }
     }
     Matcher at = POSITION.matcher(AccessException.reason(malformed));
     return at.find() ? "invalid syntax at line " + at.group(1) + ", column " + at.group(2) : "it is to have clusters, users and contexts";
+  }
+
+  /** Returns the steps to the value that either version of Jackson could not bind. */
+  private static List<String> pathOf(Throwable failure) {
+    if (ModelJson.ON_JACKSON_2 && failure instanceof com.fasterxml.jackson.databind.JsonMappingException mapping) {
+      return mapping.getPath().stream().map(step -> step(step.getFieldName(), step.getIndex())).toList();
+    }
+    return failure instanceof JacksonException jackson
+        ? jackson.getPath().stream().map(step -> step(step.getPropertyName(), step.getIndex())).toList()
+        : List.of();
+  }
+
+  private static String step(@Nullable String field, int index) {
+    return field == null ? "[" + index + "]" : "." + field;
   }
 
   /** Reads a file that messages call {@code what}. */

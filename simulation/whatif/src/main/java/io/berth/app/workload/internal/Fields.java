@@ -2,6 +2,7 @@ package io.berth.app.workload.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.berth.app.manifest.internal.NewerFields;
+import io.berth.framework.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.AnyType;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -36,7 +37,7 @@ public final class Fields {
   /** Loaded only for custom resources and for objects that a program passes in. */
   private static final class Jackson {
     static final JsonMapper MAPPER =
-        JsonMapper.builder().changeDefaultPropertyInclusion(inclusion -> inclusion.withValueInclusion(Include.NON_NULL)).build();
+        ModelJson.builder().changeDefaultPropertyInclusion(inclusion -> inclusion.withValueInclusion(Include.NON_NULL)).build();
   }
 
   private Fields() {}

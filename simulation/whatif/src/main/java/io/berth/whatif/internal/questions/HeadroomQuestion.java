@@ -10,6 +10,7 @@ import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ModelJson;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.simulator.InMemoryCluster;
@@ -43,7 +44,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -176,12 +176,12 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
   }
 
   private static HasMetadata withoutPods(HasMetadata workload, InMemoryCluster cluster) {
-    ObjectNode tree = JsonMapper.shared().valueToTree(workload);
+    ObjectNode tree = ModelJson.shared().valueToTree(workload);
     tree.remove("status");
     tree.withObjectProperty("spec").put(workload instanceof Job ? "parallelism" : "replicas", 0);
     ObjectNode metadata = tree.withObjectProperty("metadata").remove(List.of("uid", "resourceVersion", "ownerReferences"));
     metadata.put("name", workload.getMetadata().getName() + (cluster.get(workload) == null ? "" : "-new"));
-    return JsonMapper.shared().treeToValue(tree, workload.getClass());
+    return ModelJson.shared().treeToValue(tree, workload.getClass());
   }
 
   /** Each replica of a StatefulSet has its own claims. As ephemeral volumes, the set's templates give each copy its own too. */

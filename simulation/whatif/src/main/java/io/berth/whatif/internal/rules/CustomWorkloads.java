@@ -11,6 +11,7 @@ import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ModelJson;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -32,7 +33,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Turns the custom objects of an input into Deployments, one for each group of equal pods. The existing pods of an object that stays as it
@@ -204,7 +204,7 @@ public final class CustomWorkloads {
     HasMetadata live = earlier != null ? earlier.object : existing.find(id(change));
     HasMetadata merged = live == null
         ? object
-        : JsonMapper.shared().convertValue(ManifestMerger.mergeCustom(live, object, problems), GenericKubernetesResource.class);
+        : ModelJson.shared().convertValue(ManifestMerger.mergeCustom(live, object, problems), GenericKubernetesResource.class);
     Rule.Pods pods = podsOf(change, merged, rule);
     pods.groups().forEach(group -> deployments.create(change, group, group.replicas())); // fails before anything is adopted
     Map<String, Running> before = earlier != null ? earlier.groups : adopt(change, live, pods, rule);

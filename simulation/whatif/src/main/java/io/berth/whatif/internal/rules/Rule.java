@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.rules;
 
 import io.berth.framework.config.ArgsReader;
+import io.berth.framework.internal.ModelJson;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The rule for a custom kind.
@@ -72,7 +72,7 @@ record Rule(String file, Expression ref, Expression vars, Expression inactive, L
 
   /** Returns the object as maps and lists whose whole numbers are longs, as CEL needs them. */
   private static Map<?, ?> tree(Object object) {
-    return JsonMapper.shared().readerFor(Map.class).with(DeserializationFeature.USE_LONG_FOR_INTS)
-        .readValue(JsonMapper.shared().writeValueAsBytes(object));
+    return ModelJson.shared().readerFor(Map.class).with(DeserializationFeature.USE_LONG_FOR_INTS)
+        .readValue(ModelJson.shared().writeValueAsBytes(object));
   }
 }
