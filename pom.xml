@@ -30,6 +30,8 @@
     <module>packaging/admission-resize</module>
     <module>plugin-defaultpreemption</module>
     <module>scheduler/default-profile</module>
+    <module>scheduler/api-defaults</module>
+    <module>scheduler/fit-check</module>
     <module>simulation/simulator</module>
     <module>integrations/manifests</module>
     <module>integrations/config</module>

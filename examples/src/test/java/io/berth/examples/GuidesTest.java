@@ -33,7 +33,7 @@ final class GuidesTest {
   @Test
   void theBuildFilesInTheInstallGuideAreThoseOfTheConsumerProjects() throws IOException {
     StringBuilder projects = new StringBuilder();
-    for (String file : List.of("pom.xml", "reactor.xml", "build.gradle", "spring-boot/pom.xml", "what-if/pom.xml")) {
+    for (String file : List.of("pom.xml", "reactor.xml", "build.gradle", "spring-boot/pom.xml", "what-if/pom.xml", "operator/pom.xml")) {
       projects.append(Files.readString(ROOT.resolve("conformance/consumer").resolve(file)).replaceAll("<!--.*?-->", ""));
     }
     var blocks = Pattern.compile("```(?:xml|groovy)\n(.*?)```", Pattern.DOTALL)
@@ -43,7 +43,8 @@ final class GuidesTest {
 
   /** The sources as they are, and with the indentation of what stands in a class or in a method taken off. */
   private static List<String> samples() throws IOException {
-    try (Stream<Path> files = Files.walk(ROOT.resolve("examples/src"))) {
+    try (Stream<Path> files =
+        Stream.concat(Files.walk(ROOT.resolve("examples/src")), Files.walk(ROOT.resolve("conformance/consumer/operator/src")))) {
       List<Path> sources = files.filter(file -> file.toString().endsWith(".java")).sorted().toList();
       List<String> texts = new ArrayList<>();
       for (Path source : sources) {

@@ -170,7 +170,7 @@ public final class Opsche
 
   @Override
   public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
-    if (Pods.isProtected(pod)) {
+    if (Pods.isProtected(pod) || handle.planning().isInTrial()) { // a fit check assumes no plan
       return CompletableFuture.completedStage(PostFilterResult.unschedulable());
     }
     enforcer.unfit(pod);
@@ -182,6 +182,9 @@ public final class Opsche
 
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    if (handle.planning().isInTrial()) {
+      return PostFilterResult.unschedulable();
+    }
     members.stream().filter(handle.podGroups()::canBePlacedAlone).forEach(enforcer::unfit);
     return members.stream().filter(pod -> !Pods.isProtected(pod)).findFirst().map(parts.trigger()::gangFailed)
         .orElseGet(PostFilterResult::unschedulable);

@@ -158,17 +158,18 @@ final class Actor {
     } else if (action instanceof Action.Rest) {
       removeOrphans();
       history.themes().forEach(theme -> theme.rest(world));
-      rest();
+      rest(history);
     } else {
       return false;
     }
     return true;
   }
 
-  private void rest() {
+  /** Lets time pass until nothing happens any more, and the themes have judged that state. */
+  static void rest(RunningHistory history) {
     int rests = 0;
     do {
-      world.rest(REST_AT_LEAST, REST_AT_MOST);
+      history.world().rest(REST_AT_LEAST, REST_AT_MOST);
     } while (++rests < MOST_RESTS && history.themes().stream().anyMatch(ThemeRun::needsLongerRest));
   }
 

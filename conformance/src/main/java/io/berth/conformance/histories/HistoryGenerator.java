@@ -124,6 +124,7 @@ final class HistoryGenerator {
       next(podCount);
     }
     add(random.nextInt(6), gap(), new Action.Rest());
+    themes.forEach(theme -> theme.closing().forEach(action -> add(0, Duration.ZERO, action)));
     return new History(seed, slow, flushes, options.themes(), steps);
   }
 

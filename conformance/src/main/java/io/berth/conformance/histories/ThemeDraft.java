@@ -32,6 +32,11 @@ public interface ThemeDraft {
     return List.of();
   }
 
+  /** Returns the actions that follow the last rest. */
+  default List<Action> closing() {
+    return List.of();
+  }
+
   /** A pod that is about to come, with what the theme gives it. */
   default PodSpec pod(PodSpec pod) {
     return pod;

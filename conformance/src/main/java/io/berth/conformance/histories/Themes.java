@@ -17,6 +17,7 @@ final class Themes {
 
   static {
     ALL.put(FailoverTheme.NAME, FailoverTheme::new);
+    ALL.put(FitTheme.NAME, FitTheme::new);
     ALL.put(GroupsTheme.NAME, GroupsTheme::new);
     ALL.put(OpscheTheme.NAME, OpscheTheme::new);
     ALL.put(PackingTheme.NAME, PackingTheme::new);

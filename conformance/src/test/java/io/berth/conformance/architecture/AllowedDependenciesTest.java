@@ -30,6 +30,9 @@ class AllowedDependenciesTest {
       resize-accounting         *.jackson.core:jackson-databind
       plugin-queues             resize-accounting *.jackson.core:jackson-databind
       default-profile           plugins-default plugin-defaultpreemption plugin-dynamicresources
+      api-defaults
+      fit-check                 scheduler api-defaults tools.jackson.core:*
+                                default-profile:test plugin*:test resize-accounting:test simulator:test
       cluster-fabric8           io.fabric8:kubernetes-client* io.fabric8:kubernetes-httpclient-vertx-5 io.vertx:vertx-core
                                 *.jackson.core:* com.google.protobuf:protobuf-java io.fabric8:mockwebserver:test
       admission-webhook         resize-accounting plugin-queues io.vertx:vertx-core tools.jackson.core:*
@@ -38,7 +41,7 @@ class AllowedDependenciesTest {
       manifests                 resize-accounting plugin-queues plugin-dynamicresources tools.jackson.core:*
                                 org.apache.commons:commons-compress org.snakeyaml:snakeyaml-engine io.fabric8:kubernetes-client-api:test
       config                    manifests plugins-default default-profile plugin-opsche plugin-queues info.picocli:picocli
-      simulator                 de.siegmar:fastcsv tools.jackson.core:*
+      simulator                 api-defaults de.siegmar:fastcsv tools.jackson.core:*
       whatif                    manifests config scheduler simulator plugins-default plugin-* resize-accounting
                                 tools.jackson.core:jackson-databind dev.cel:cel
       testkit-scenario          testkit scheduler simulator plugins-default default-profile manifests config whatif

@@ -28,7 +28,8 @@ import org.jspecify.annotations.NullMarked;
 final class HouseRulesTest {
   private static final String[] LIBRARIES = {
     "io.berth.framework..", "io.berth.scheduler..", "io.berth.plugins..", "io.berth.preemption..", "io.berth.dynamicresources..",
-    "io.berth.opsche..", "io.berth.profile..", "io.berth.simulator..", "io.berth.testkit..", "io.berth.scenario..", "io.berth.resize.."
+    "io.berth.opsche..", "io.berth.profile..", "io.berth.simulator..", "io.berth.testkit..", "io.berth.scenario..", "io.berth.resize..",
+    "io.berth.defaults.."
   };
 
   @ArchTest

@@ -43,7 +43,10 @@ final class ModuleBoundariesTest {
       "framework-api", Set.of(
           "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
           "resize-accounting", "simulator", "cluster-fabric8", "admission-webhook", "manifests", "config", "whatif", "app", "testkit",
-          "testkit-scenario"),
+          "testkit-scenario",
+          "api-defaults", "fit-check"),
+      "scheduler", Set.of("fit-check"),
+      "api-defaults", Set.of("simulator", "fit-check"),
       "manifests", Set.of("whatif", "app"),
       "cluster-fabric8", Set.of("app"),
       "whatif", Set.of("testkit-scenario", "app", "conformance", "benchmarks"));

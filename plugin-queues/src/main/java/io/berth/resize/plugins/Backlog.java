@@ -144,17 +144,27 @@ final class Backlog {
 
   /** Evictions cannot help a pod that its own queue or another plugin holds. */
   private Optional<Asker> asker(QueuePod counted) {
+    PodWait wait = handle.podWait(counted.uid());
+    boolean held = !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(QueueCapacity.NAME)));
+    return held ? Optional.empty() : askerInItsQueue(counted);
+  }
+
+  /** Returns the pod as one that asks for a reclaim, unless it is leaving or its own queue holds it. */
+  Optional<Asker> askerInItsQueue(QueuePod counted) {
     PodInfo pod = queues.info(counted);
     Membership member = queues.accounting().membership(counted);
     QueueShare queue = shared.shares.byName().get(member.queue());
     Handle profile = shared.profiles.get(pod.schedulerName());
-    PodWait wait = handle.podWait(pod.uid());
     Hold hold = queues.gangs().hold(queues.planned().newCapacityCheck(), pod, counted);
-    boolean held = !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(QueueCapacity.NAME))
-        || (hold != null && hold.queue().equals(member.queue())));
+    boolean held = !counted.placed() && hold != null && hold.queue().equals(member.queue());
     return held || queue == null || profile == null || pod.terminating()
         ? Optional.empty()
         : Optional.of(new Asker(pod, counted, queue, member.preemptible(), profile));
+  }
+
+  /** Forgets the pods that are gone, in a scheduler that runs no rounds. */
+  void dropDeleted() {
+    byUid.values().removeIf(entry -> queues.counted(entry.pod) == null);
   }
 
   /** A new answer costs one cycle, in which the pod may preempt within its queue and its condition gets the reason. */

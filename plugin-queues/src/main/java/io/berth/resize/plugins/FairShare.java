@@ -207,6 +207,9 @@ public final class FairShare
   /** Enters the pod for the next round of reclaims, and reports the last round's answer. */
   @Override
   public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
+    if (handle.planning().isInTrial()) {
+      return CompletableFuture.completedStage(reclaimAtOnce(List.of(pod)));
+    }
     Reclaim reclaim = shared.reclaims.of(pod);
     if (reclaim != null) {
       Status status = Status.of(Code.SUCCESS, "reclaim: waiting for room on node " + reclaim.node());
@@ -220,6 +223,9 @@ public final class FairShare
   /** Enters all members for the next round of reclaims, and reports the last round's answer. */
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    if (handle.planning().isInTrial()) {
+      return reclaimAtOnce(members);
+    }
     if (members.stream().anyMatch(member -> shared.reclaims.of(member) != null)) {
       return new PostFilterResult(Status.of(Code.SUCCESS, "reclaim: waiting for room"), NominatingInfo.NOOP);
     }
@@ -228,13 +234,19 @@ public final class FairShare
     return refusals.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusals.get(0));
   }
 
+  /** PostFilter runs in a trial only for a fit check, which cannot wait for the next round. */
+  private PostFilterResult reclaimAtOnce(List<PodInfo> pods) {
+    String refusal = shared.args.reclaim() ? shared.serveAtOnce(pods) : "";
+    return refusal.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusal);
+  }
+
   /** Does nothing: a reclaim ends when the watch shows the binding. */
   @Override
   public void postBind(CycleState state, PodInfo pod, String nodeName) {}
 
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor) {
-    boolean waits = shared.args.reclaim() && mayAsk(preemptor)
+    boolean waits = shared.args.reclaim() && mayAsk(preemptor) && !handle.planning().isInTrial()
         && (shared.reclaims.of(preemptor) != null || (!shared.backlog.awaitsRoom(preemptor) && shared.backlog.add(preemptor) == null));
     return waits && !preemptor.isSystemCritical() ? RECLAIM_FIRST : PreemptionEligibility.ELIGIBLE;
   }

@@ -24,6 +24,7 @@ import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The fair-share state of one scheduler, shared by all profiles. It follows the cluster, and after a change divides and reclaims. */
@@ -210,6 +212,16 @@ final class SharedFairShare implements QueueListener {
     }
   }
 
+  /** Divides, runs a round for these pending pods alone, and returns its first refusal or the empty string. */
+  String serveAtOnce(List<PodInfo> pods) {
+    divide(handle.timers().now());
+    List<String> refusals = new ArrayList<>();
+    List<Asker> askers = pods.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod)))
+        .flatMap(counted -> backlog.askerInItsQueue(counted).stream()).toList();
+    new ReclaimRound(this, handle, (pod, reason) -> refusals.add(reason)).run(askers);
+    return refusals.isEmpty() ? "" : refusals.get(0);
+  }
+
   private void tick() {
     Instant now = handle.timers().now();
     reclaims.review();
@@ -225,6 +237,8 @@ final class SharedFairShare implements QueueListener {
     }
     if (handle.planning().isRunning()) {
       backlog.serve(now);
+    } else {
+      backlog.dropDeleted();
     }
     if (!backlog.isEmpty()) {
       shares.nextUsageStep().ifPresent(ticker::requestAt);

@@ -1,9 +1,9 @@
 package io.berth.simulator;
 
-import io.berth.framework.internal.admission.AdmissionLookups;
-import io.berth.framework.internal.admission.NodeDefaults;
-import io.berth.framework.internal.admission.PodAdmission;
-import io.berth.framework.internal.admission.RejectedException;
+import io.berth.defaults.internal.AdmissionLookups;
+import io.berth.defaults.internal.NodeDefaults;
+import io.berth.defaults.internal.PodAdmission;
+import io.berth.defaults.internal.RejectedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Namespace;

@@ -1,5 +1,8 @@
 package io.berth.simulator;
 
+import io.berth.defaults.internal.DeviceDefaults;
+import io.berth.defaults.internal.LimitRangeAdmission;
+import io.berth.defaults.internal.RejectedException;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.EventNote;
@@ -10,9 +13,6 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.admission.DeviceDefaults;
-import io.berth.framework.internal.admission.LimitRangeAdmission;
-import io.berth.framework.internal.admission.RejectedException;
 import io.berth.framework.model.PodInfo;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteRequest;

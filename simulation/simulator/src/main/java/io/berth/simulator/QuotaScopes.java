@@ -1,6 +1,6 @@
 package io.berth.simulator;
 
-import io.berth.framework.internal.admission.PodAmounts;
+import io.berth.defaults.internal.PodAmounts;
 import io.berth.framework.resource.ExactQuantity;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;

@@ -1,7 +1,7 @@
 package io.berth.simulator;
 
+import io.berth.defaults.internal.PodAmounts;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.admission.PodAmounts;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.PodResourcesOptions;
 import io.berth.simulator.internal.PodRules;

@@ -38,6 +38,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
 /** The open reservations of one scheduler, indexed by winner and by node. The engine reports changes of pods, and reads the holds. */
 public final class RoomTracker implements RoomService {
   private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
+  private static final Status ONLY_REHEARSED = Status.unschedulable("the request was only rehearsed");
   static final RoomListener NO_LISTENER = new RoomListener() {};
 
   private final Function<String, Handle> profiles;
@@ -59,6 +61,8 @@ public final class RoomTracker implements RoomService {
   private final HeldRoom held = new HeldRoom(this);
   final Victims victims = new Victims(this::handle);
   final Brake brake = new Brake(this);
+  private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
+  private @Nullable Consumer<RoomRequest> rehearsed;
   long nextNumber;
 
   /**
@@ -163,6 +167,10 @@ public final class RoomTracker implements RoomService {
     if (refused != null) {
       return refused;
     }
+    if (rehearsed != null) {
+      rehearsed.accept(request);
+      return new Opening.Refused(ONLY_REHEARSED, null);
+    }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
     var reservation = new OpenReservation(this, request, listener, handle, managed);
     Snapshot snapshot = handle.planning().currentSnapshot();
@@ -200,6 +208,10 @@ public final class RoomTracker implements RoomService {
     List<PodInfo> pods = request.victims().stream().map(RoomRequest.Victim::pod).toList();
     if (isManaged(pod)) {
       return Status.unschedulable("room is already held for the pod");
+    }
+    if (rehearsed != null) {
+      rehearsed.accept(request);
+      return ONLY_REHEARSED;
     }
     if (pod.resizeDeferred()) { // it stays on its node, and is not nominated
       handle.metrics().resizePreemptionVictims(pods.size());
@@ -256,6 +268,29 @@ public final class RoomTracker implements RoomService {
             });
       }
     }
+  }
+
+  /** Runs a search whose valid requests are passed to the consumer and then refused, so that it holds and evicts nothing. */
+  public <T> T rehearse(Consumer<RoomRequest> requests, Supplier<T> search) {
+    rehearsed = requests;
+    try {
+      return search.get();
+    } finally {
+      rehearsed = null;
+    }
+  }
+
+  /** Counts a pod that a rehearsal has removed as a victim, so that its group does not rely on it. */
+  public void assumeVictim(PodInfo pod) {
+    assumedVictims.put(pod.uid(), pod);
+    victims.onChange.accept(pod);
+  }
+
+  /** Takes back all calls of {@link #assumeVictim}. */
+  public void forgetAssumedVictims() {
+    List<PodInfo> pods = List.copyOf(assumedVictims.values());
+    assumedVictims.clear();
+    pods.forEach(victims.onChange);
   }
 
   /** Evicts one victim without a reservation; see {@link PreemptionExecutor#evict}. */
@@ -345,7 +380,7 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public boolean isVictim(PodInfo pod) {
-    return victims.contains(pod);
+    return victims.contains(pod) || assumedVictims.containsKey(pod.uid());
   }
 
   @Override

@@ -1,12 +1,12 @@
 package io.berth.simulator.controllers;
 
+import io.berth.defaults.internal.ClaimTemplates;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.Beans;
 import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.simulator.internal.Mirror;

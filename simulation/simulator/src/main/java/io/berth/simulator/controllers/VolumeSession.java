@@ -1,8 +1,8 @@
 package io.berth.simulator.controllers;
 
+import io.berth.defaults.internal.ClaimTemplates;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.framework.internal.volumes.ClassInfo;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.internal.volumes.VolumeIndex;

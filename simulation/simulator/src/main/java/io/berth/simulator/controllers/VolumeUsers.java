@@ -1,11 +1,11 @@
 package io.berth.simulator.controllers;
 
+import io.berth.defaults.internal.ClaimTemplates;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.admission.ClaimTemplates;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.internal.volumes.VolumeKinds;

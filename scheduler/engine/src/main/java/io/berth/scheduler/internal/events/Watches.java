@@ -6,12 +6,14 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -19,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,7 @@ public final class Watches {
   private final List<WatchState> states = new CopyOnWriteArrayList<>();
   private final Set<ExtraWatch<?>> extras = new LinkedHashSet<>();
   private Runnable onSettled = () -> {};
+  private @Nullable Function<SchedulerCache, Hypothesis> hypotheses;
   private volatile boolean opened;
   private boolean settled;
   private boolean outage;
@@ -82,8 +86,14 @@ public final class Watches {
     }
     open(ResourceKind.NODES.all(), nodes);
     open(ResourceKind.PODS.all(), pods, sink -> cluster.watchPodsExcept(pods.ignoredPhases(), sink));
+    hypotheses = cache -> new Hypothesis(stores, cache, kinds, nodes, pods);
     opened = true;
     update();
+  }
+
+  /** Begins temporary changes that reach the handlers of the open watches. */
+  public Hypothesis suppose(SchedulerCache cache) {
+    return Objects.requireNonNull(hypotheses, "the watches are not open").apply(cache);
   }
 
   private <T extends HasMetadata> void openKind(ObjectStore<T> store, KindHandlers kinds) {

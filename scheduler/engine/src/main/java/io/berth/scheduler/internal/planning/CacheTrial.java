@@ -39,6 +39,7 @@ final class CacheTrial implements SearchTrial {
   /** The pods that the trial has touched, by UID; a removed pod has no node name. */
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
   private final List<Step> steps = new ArrayList<>();
+  private Runnable checkpoint = () -> {};
   private boolean over;
 
   /**
@@ -56,6 +57,10 @@ final class CacheTrial implements SearchTrial {
     this.extensions = parts.profiles().values().stream().flatMap(profile -> profile.plugins().trialExtensions().stream()).toList();
     this.runners = runners;
     runners.ignore(changed.keySet());
+  }
+
+  void beforeEachStep(Runnable action) {
+    checkpoint = action;
   }
 
   static Status unknownNode(String name) {
@@ -209,6 +214,7 @@ final class CacheTrial implements SearchTrial {
     if (over) {
       throw new IllegalStateException("the trial is over; use it only inside the function that Planning.trial calls");
     }
+    checkpoint.run();
   }
 
   void rollBack() {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@link Planning} that all profiles share. Owned by the scheduler's thread. */
 public final class PlanningService implements PodGroupCycle.Trials {
@@ -35,6 +36,7 @@ public final class PlanningService implements PodGroupCycle.Trials {
   private final TrialRunners groupRunners;
   private final Queue<Runnable> deferred = new ArrayDeque<>();
   private boolean inTrial;
+  private @Nullable CacheTrial host;
 
   /**
    * The parts of the engine that planning uses.
@@ -98,16 +100,45 @@ public final class PlanningService implements PodGroupCycle.Trials {
 
   /** Implements {@link Planning#trial}. */
   public <T> T trial(Function<Trial, T> steps) {
-    checkAvailable();
-    CacheTrial trial = new CacheTrial(parts, trialRunners);
-    return temporarily(() -> steps.apply(trial), trial::rollBack);
+    return inTrial(trialRunners, steps::apply);
   }
 
   @Override
   public <T> T groupTrial(Function<SearchTrial, T> steps) {
+    return inTrial(groupRunners, steps::apply);
+  }
+
+  /**
+   * Runs a trial in which planning stays available, so that PostFilter can run in it. A trial that a plugin begins there continues the
+   * host, and is rolled back to where it began.
+   *
+   * @param checkpoint runs before each step, and ends the trial by throwing
+   */
+  public <T> T hostTrial(Runnable checkpoint, Function<SearchTrial, T> steps) {
+    return inTrial(groupRunners, trial -> {
+      trial.beforeEachStep(checkpoint);
+      host = trial;
+      try {
+        return steps.apply(trial);
+      } finally {
+        host = null;
+      }
+    });
+  }
+
+  private <T> T inTrial(TrialRunners runners, Function<CacheTrial, T> steps) {
     checkAvailable();
-    CacheTrial trial = new CacheTrial(parts, groupRunners);
-    return temporarily(() -> steps.apply(trial), trial::rollBack);
+    CacheTrial outer = host;
+    if (outer == null) {
+      CacheTrial trial = new CacheTrial(parts, runners);
+      return temporarily(() -> steps.apply(trial), trial::rollBack);
+    }
+    int mark = outer.mark();
+    try {
+      return steps.apply(outer);
+    } finally {
+      outer.rollBackTo(mark);
+    }
   }
 
   @Override
@@ -155,6 +186,9 @@ public final class PlanningService implements PodGroupCycle.Trials {
 
   /** Implements {@link Planning#nominate}. */
   public Status nominate(PodInfo pod, String nodeName, List<PodInfo> victims) {
+    if (host != null) {
+      return Status.unschedulable("a rehearsal nominates no pod");
+    }
     Snapshot snapshot = currentSnapshot();
     if (snapshot.node(nodeName) == null) {
       return CacheTrial.unknownNode(nodeName);
@@ -193,7 +227,7 @@ public final class PlanningService implements PodGroupCycle.Trials {
   }
 
   private void checkAvailable() {
-    if (inTrial || cycle.pinsSnapshot()) {
+    if ((inTrial && host == null) || cycle.pinsSnapshot()) {
       throw new IllegalStateException(
           "planning is not available inside a " + (inTrial ? "trial" : "scheduling cycle")
               + "; call it in PostFilter or in a task of handle.schedulingExecutor()");

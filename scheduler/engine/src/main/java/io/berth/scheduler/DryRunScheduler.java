@@ -1,0 +1,90 @@
+package io.berth.scheduler;
+
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.scheduler.internal.cycle.Rehearsal;
+import io.berth.scheduler.internal.events.Hypothesis;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.Collection;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A scheduler that only answers questions. It follows the cluster as a standby does, and its plugins are started, but no cycle runs and
+ * {@code Planning.isRunning} stays false. Methods are for the scheduler's thread unless they say otherwise.
+ *
+ * @hidden not API
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+public final class DryRunScheduler {
+  private final Scheduler scheduler;
+  private final Engine engine;
+  private final EngineParts parts;
+
+  /** Takes over a scheduler that has not started. Any thread. */
+  public DryRunScheduler(Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.engine = scheduler.engine();
+    this.parts = engine.parts();
+  }
+
+  /** Returns the lister of a kind that is watched if the cluster allows it. Any thread, before the start. */
+  public <T extends HasMetadata> Lister<T> lister(ResourceKind<T> kind) {
+    return parts.stores().informer(kind);
+  }
+
+  /** Returns the scopes that are watched. Any thread, before the start. */
+  public Set<WatchScope<?>> watches() {
+    return parts.stores().scopes();
+  }
+
+  /** Opens the watches. After their first lists it starts the plugins and runs the callback. Any thread. */
+  public void start(Runnable onListed) {
+    engine.watches().onSettled(() -> {
+      parts.lifecycle().startPlugins(parts.health());
+      parts.thread().execute(onListed); // after the tasks that plugins have posted during the lists
+    });
+    scheduler.startStandby();
+  }
+
+  /** Returns the pod with this {@code namespace/name}, or {@code null}. */
+  public @Nullable PodInfo pod(String key) {
+    return parts.pods().get(key);
+  }
+
+  /** Returns the pods that have not ended, in no order. */
+  public Collection<PodInfo> pods() {
+    return parts.pods().all();
+  }
+
+  /** Returns the number of pods without a node. */
+  public int pendingPods() {
+    return parts.pods().all().size() - parts.cache().podCount();
+  }
+
+  /** Returns the group of a pod that the scheduler knows, or {@code null}. */
+  public @Nullable PodGroupState groupOf(PodInfo pod) {
+    return parts.podGroups().of(pod);
+  }
+
+  /** Begins temporary changes to the known objects. */
+  public Hypothesis suppose() {
+    return engine.watches().suppose(parts.cache());
+  }
+
+  /**
+   * Runs a function on a new rehearsal, and rolls its trial back.
+   *
+   * @param checkpoint runs before each step of the trial, and ends the rehearsal by throwing
+   */
+  public <T> T rehearse(boolean preempts, Runnable checkpoint, Function<Rehearsal, T> steps) {
+    var planning = (ProfilePlanning) parts.roomHandles().values().iterator().next().planning(); // all profiles share the service
+    var used =
+        new Rehearsal.Parts(engine.cycle(), parts.podGroups(), pod -> engine.explainPodGroup(pod.key()).orElseThrow(), parts.random());
+    return planning.service().hostTrial(checkpoint, trial -> steps.apply(new Rehearsal(used, trial, preempts)));
+  }
+}

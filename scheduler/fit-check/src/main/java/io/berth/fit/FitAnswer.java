@@ -1,0 +1,68 @@
+package io.berth.fit;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/** The answer to a {@link FitQuestion}. It holds no room: other pods may take it at any time. Immutable. */
+public final class FitAnswer {
+  private final List<PodFit> pods;
+  private final List<String> notChecked;
+  private final @Nullable String staleReason;
+
+  FitAnswer(List<PodFit> pods, Collection<String> notChecked, @Nullable String staleReason) {
+    this.pods = List.copyOf(pods);
+    this.notChecked = List.copyOf(notChecked);
+    this.staleReason = staleReason;
+  }
+
+  /** Returns the answer for each pod, in the question's order. */
+  public List<PodFit> pods() {
+    return pods;
+  }
+
+  /** Returns how many of the pods fit together. */
+  public int fitting() {
+    return (int) pods.stream().filter(PodFit::fits).count();
+  }
+
+  /** Returns whether all pods fit together. */
+  public boolean allFit() {
+    return pods.stream().allMatch(PodFit::fits);
+  }
+
+  /** Returns the reason of the first pod that does not fit. */
+  public Optional<String> reason() {
+    return pods.stream().filter(pod -> !pod.fits()).map(PodFit::reason).findFirst();
+  }
+
+  /** Returns the {@code namespace/name} of all pods that are evicted; none unless the question allows preemption. */
+  public List<String> victims() {
+    return pods.stream().flatMap(pod -> pod.victims().stream()).distinct().toList();
+  }
+
+  /** Returns what could make the cluster decide otherwise, one line for each. The wording may change. */
+  public List<String> notChecked() {
+    return notChecked;
+  }
+
+  /** Returns why the check's view was out of date, such as an unreachable API server. The answer is then for the last known state. */
+  public Optional<String> staleReason() {
+    return Optional.ofNullable(staleReason);
+  }
+
+  /** Returns a summary for a log. */
+  @Override
+  public String toString() {
+    var text = new StringJoiner("\n").add(fitting() + " of " + pods.size() + " pods fit");
+    pods.stream().filter(pod -> !pod.fits()).limit(1).forEach(pod -> text.add(pod.toString()));
+    if (!victims().isEmpty()) {
+      text.add("victims: " + String.join(", ", victims()));
+    }
+    staleReason().ifPresent(reason -> text.add("stale: " + reason));
+    notChecked.forEach(gap -> text.add("not checked: " + gap));
+    return text.toString();
+  }
+}

@@ -1,0 +1,213 @@
+package io.berth.fit;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.FeatureGates;
+import io.berth.framework.PluginFailedException;
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.resource.EffectiveRequests;
+import io.berth.scheduler.DryRunScheduler;
+import io.berth.scheduler.Scheduler;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers whether pods would fit into a cluster, by the plugins of a scheduler's profile. It reads the cluster once and keeps its indexes,
+ * so a question costs about as much as scheduling its pods. It writes nothing and reserves nothing.
+ *
+ * <p>Thread-safe. Questions are answered one after the other on a thread of the check, between the cluster's events. Close it when it is no
+ * longer needed.
+ */
+public final class FitCheck implements AutoCloseable {
+  private final Scheduler scheduler;
+  private final DryRunScheduler dryRun;
+  private final Set<WatchScope<?>> watches;
+  private final Evaluation.Context context;
+  private final CountDownLatch listedOrClosed = new CountDownLatch(1);
+  private final Set<CompletableFuture<FitAnswer>> awaited = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  private FitCheck(Builder builder, ClusterEvents source, List<String> gaps) {
+    var random = new Random(0);
+    var settings = Scheduler.builder().cluster(new ReadOnlyCluster(source)).featureGates(builder.featureGates).random(random);
+    builder.profiles.forEach(settings::profile);
+    if (builder.effectiveRequests != null) {
+      settings.effectiveRequests(builder.effectiveRequests);
+    }
+    scheduler = settings.build();
+    dryRun = new DryRunScheduler(scheduler);
+    FitAdmission admission = new FitAdmission(dryRun);
+    watches = dryRun.watches();
+    context = new Evaluation.Context(scheduler, dryRun, admission, new GivenObjects(watches),
+        builder.profiles.stream().map(Profile::schedulerName).toList(), random, gaps);
+  }
+
+  /** Starts to build a check. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /**
+   * Returns the answer for the cluster as the check knows it now. Until the first lists have arrived, it waits for them.
+   *
+   * @throws FitCheckException if there is no answer within the question's time limit, a plugin fails, a kind that the question needs cannot
+   *     be listed, or the check is closed
+   * @throws IllegalArgumentException if the question names an unknown node or scheduler, or has an object that cannot be read or used
+   * @throws InterruptedException if the caller is interrupted; the work on the question then ends
+   */
+  @SuppressWarnings("CollectionUndefinedEquality") // a future equals itself only
+  public FitAnswer ask(FitQuestion question) throws InterruptedException {
+    long start = System.nanoTime();
+    long limit = TimeUnit.NANOSECONDS.convert(question.timeLimit);
+    if (!listedOrClosed.await(limit, TimeUnit.NANOSECONDS)) {
+      throw new FitCheckException("the fit check is not in sync: " + notReadyReason().orElse("its plugins are starting"), null);
+    }
+    var answer = new CompletableFuture<FitAnswer>();
+    awaited.add(answer);
+    try {
+      if (closed) {
+        throw closedException();
+      }
+      scheduler.schedulingExecutor().execute(() -> evaluate(question, answer));
+      return answer.get(limit - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw new FitCheckException(
+          "no answer within " + question.timeLimit.toMillis() + " ms; ask about fewer pods, or allow more with withTimeLimit", null);
+    } catch (ExecutionException e) {
+      throw forCaller(requireNonNull(e.getCause()));
+    } finally {
+      answer.cancel(false); // the evaluation stops at its next step
+      awaited.remove(answer);
+    }
+  }
+
+  private void evaluate(FitQuestion question, CompletableFuture<FitAnswer> answer) {
+    Runnable checkpoint = () -> {
+      if (answer.isDone()) {
+        throw new CancellationException("the question is no longer awaited");
+      }
+    };
+    try {
+      checkpoint.run();
+      answer.complete(Evaluation.answer(context, question, checkpoint));
+    } catch (RuntimeException e) {
+      answer.completeExceptionally(e);
+    } finally {
+      if (!answer.isDone()) {
+        answer.completeExceptionally(new FitCheckException("the question has ended in an Error; see the log, and build a new check", null));
+      }
+    }
+  }
+
+  /** Returns an exception with the caller's stack. */
+  private static RuntimeException forCaller(Throwable failure) {
+    if (failure instanceof IllegalArgumentException) {
+      return new IllegalArgumentException(failure.getMessage(), failure);
+    }
+    if (failure instanceof PluginFailedException failed) {
+      return new FitCheckException(failed.status().message(), failed.status().cause());
+    }
+    return new FitCheckException(failure instanceof FitCheckException ? String.valueOf(failure.getMessage()) : failure.toString(), failure);
+  }
+
+  private static FitCheckException closedException() {
+    return new FitCheckException("the fit check is closed", null);
+  }
+
+  /**
+   * Returns why the check's view of the cluster is incomplete or out of date: the kinds that are not listed yet, a kind that the profile
+   * requires and cannot list, an unreachable API server, or a watch that has ended. Meant for a readiness probe.
+   */
+  public Optional<String> notReadyReason() {
+    return closed ? Optional.of("the fit check is closed") : scheduler.problem().or(scheduler::notReadyReason);
+  }
+
+  /** Returns the kinds that the check lists and watches. It needs no other right. */
+  public Set<WatchScope<?>> watches() {
+    return watches;
+  }
+
+  /** Closes the watches and the plugins. Questions that are under way fail. The client and its informers stay open. Idempotent. */
+  @Override
+  public void close() {
+    closed = true;
+    listedOrClosed.countDown();
+    awaited.forEach(answer -> answer.completeExceptionally(closedException()));
+    scheduler.close();
+  }
+
+  private FitCheck start() {
+    dryRun.start(listedOrClosed::countDown);
+    return this;
+  }
+
+  /** A builder of checks. Give it the profiles and gates of the scheduler that will place the pods. Not thread-safe. */
+  public static final class Builder {
+    private final List<Profile> profiles = new ArrayList<>();
+    private FeatureGates featureGates = FeatureGates.defaults();
+    private @Nullable EffectiveRequests effectiveRequests;
+
+    private Builder() {}
+
+    /** Adds a profile; at least one is needed. A pod chooses one by its {@code schedulerName}. */
+    public Builder profile(Profile value) {
+      profiles.add(requireNonNull(value, "profile"));
+      return this;
+    }
+
+    /** Sets the feature gates; the default is upstream's. */
+    public Builder featureGates(FeatureGates value) {
+      featureGates = requireNonNull(value, "featureGates");
+      return this;
+    }
+
+    /** Sets how requests are counted; the default is the profiles' rule. */
+    public Builder effectiveRequests(EffectiveRequests value) {
+      effectiveRequests = requireNonNull(value, "effectiveRequests");
+      return this;
+    }
+
+    /**
+     * Returns a check that follows a cluster, without waiting for its first lists.
+     *
+     * @param cluster such as {@code Fabric8Cluster.of(client)}, or {@code InformerEvents} over the application's informers
+     * @throws IllegalArgumentException if there is no profile, or a profile is invalid
+     */
+    public FitCheck follow(ClusterEvents cluster) {
+      return new FitCheck(this, requireNonNull(cluster, "cluster"), List.of()).start();
+    }
+
+    /**
+     * Returns a check of a cluster that consists of copies of these objects. Those without a UID get an API server's defaults. No
+     * controller runs and no pending pod is scheduled, so only pods with a {@code nodeName} take room.
+     *
+     * @throws IllegalArgumentException if there is no profile, a profile is invalid, or an API server would refuse an object
+     */
+    public FitCheck load(Collection<? extends HasMetadata> objects) {
+      var source = new LoadedCluster(objects);
+      var check = new FitCheck(this, source, source.gaps());
+      try {
+        source.prepare(check.context.given());
+      } catch (RuntimeException e) {
+        check.close();
+        throw e;
+      }
+      return check.start();
+    }
+  }
+}

@@ -1,0 +1,12 @@
+package io.berth.fit;
+
+import org.jspecify.annotations.Nullable;
+
+/** A question that a {@link FitCheck} could not answer. The message names the cause. A pod that does not fit is an answer instead. */
+public final class FitCheckException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  FitCheckException(String message, @Nullable Throwable cause) {
+    super(message, cause);
+  }
+}

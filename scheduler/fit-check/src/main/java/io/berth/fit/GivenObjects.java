@@ -1,0 +1,113 @@
+package io.berth.fit;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.defaults.internal.DeviceDefaults;
+import io.berth.defaults.internal.NodeDefaults;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.ModelJson;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+
+/** Turns the objects of a program into those that a watch would deliver: of the plugins' classes, with an identity and with defaults. */
+final class GivenObjects {
+  private final List<ResourceKind<?>> kinds;
+  private final AtomicLong identities = new AtomicLong();
+
+  GivenObjects(Set<WatchScope<?>> watches) {
+    kinds = watches.stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
+  }
+
+  static String describe(HasMetadata object) {
+    return object.getKind() + " " + (object.getMetadata() == null ? "without metadata" : object.getMetadata().getName());
+  }
+
+  /** Returns the object once for each class in which its kind is watched; none if it is not watched. A pod is not admitted here. */
+  List<HasMetadata> asWatched(HasMetadata object) {
+    List<ResourceKind<?>> related = kinds.stream().filter(kind -> kind.kind().equals(object.getKind())
+        && kind.group().equals(groupOf(object))).toList();
+    if (!related.isEmpty() && related.stream().noneMatch(kind -> kind.describes(object))) {
+      throw new IllegalArgumentException(
+          describe(object) + " has the apiVersion " + object.getApiVersion() + "; give it as " + related.get(0).apiVersion());
+    }
+    return related.stream().filter(kind -> kind.describes(object)).<HasMetadata>map(kind -> stored(kind, object)).toList();
+  }
+
+  private static String groupOf(HasMetadata object) {
+    String apiVersion = requireNonNullElse(object.getApiVersion(), "");
+    return apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/')));
+  }
+
+  /** Returns the object in the kind's class. Without a UID it also gets what an API server would add. */
+  <T extends HasMetadata> T stored(ResourceKind<T> kind, HasMetadata given) {
+    if (given.getMetadata() == null || Beans.isEmpty(given.getMetadata().getName())) {
+      throw new IllegalArgumentException("a " + given.getKind() + " has no name; set metadata.name");
+    }
+    T object = Beans.shallow(converted(kind, given));
+    ObjectMeta meta = Beans.shallow(object.getMetadata());
+    object.setMetadata(meta);
+    if (kind.namespaced() && Beans.isEmpty(meta.getNamespace())) {
+      meta.setNamespace("default");
+    }
+    if (!Beans.isEmpty(meta.getUid())) {
+      return object;
+    }
+    identify(meta);
+    DeviceDefaults.apply(object, meta.getCreationTimestamp());
+    if (object instanceof Node node) {
+      return kind.type().cast(NodeDefaults.apply(node));
+    }
+    return object instanceof Namespace namespace ? kind.type().cast(NodeDefaults.apply(namespace)) : object;
+  }
+
+  /** Throws for a pod or a node that the scheduler cannot read. The scheduler would only log it, and answer without it. */
+  static void checkReadable(HasMetadata object) {
+    try {
+      if (object instanceof Node node) {
+        NodeInfo.of(node);
+      } else if (object instanceof Pod pod) {
+        PodInfo.of(pod, EffectiveRequests.upstream());
+      }
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(describe(object) + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /** Gives metadata that are not shared the identity of an object that is created now. */
+  void identify(ObjectMeta meta) {
+    meta.setUid(String.format(Locale.ROOT, "fit-check-%012d", identities.incrementAndGet()));
+    meta.setResourceVersion("1");
+    if (Beans.isEmpty(meta.getCreationTimestamp())) {
+      meta.setCreationTimestamp(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+  }
+
+  /** fabric8 parses an object of an unregistered kind, such as a queue, as a {@code GenericKubernetesResource}. */
+  private static <T extends HasMetadata> T converted(ResourceKind<T> kind, HasMetadata object) {
+    if (kind.type().isInstance(object)) {
+      return kind.type().cast(object);
+    }
+    try {
+      return ModelJson.shared().readerFor(kind.type()).without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .readValue(ModelJson.shared().writeValueAsBytes(object));
+    } catch (JacksonException e) {
+      throw new IllegalArgumentException(describe(object) + " cannot be read as " + kind.type().getName() + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Tells a program whether pods would fit into a cluster, without changing it. Start with {@link io.berth.fit.FitCheck}. */
+@NullMarked
+package io.berth.fit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,253 @@
+package io.berth.fit;
+
+import static io.berth.fit.Samples.about;
+import static io.berth.fit.Samples.headroom;
+import static io.berth.fit.Samples.newPod;
+import static io.berth.fit.Samples.node;
+import static io.berth.testkit.Fixtures.pod;
+import static io.berth.testkit.Fixtures.priorityClass;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.LifecycleExtensions;
+import io.berth.framework.Profile;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.ClusterEvents.Watch;
+import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.profile.DefaultProfile;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.VirtualTime;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A check that follows a cluster. Events and questions share one queue, so a question sees every event that was sent before it. */
+final class FollowingTest {
+  private static final FitQuestion ROOM = headroom(newPod("web", "1"));
+
+  private final InMemoryCluster cluster = InMemoryCluster.builder(VirtualTime.create(), Runnable::run).build();
+  private final Map<ResourceKind<?>, EventSink<?>> sinks = new ConcurrentHashMap<>();
+
+  /** Follows the cluster, except for the kinds whose sinks the function has dealt with. */
+  private FitCheck follow(Profile profile, BiPredicate<ResourceKind<?>, EventSink<?>> intercepted) {
+    return FitCheck.builder().profile(profile).follow(new ClusterEvents() {
+      @Override
+      public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
+        sinks.put(kind, sink);
+        cluster.register(kind);
+        return intercepted.test(kind, sink) ? () -> {} : cluster.watch(kind, sink);
+      }
+    });
+  }
+
+  private FitCheck follow(Profile profile) {
+    return follow(profile, (kind, sink) -> false);
+  }
+
+  private FitCheck followWithout(ResourceKind<?> forbidden, Profile profile) {
+    return follow(profile, (kind, sink) -> {
+      if (kind.equals(forbidden)) {
+        sink.interrupted(new WatchFailure(kind, WatchFailure.Reason.FORBIDDEN, "no role"));
+      }
+      return kind.equals(forbidden);
+    });
+  }
+
+  private static Profile withFilter(Function<NodeInfo, Status> filter) {
+    return DefaultProfile.profile().toBuilder().enable("Own", handle -> new FilterPlugin() {
+      @Override
+      public String name() {
+        return "Own";
+      }
+
+      @Override
+      public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+        return filter.apply(node);
+      }
+    }).build();
+  }
+
+  @Test
+  void followsChangesAndWritesNothing() throws InterruptedException {
+    cluster.createAll(List.of(node("n1", "4"), priorityClass("high", 10), pod("waiting").cpu("1").obj()));
+    try (var check = FitCheck.builder().profile(DefaultProfile.profile()).follow(cluster)) {
+      assertThat(check.ask(ROOM).fitting()).isEqualTo(4);
+      cluster.create(pod("running").cpu("3").on("n1").obj());
+      long version = cluster.resourceVersion();
+
+      assertThat(check.ask(ROOM).fitting()).isEqualTo(1);
+      assertThat(check.ask(about(newPod("urgent", "4").priorityClassName("high")).withPreemption()).victims())
+          .containsExactly("default/running");
+      assertThat(check.ask(ROOM).fitting()).isEqualTo(1);
+      assertThat(cluster.resourceVersion()).isEqualTo(version);
+      assertThat(cluster.events()).isEmpty();
+    }
+  }
+
+  @Test
+  void saysWhichListIsMissingUntilItIsInSync() throws InterruptedException {
+    var opened = new CountDownLatch(1);
+    try (var check = follow(DefaultProfile.profile(), (kind, sink) -> {
+      if (kind.equals(ResourceKind.PODS)) {
+        opened.countDown();
+      }
+      return kind.equals(ResourceKind.PODS);
+    })) {
+      opened.await();
+      assertThat(check.notReadyReason()).isPresent();
+      assertThatExceptionOfType(FitCheckException.class).isThrownBy(() -> check.ask(ROOM.withTimeLimit(Duration.ofMillis(1))))
+          .withMessageStartingWith("the fit check is not in sync: ");
+
+      sinks.get(ResourceKind.PODS).synced();
+
+      assertThat(check.ask(ROOM).fitting()).isZero();
+      assertThat(check.notReadyReason()).isEmpty();
+    }
+  }
+
+  @Test
+  void anAnswerDuringAnOutageIsStaleAndAfterTheEndOfAWatchThereIsNone() throws InterruptedException {
+    cluster.create(node("n1", "4"));
+    try (var check = follow(DefaultProfile.profile())) {
+      check.ask(ROOM);
+      EventSink<?> nodes = sinks.get(ResourceKind.NODES);
+
+      nodes.interrupted(new WatchFailure(ResourceKind.NODES, WatchFailure.Reason.UNREACHABLE, "connection refused"));
+      assertThat(check.ask(ROOM).staleReason()).contains("the API server is unreachable: connection refused");
+      nodes.resumed();
+      assertThat(check.ask(ROOM).staleReason()).isEmpty();
+      nodes.stopped(new IllegalStateException("its informer was stopped"));
+      assertThatExceptionOfType(FitCheckException.class).isThrownBy(() -> check.ask(ROOM)).withMessageContaining("informer was stopped");
+    }
+  }
+
+  @Test
+  void aForbiddenKindIsNamedAndFailsTheQuestionsThatNeedIt() throws InterruptedException {
+    cluster.create(node("n1", "4"));
+    try (var check = followWithout(ResourceKind.of(PriorityClass.class), DefaultProfile.profile())) {
+      assertThat(check.ask(ROOM).notChecked()).anyMatch(gap -> gap.startsWith("priorityclasses"));
+      assertThatExceptionOfType(FitCheckException.class).isThrownBy(() -> check.ask(about(newPod("a", "1").priorityClassName("high"))))
+          .withMessageContaining("priorityclasses").withMessageContaining("grant list and watch");
+    }
+    Profile queues = DefaultProfile.profile().toBuilder().enable(QueueCapacity.NAME, QueueCapacity.factory()).build();
+    try (var check = followWithout(KaiQueue.KIND, queues)) {
+      assertThatExceptionOfType(FitCheckException.class).isThrownBy(() -> check.ask(ROOM)).withMessageContaining("access to queues");
+    }
+  }
+
+  @Test
+  void aPluginsExceptionIsNoAnswerAndSpoilsNoLaterOne() throws InterruptedException {
+    cluster.create(node("n1", "4"));
+    var bug = new IllegalStateException("a bug");
+    var calls = new AtomicInteger();
+    try (var check = follow(withFilter(node -> {
+      if (calls.incrementAndGet() == 4) {
+        throw bug;
+      }
+      return Status.SUCCESS;
+    }))) {
+      assertThatExceptionOfType(FitCheckException.class).isThrownBy(() -> check.ask(ROOM)).withMessageContaining("Own").withCause(bug);
+      assertThat(check.ask(ROOM).fitting()).isEqualTo(4);
+    }
+  }
+
+  @Test
+  void startsAndClosesThePlugins() throws InterruptedException {
+    var started = new AtomicBoolean();
+    var closed = new CountDownLatch(1);
+    class Feed implements FilterPlugin, LifecycleExtensions {
+      @Override
+      public String name() {
+        return "Feed";
+      }
+
+      @Override
+      public void start() {
+        started.set(true);
+      }
+
+      @Override
+      public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+        return started.get() ? Status.SUCCESS : Status.unschedulable("no data yet");
+      }
+
+      @Override
+      public void close() {
+        closed.countDown();
+      }
+    }
+    cluster.create(node("n1", "4"));
+    var check = follow(DefaultProfile.profile().toBuilder().enable("Feed", handle -> new Feed()).build());
+
+    assertThat(check.ask(ROOM).fitting()).isEqualTo(4);
+    check.close();
+
+    closed.await();
+    assertThatExceptionOfType(FitCheckException.class).isThrownBy(() -> check.ask(ROOM)).withMessage("the fit check is closed");
+  }
+
+  @Test
+  void anInterruptOrTheTimeLimitEndsTheWaitAndThenTheWork() throws InterruptedException {
+    cluster.create(node("n1", "100"));
+    Thread caller = Thread.currentThread();
+    var release = new CompletableFuture<Void>();
+    var calls = new AtomicInteger();
+    try (var check = follow(withFilter(node -> {
+      if (calls.incrementAndGet() == 1) {
+        caller.interrupt();
+        release.join();
+      }
+      return Status.SUCCESS;
+    }))) {
+      assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> check.ask(ROOM));
+      assertThatExceptionOfType(FitCheckException.class).isThrownBy(() -> check.ask(ROOM.withTimeLimit(Duration.ofMillis(1))))
+          .withMessageStartingWith("no answer within 1 ms");
+      release.complete(null);
+
+      assertThat(check.ask(about(newPod("all", "100"))).allFit()).isTrue();
+      assertThat(calls).hasValueLessThan(6);
+    }
+  }
+
+  @Test
+  void manyThreadsGetTheAnswersOfTheirOwnQuestions() throws Exception {
+    cluster.createAll(List.of(node("n1", "12"), node("n2", "12")));
+    ExecutorService threads = Executors.newFixedThreadPool(4);
+    try (var check = follow(DefaultProfile.profile())) {
+      List<Callable<Integer>> questions = IntStream.range(0, 48)
+          .<Callable<Integer>>mapToObj(i -> () -> check.ask(headroom(newPod("web", String.valueOf(1 + i % 12)))).fitting()).toList();
+
+      List<Future<Integer>> answers = threads.invokeAll(questions);
+
+      for (int i = 0; i < answers.size(); i++) {
+        assertThat(answers.get(i).get()).isEqualTo(2 * (12 / (1 + i % 12)));
+      }
+    } finally {
+      threads.shutdown();
+    }
+  }
+}

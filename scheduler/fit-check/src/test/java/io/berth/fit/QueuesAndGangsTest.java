@@ -1,0 +1,128 @@
+package io.berth.fit;
+
+import static io.berth.fit.Samples.QUEUE;
+import static io.berth.fit.Samples.about;
+import static io.berth.fit.Samples.headroom;
+import static io.berth.fit.Samples.loadWithQueues;
+import static io.berth.fit.Samples.newPod;
+import static io.berth.fit.Samples.node;
+import static io.berth.fit.Samples.nodes;
+import static io.berth.fit.Samples.replicas;
+import static io.berth.testkit.Fixtures.pod;
+import static io.berth.testkit.Fixtures.priorityClass;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.internal.ModelJson;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class QueuesAndGangsTest {
+  private static PodFixture member(String name, String cpu) {
+    return newPod(name, cpu).annotation(KaiPodGroup.ANNOTATION, "job");
+  }
+
+  private static List<KaiPodGroup> gang(int minimum) {
+    return List.of(KaiPodGroup.of("default", "job", "a").withMinMember(minimum));
+  }
+
+  private static KaiQueue queue(String name) {
+    return KaiQueue.of(name, "").withLimit("cpu", -1).withLimit("memory", -1).withLimit("gpu", -1);
+  }
+
+  @Test
+  void aQueuesLimitCountsTheEarlierPodsOfTheQuestion() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "16"), queue("a").withLimit("cpu", 4000),
+        pod("running").label(QUEUE, "a").cpu("1").on("n1").obj())) {
+      FitQuestion room = headroom(newPod("web", "1").label(QUEUE, "a"));
+
+      assertThat(check.ask(room).fitting()).isEqualTo(3);
+      assertThat(check.ask(room).reason().orElseThrow()).contains("limit");
+      assertThat(check.ask(room.withoutPods(pod -> true)).fitting()).isEqualTo(4);
+      assertThat(check.ask(room.with(List.of(queue("a").withLimit("cpu", 6000)))).fitting()).isEqualTo(5);
+      assertThat(check.ask(room).fitting()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void aQueueThatFabric8ParsesAsAGenericResourceCounts() throws InterruptedException {
+    var generic = ModelJson.shared().convertValue(queue("a").withLimit("cpu", 2000), GenericKubernetesResource.class);
+    try (var check = loadWithQueues(node("n1", "16"), generic)) {
+      assertThat(check.ask(headroom(newPod("web", "1").label(QUEUE, "a"))).fitting()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aGangFitsWithItsMinimumOrNotAtAll() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "2"), node("n2", "1"), queue("a"))) {
+      FitQuestion four = replicas(member("worker", "1"), 4);
+
+      assertThat(check.ask(four.with(gang(4))).fitting()).isZero();
+      assertThat(check.ask(four.with(gang(4))).reason().orElseThrow()).contains("needs 4 pods, but only 3 fit");
+      assertThat(check.ask(four.with(gang(2))).fitting()).isEqualTo(3);
+      assertThat(check.ask(four).reason().orElseThrow()).contains("job", "does not exist");
+    }
+  }
+
+  @Test
+  void aGangOfUnequalMembersIsSearchedTogether() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "4"), node("n2", "2"), queue("a"))) {
+      assertThat(nodes(check.ask(about(member("a-small", "2"), member("b-large", "4")).with(gang(2))))).containsExactly("n2", "n1");
+    }
+  }
+
+  @Test
+  void theHeadroomOfAGangIsAskedWithEnoughMembers() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "50"), queue("a"))) {
+      assertThat(check.ask(headroom(member("worker", "1")).with(gang(40))).fitting()).isEqualTo(50);
+      assertThat(check.ask(headroom(member("worker", "1")).with(gang(60))).fitting()).isZero();
+    }
+  }
+
+  @Test
+  void removedMembersDoNotCountForTheMinimum() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "2"), queue("a"), gang(2).get(0), member("old-0", "1").on("n1").obj(),
+        member("old-1", "1").on("n1").obj())) {
+      assertThat(check.ask(replicas(member("worker", "2"), 2).withoutPods(pod -> true)).fitting()).isZero();
+      assertThat(check.ask(replicas(member("worker", "1"), 2).withoutPods(pod -> true)).fitting()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aGangPreemptsWithinItsQueue() throws InterruptedException {
+    KaiPodGroup urgent = gang(2).get(0);
+    try (var check = loadWithQueues(node("n1", "1"), node("n2", "1"), queue("a"), priorityClass("high", 90), priorityClass("low", 1),
+        newPod("x", "1").label(QUEUE, "a").priorityClassName("low").on("n1").obj(),
+        newPod("y", "1").label(QUEUE, "a").priorityClassName("low").on("n2").obj())) {
+      FitQuestion question = replicas(member("worker", "1").priorityClassName("high"), 2).with(List.of(urgent));
+      assertThat(check.ask(question).fitting()).isZero();
+
+      FitAnswer answer = check.ask(question.withPreemption());
+
+      assertThat(answer.allFit()).as("%s", answer).isTrue();
+      assertThat(answer.victims()).containsExactlyInAnyOrder("default/x", "default/y");
+    }
+  }
+
+  @Test
+  void podsAndGangsReclaimTheirQuotaAndNoMore() throws InterruptedException {
+    List<HasMetadata> cluster =
+        new ArrayList<>(List.of(node("n1", "4"), queue("a").withQuota("cpu", 2000), queue("b").withQuota("cpu", 2000)));
+    IntStream.range(0, 4).forEach(i -> cluster.add(pod("b-" + i).label(QUEUE, "b").cpu("1").on("n1").obj()));
+    try (var check = loadWithQueues(cluster.toArray(HasMetadata[]::new))) {
+      FitAnswer pods = check.ask(replicas(newPod("web", "1").label(QUEUE, "a"), 3).withPreemption());
+      assertThat(pods.fitting()).as("%s", pods).isEqualTo(2);
+      assertThat(pods.victims()).hasSize(2).allMatch(victim -> victim.startsWith("default/b-"));
+      assertThat(pods.reason().orElseThrow()).contains("reclaim: ");
+
+      assertThat(check.ask(replicas(member("worker", "1"), 2).with(gang(2)).withPreemption()).victims()).hasSize(2);
+      assertThat(check.ask(replicas(member("worker", "1"), 3).with(gang(3)).withPreemption()).fitting()).isZero();
+    }
+  }
+}
