@@ -4,8 +4,10 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +19,13 @@ final class Owners {
   /** Longer annotations are documents, such as the last applied configuration. */
   private static final int MAX_ANNOTATION_LENGTH = 1024;
   private static final int MAX_DEPTH = 16;
+  private static final int MAX_NOT_FOUND = 1024;
 
   private final Map<String, Owner> existing = new HashMap<>();
   /** The owners that were deleted or not found, by key and UID. */
   private final Map<String, Map<String, Owner>> absent = new HashMap<>();
+  /** The latest owners that were not found after their pods had gone. A fit check deletes its pods before any look-up ends. */
+  private final Set<OwnerRef> notFound = new LinkedHashSet<>();
   private @Nullable Consumer<OwnerRef> lookUp;
 
   record Owner(OwnerRef ref, Map<String, String> labels, Map<String, String> annotations, @Nullable OwnerRef owner) {
@@ -77,7 +82,8 @@ final class Owners {
     String key = ref.key();
     Owner owner = existing.containsKey(key) ? existing.get(key) : existing.get(ref.clusterKey());
     boolean same = owner != null && (owner.ref.uid().equals(ref.uid()) || owner.ref.uid().isEmpty() || ref.uid().isEmpty());
-    return same ? owner : absent.getOrDefault(key, Map.of()).get(ref.uid());
+    Owner known = same ? owner : absent.getOrDefault(key, Map.of()).get(ref.uid());
+    return known == null && notFound.contains(ref) ? Owner.withoutLabels(ref) : known;
   }
 
   /** Records an owner or its deletion, and returns whether anything has changed. */
@@ -92,6 +98,13 @@ final class Owners {
 
   void setAbsent(Owner owner) {
     absent.computeIfAbsent(owner.ref.key(), unused -> new HashMap<>(2)).put(owner.ref.uid(), owner);
+  }
+
+  void notFoundWithoutPods(OwnerRef ref) {
+    notFound.add(ref);
+    if (notFound.size() > MAX_NOT_FOUND) {
+      notFound.remove(notFound.iterator().next());
+    }
   }
 
   /** Forgets the absent owners with this key, whose last pod has been removed. */

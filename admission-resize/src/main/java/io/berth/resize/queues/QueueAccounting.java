@@ -136,7 +136,9 @@ public final class QueueAccounting {
 
   /** Records that an owner does not exist or cannot be read, unless it has been added meanwhile. */
   void ownerNotFound(OwnerRef owner) {
-    if (byOwner.contains(owner.key()) && owners.find(owner) == null) {
+    if (!byOwner.contains(owner.key())) {
+      owners.notFoundWithoutPods(owner);
+    } else if (owners.find(owner) == null) {
       owners.setAbsent(Owners.Owner.withoutLabels(owner));
       recharge(byOwner.get(owner.key()));
     }

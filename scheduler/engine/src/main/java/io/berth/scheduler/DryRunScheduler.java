@@ -51,6 +51,16 @@ public final class DryRunScheduler {
     scheduler.startStandby();
   }
 
+  /** Returns how many watches plugins have opened since the start, such as for a new kind of owner. */
+  public long lateWatches() {
+    return engine.watches().extrasOpened();
+  }
+
+  /** Runs the task later, when those watches have their first lists. */
+  public void afterLateLists(Runnable task) {
+    engine.watches().afterExtraLists(task);
+  }
+
   /** Returns the pod with this {@code namespace/name}, or {@code null}. */
   public @Nullable PodInfo pod(String key) {
     return parts.pods().get(key);

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * longer needed.
  */
 public final class FitCheck implements AutoCloseable {
+  /** Enough for a chain of owners, each of a new kind. */
+  private static final int MAX_REPEATS = 5;
+
   private final Scheduler scheduler;
   private final DryRunScheduler dryRun;
   private final Set<WatchScope<?>> watches;
@@ -83,7 +86,7 @@ public final class FitCheck implements AutoCloseable {
       if (closed) {
         throw closedException();
       }
-      scheduler.schedulingExecutor().execute(() -> evaluate(question, answer));
+      scheduler.schedulingExecutor().execute(() -> evaluate(question, answer, MAX_REPEATS));
       return answer.get(limit - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       throw new FitCheckException(
@@ -96,19 +99,28 @@ public final class FitCheck implements AutoCloseable {
     }
   }
 
-  private void evaluate(FitQuestion question, CompletableFuture<FitAnswer> answer) {
+  /** A pod can make a plugin open a watch, such as for the labels of its owner. The question is then repeated with that watch's list. */
+  private void evaluate(FitQuestion question, CompletableFuture<FitAnswer> answer, int repeatsLeft) {
     Runnable checkpoint = () -> {
       if (answer.isDone()) {
         throw new CancellationException("the question is no longer awaited");
       }
     };
+    boolean repeated = false;
     try {
       checkpoint.run();
-      answer.complete(Evaluation.answer(context, question, checkpoint));
+      long watchesBefore = dryRun.lateWatches();
+      FitAnswer found = Evaluation.answer(context, question, checkpoint);
+      repeated = repeatsLeft > 0 && dryRun.lateWatches() != watchesBefore;
+      if (repeated) {
+        dryRun.afterLateLists(() -> evaluate(question, answer, repeatsLeft - 1));
+      } else {
+        answer.complete(found);
+      }
     } catch (RuntimeException e) {
       answer.completeExceptionally(e);
     } finally {
-      if (!answer.isDone()) {
+      if (!repeated && !answer.isDone()) {
         answer.completeExceptionally(new FitCheckException("the question has ended in an Error; see the log, and build a new check", null));
       }
     }

@@ -7,6 +7,7 @@ import static io.berth.fit.Samples.loadWithQueues;
 import static io.berth.fit.Samples.newPod;
 import static io.berth.fit.Samples.node;
 import static io.berth.fit.Samples.nodes;
+import static io.berth.fit.Samples.parse;
 import static io.berth.fit.Samples.replicas;
 import static io.berth.testkit.Fixtures.pod;
 import static io.berth.testkit.Fixtures.priorityClass;
@@ -18,6 +19,8 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -55,6 +58,19 @@ final class QueuesAndGangsTest {
     var generic = ModelJson.shared().convertValue(queue("a").withLimit("cpu", 2000), GenericKubernetesResource.class);
     try (var check = loadWithQueues(node("n1", "16"), generic)) {
       assertThat(check.ask(headroom(newPod("web", "1").label(QUEUE, "a"))).fitting()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void theFirstQuestionAboutAPodWithAnOwnerHasTheOwnersQueue() throws InterruptedException {
+    var owner = parse(Job.class, "{'metadata': {'name': 'train', 'namespace': 'default', 'uid': 'u', 'labels': {'" + QUEUE + "': 'a'}}}");
+    Pod owned = newPod("worker", "3").obj().edit().editMetadata().addNewOwnerReference().withApiVersion("batch/v1").withKind("Job")
+        .withName("train").withUid("u").withController(true).endOwnerReference().endMetadata().build();
+    try (var check = loadWithQueues(node("n1", "16"), queue("a").withLimit("cpu", 2000), owner)) {
+      assertThat(check.ask(FitQuestion.ofPods(List.of(owned))).reason().orElseThrow()).contains("limit");
+    }
+    try (var check = loadWithQueues(node("n1", "16"))) {
+      assertThat(check.ask(FitQuestion.ofPods(List.of(owned))).reason()).isEmpty();
     }
   }
 

@@ -16,6 +16,7 @@ final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEv
   private final Consumer<ExtraWatch<?>> onChange;
   private ClusterEvents.Watch source = () -> {};
   private boolean awaited;
+  private boolean answered;
   private boolean closed;
 
   /** {@code onChange} is called when the watch is no longer awaited, and when it is closed. */
@@ -32,6 +33,11 @@ final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEv
 
   boolean isAwaited() {
     return awaited;
+  }
+
+  /** Returns whether the first list has arrived, or the server has refused it. */
+  boolean isAnswered() {
+    return answered;
   }
 
   boolean isClosed() {
@@ -82,6 +88,7 @@ final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEv
       call.run();
     } finally {
       awaited = false;
+      answered = true;
       onChange.accept(this);
     }
   }

@@ -49,6 +49,8 @@ public final class Watches {
   private final List<ClusterEvents.Watch> open = new ArrayList<>();
   private final List<WatchState> states = new CopyOnWriteArrayList<>();
   private final Set<ExtraWatch<?>> extras = new LinkedHashSet<>();
+  private final List<Runnable> awaitingExtras = new ArrayList<>();
+  private long extrasOpened;
   private Runnable onSettled = () -> {};
   private @Nullable Function<SchedulerCache, Hypothesis> hypotheses;
   private volatile boolean opened;
@@ -116,14 +118,34 @@ public final class Watches {
   public <T extends HasMetadata> ClusterEvents.Watch openExtra(WatchScope<T> scope, EventSink<T> sink) {
     var extra = new ExtraWatch<>(sink, thread, !settled, this::extraChanged);
     extras.add(extra);
+    extrasOpened++;
     extra.open(cluster, scope);
     return extra;
+  }
+
+  /** Returns how many watches plugins have opened so far. */
+  public long extrasOpened() {
+    return extrasOpened;
+  }
+
+  /** Posts the task when each watch that plugins have opened has its first list, is refused or is closed. */
+  public void afterExtraLists(Runnable task) {
+    awaitingExtras.add(task);
+    postIfExtrasListed();
+  }
+
+  private void postIfExtrasListed() {
+    if (!awaitingExtras.isEmpty() && extras.stream().allMatch(ExtraWatch::isAnswered)) {
+      awaitingExtras.forEach(thread::execute);
+      awaitingExtras.clear();
+    }
   }
 
   private void extraChanged(ExtraWatch<?> extra) {
     if (extra.isClosed()) {
       extras.remove(extra);
     }
+    postIfExtrasListed();
     if (!settled && !open.isEmpty()) {
       update();
     }
