@@ -82,7 +82,8 @@
     - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [list, watch]}
 - for: [VolcanoPodGroups.writePhase]
   rules:
-    - {apiGroups: [scheduling.volcano.sh], resources: [podgroups, podgroups/status], verbs: [update]}
+    - {apiGroups: [scheduling.volcano.sh], resources: [podgroups], verbs: [get, update]}
+    - {apiGroups: [scheduling.volcano.sh], resources: [podgroups/status], verbs: [update]}
 - for: [VolcanoPodGroups, SchedulerPluginsPodGroups]
   rules:
     - {apiGroups: [resource.k8s.io], resources: [deviceclasses], verbs: [list, watch]}

@@ -64,6 +64,11 @@ class GangCasesTest {
     "gang-strands-volume, fair-share, db, 2",
     "jobset-minimum-counts-jobs, berth, train-, 0",
     "jobset-minimum-counts-jobs, berth, plain-, 2",
+    "jobset-needs-one-job, berth, train-, 4",
+    "leader-ready-under-volcano, volcano, serve, 0",
+    "ray-without-minimum, kai, tune, 0",
+    "saved-pods-succeeded, fair-share, train-4, 1",
+    "spark-under-volcano, volcano, etl, 3",
     "kai-topology-alias, kai, fit, 2",
     "ray-gang-under-volcano, volcano, tune, 0",
     "saved-gang-lacks-succeeded, fair-share, train-4, 1",
@@ -90,7 +95,7 @@ class GangCasesTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-    "kai-segments-ignored | kai | the annotation kai.scheduler/segment-size is ignored",
+    "kai-segments-ignored | kai | PyTorchJob default/fit: the annotation kai.scheduler/segment-size is ignored",
     "kai-segments-ignored | kai | PyTorchJob default/fit: is a gang only in a simulation; for berth run, set the argument waitForPodGrouper",
     "kueue-job-without-a-word | '' | Job default/fit: is for Kueue, which is not simulated",
     "older-podgroup-half-placed | '' | v1alpha2 PodGroup is left out, so a gang is placed pod by pod",
@@ -107,6 +112,11 @@ class GangCasesTest {
   void aPodWhoseNodeIsDeletedBeforeTheBindingTakesAnother() {
     assertThat(simulate("bound-to-deleted-node", "berth").nodes("")).containsExactly("steady");
     assertThat(run("bound-to-deleted-node", "berth", "--timeline").out()).doesNotContain("bound to spot");
+  }
+
+  @Test
+  void savedMembersThatHaveSucceededDoNotRunInTheTimeline() {
+    assertThat(run("saved-pods-succeeded", "fair-share", "--timeline").out()).contains("train-4 bound to").doesNotContain("train-0");
   }
 
   @Test

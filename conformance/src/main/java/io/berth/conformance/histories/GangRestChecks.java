@@ -1,5 +1,7 @@
 package io.berth.conformance.histories;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.conformance.histories.NaiveGang.Member;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
@@ -12,12 +14,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Checks that no gang waits at rest whose core fits. It seats the members one after the other by {@link NaiveFit}, which finds room
- * whenever there is some if they are equal and have no rules about other pods.
+ * Checks that no gang waits at rest whose core fits. It seats the members one after the other by {@link NaiveFit}, if they have no
+ * rules about other pods. That finds room for equal members whenever there is some, and for others often.
  */
 final class GangRestChecks implements WorldObserver {
   private final GroupsRun run;
@@ -38,22 +42,14 @@ final class GangRestChecks implements WorldObserver {
       NaiveGang gang = PodStates.waits(world, pod) ? gangs.of(pod) : null;
       if (gang != null && asked.add(gang.name()) && isJudged(world, gang)) {
         run.count("waiting gangs compared with the free room");
-        check(world, gang);
+        check(world, gang.withoutOtherRuns());
       }
     }
   }
 
-  /** Members may differ in CPU only, for which the second pass is complete at these sizes. Subgroups do not backtrack. */
   private boolean isJudged(World world, NaiveGang gang) {
-    List<Pod> pending = gang.members().stream().filter(member -> !member.isPlaced()).map(Member::pod).toList();
-    boolean flat = gang.leaves().size() == 1;
-    return (flat || gang.leaves().values().stream().allMatch(leaf -> leaf.keys().isEmpty()))
-        && pending.stream().allMatch(pod -> PodStates.waits(world, pod) && !PodRules.dependOnOthers(pod) && !fit.isKeptAway(world, pod))
-        && pending.stream().map(pod -> flat ? withoutCpu(pod) : pod.getSpec()).distinct().count() == 1;
-  }
-
-  private static Object withoutCpu(Pod pod) {
-    return pod.getSpec().edit().editContainer(0).editResources().removeFromRequests("cpu").endResources().endContainer().build();
+    return gang.members().stream().filter(member -> !member.isPlaced()).map(Member::pod)
+        .allMatch(pod -> PodStates.waits(world, pod) && !PodRules.dependOnOthers(pod) && !fit.isKeptAway(world, pod));
   }
 
   private void check(World world, NaiveGang gang) {
@@ -83,10 +79,14 @@ final class GangRestChecks implements WorldObserver {
     boolean running = gang.hasMinimum(counts);
     for (String leaf : gang.leaves().keySet()) {
       int before = seated.size();
+      List<String> keys = requireNonNull(gang.leaves().get(leaf)).keys();
       for (Member member : gang.members()) {
         if (member.leaf().equals(leaf) && !member.isPlaced() && (gang.missing(leaf, counts) > 0 || (running && seated.isEmpty()))) {
           PodInfo pod = PodInfo.of(member.pod(), EffectiveRequests.upstream());
-          nodes.stream().filter(node -> fits(world, pod.withNodeName(node.name()), member.pod(), node, seated)).findFirst()
+          List<String> siblings = Stream.concat(gang.running().stream().filter(other -> other.leaf().equals(leaf)).map(Member::node),
+              seated.subList(before, seated.size()).stream().map(PodInfo::nodeName)).toList();
+          nodes.stream().filter(node -> sharesDomain(node, keys, siblings, nodes))
+              .filter(node -> fits(world, pod.withNodeName(node.name()), member.pod(), node, seated)).findFirst()
               .ifPresent(node -> seated.add(pod.withNodeName(node.name())));
         }
       }
@@ -97,6 +97,11 @@ final class GangRestChecks implements WorldObserver {
       }
     }
     return List.of();
+  }
+
+  private static boolean sharesDomain(NaiveNode node, List<String> keys, List<String> siblings, List<NaiveNode> nodes) {
+    return keys.stream().allMatch(key -> node.labels().containsKey(key) && nodes.stream().filter(other -> siblings.contains(other.name()))
+        .allMatch(other -> Objects.equals(node.labels().get(key), other.labels().get(key))));
   }
 
   /** The themes allocate for one pod at a time, so members with devices or volumes must not be able to compete for them. */

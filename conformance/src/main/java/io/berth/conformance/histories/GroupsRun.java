@@ -128,7 +128,7 @@ final class GroupsRun implements ThemeRun, WorldObserver {
     NaiveGangs gangs = gangs(question.seen());
     NaiveGang gang = gangs.of(question.pod());
     if (gangs.isBlocked(question.pod())
-        || (gang != null && (!gang.canGoAlone(question.pod().getMetadata().getUid()) || hasVictims(gang)))) {
+        || (gang != null && (!gang.withoutOtherRuns().canGoAlone(question.pod().getMetadata().getUid()) || hasVictims(gang)))) {
       return "it depends on its gang";
     }
     if (question.seen().isSchedulers() && gangs.isLinked(question.pod()) && requireNonNull(requireNonNull(world).known()).told() != null) {

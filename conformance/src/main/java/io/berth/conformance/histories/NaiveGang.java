@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -55,6 +56,17 @@ record NaiveGang(String name, Map<String, Leaf> leaves, int minLeaves, List<Stri
   /** Returns whether the pod may be placed by itself, on any node. */
   boolean canGoAlone(String uid) {
     return !hasTopology && isCompleteFor(Set.of(uid), member -> member.isPlaced() || member.uid().equals(uid));
+  }
+
+  /**
+   * Returns the gang with only those succeeded members that count for sure: the ones of the controller of all waiting members. Others count
+   * only if the scheduler knows that their pods ran side by side.
+   */
+  NaiveGang withoutOtherRuns() {
+    Function<Member, List<?>> run = member -> member.pod.getMetadata().getOwnerReferences();
+    List<Member> waiting = members.stream().filter(member -> !member.isPlaced()).toList();
+    return new NaiveGang(name, leaves, minLeaves, keys, hasTopology, disruption, members.stream()
+        .filter(member -> !PodStates.isEnded(member.pod) || waiting.stream().map(run).allMatch(run.apply(member)::equals)).toList());
   }
 
   List<Member> running() {

@@ -52,7 +52,7 @@ class GangRunsScenarioTest {
 
   @Test
   void jobsThatRanSideBySideCountForEachOther() {
-    gangOfThree(3).arrives(ofJob("server", 0), ofJob("worker", 0), ofJob("worker", 1)).after(SETTLE)
+    gangOfThree(3).arrives(ofJob("server", 0)).after(SETTLE).arrives(ofJob("worker", 0), ofJob("worker", 1)).after(SETTLE)
         .when("the server ends", end("Succeeded", "server-0")).when("a worker fails", end("Failed", "worker-1"))
         .arrives(ofJob("worker", 2)).after(SETTLE).then(bound("worker-2", 1)).run();
   }
@@ -137,6 +137,12 @@ class GangRunsScenarioTest {
     kai(nodes(2)).inThisOrderOnly().with(group).arrives(kaiMembers("g", 2)).when("one fails", end("Failed", "g-0")).after(SETTLE)
         .then(evicted())
         .after(Duration.ofMinutes(2)).then(evicted("g-1")).run();
+  }
+
+  @Test
+  void theOwnerGetsTheEventWhileItsGroupIsMissing() {
+    kai(nodes(2)).inThisOrderOnly().arrives(ofJob("a", 0), ofJob("a", 1)).after(SETTLE)
+        .then(stage -> assertThat(events(stage, "a", "GangWaiting")).singleElement().asString().contains("does not exist")).run();
   }
 
   @Test

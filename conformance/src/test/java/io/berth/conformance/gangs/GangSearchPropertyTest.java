@@ -23,12 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
 class GangSearchPropertyTest {
   private static final int FIRST = Integer.getInteger("gangs.first", 0);
   private static final int RUNS = Integer.getInteger("gangs.runs", 40);
+  /** This gang reaches the limit of steps unless the search notices that a member has no match left. */
+  private static final int WAITS_FOR_A_MATCH = 2284;
 
   @TempDir private Path folder;
 
   @TestFactory
   Stream<DynamicTest> aGangWaitsOnlyIfNoPlacementExists() {
-    return IntStream.range(FIRST, FIRST + RUNS).mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(SmallCluster.of(seed))));
+    return IntStream.concat(IntStream.range(FIRST, FIRST + RUNS), IntStream.of(WAITS_FOR_A_MATCH))
+        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(SmallCluster.of(seed))));
   }
 
   private void run(SmallCluster cluster) throws IOException {
@@ -54,6 +57,7 @@ class GangSearchPropertyTest {
     }
     assertThat(cluster.isComplete(nodes)).as("%s has its minimum on %s", cluster, Arrays.toString(nodes)).isTrue();
     assertThat(IntStream.range(0, nodes.length)).as("the members of %s on %s", cluster, Arrays.toString(nodes))
-        .allMatch(member -> nodes[member] < 0 || cluster.fitsBeside(member, cluster.hosts().get(nodes[member]), nodes));
+        .allMatch(
+            member -> nodes[member] < 0 || cluster.fitsBeside(member, cluster.hosts().get(nodes[member]), nodes, SmallCluster.Level.ZONE));
   }
 }

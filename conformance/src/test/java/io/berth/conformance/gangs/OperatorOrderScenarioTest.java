@@ -14,7 +14,6 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.scenario.Stage;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiPodGroup;
@@ -26,6 +25,7 @@ import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.SpecObject;
 import io.berth.resize.plugins.VolcanoPodGroups;
 import io.berth.scenario.Scenario;
+import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.List;
@@ -153,7 +153,7 @@ class OperatorOrderScenarioTest {
         .arrives(format.member("a", "driver"), format.member("b", "driver"))
         .then(bound("a", 1))
         .then(stage -> assertThat(stage.pod("b-driver"))
-            .isPendingBecause("needs 3 of cpu for its minResources, but 3 is free, and 2 is kept"))
+            .isPendingBecause("needs 3 cpu for its minResources, but the nodes have 1 free beside 2 kept"))
         .then(stage -> assertThat(requireNonNull(stage.cluster().pod("b-driver")).getStatus().getConditions())
             .anyMatch(condition -> "Unschedulable".equals(condition.getReason())))
         .arrives(format.member("a", "0"), format.member("a", "1")).after(SETTLE).then(bound("a", 3)).then(bound("b", 0))

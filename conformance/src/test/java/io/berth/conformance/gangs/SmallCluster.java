@@ -116,7 +116,7 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
     }
     for (int member = 0; member < nodes.length; member++) {
       for (int node = 0; nodes[member] < 0 && node < hosts.size(); node++) {
-        if (fitsBeside(member, hosts.get(node), nodes) && hasMatch(member, hosts.get(node), nodes)) {
+        if (fitsBeside(member, hosts.get(node), nodes, Level.HOST) && hasMatch(member, hosts.get(node), nodes)) {
           nodes[member] = node;
           if (extend(nodes, seen)) {
             return true;
@@ -136,8 +136,12 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
         && Arrays.stream(placed).filter(members -> members > 0).count() >= neededParts;
   }
 
-  /** Returns whether the member fits the host beside the other placed members, by all rules that do not depend on their order. */
-  boolean fitsBeside(int member, Host host, int[] nodes) {
+  /**
+   * Returns whether the member fits the host beside the other placed members, by all rules that do not depend on their order.
+   *
+   * @param once the reach of a ReadWriteOnce claim: one host while it is new, and its zone for a scheduler once it is bound
+   */
+  boolean fitsBeside(int member, Host host, int[] nodes, Level once) {
     Worker worker = workers.get(member);
     Part part = parts.get(worker.part);
     int cpus = worker.cpus;
@@ -150,7 +154,7 @@ record SmallCluster(List<Host> hosts, List<Part> parts, List<Worker> workers, in
       Host there = hosts.get(nodes[i]);
       Predicate<Level> together = each -> host.domain(each) == there.domain(each);
       Term theirs = parts.get(other.part).away;
-      Level reach = part.shared == Shared.NONE ? Level.NONE : part.shared == Shared.MANY ? Level.ZONE : Level.HOST;
+      Level reach = part.shared == Shared.NONE ? Level.NONE : part.shared == Shared.MANY ? Level.ZONE : once;
       if (!together.test(level) || (other.part == worker.part && !(together.test(part.level) && together.test(reach)))
           || (part.away.selects(other) && together.test(part.away.level)) || (theirs.selects(worker) && together.test(theirs.level))) {
         return false;

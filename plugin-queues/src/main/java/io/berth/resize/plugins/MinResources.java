@@ -250,10 +250,11 @@ final class MinResources {
       BigInteger wanted = needed.getExact(name).add(kept.getExact(name));
       if (free != null && free.compareTo(wanted) < 0 && free.add(evictable(name, pod, needed, snapshot)).compareTo(wanted) < 0) {
         retryAfterRelease(pod, start);
-        return PreFilterDecision.reject(Status.unresolvable("its PodGroup needs " + format(name, needed.getExact(name)) + " of " + name
-            + (start.toCome.get(name) > 0 ? " for its minResources" : "") + ", but " + format(name, free) + " is free"
-            + (kept.get(name) > 0
-                ? ", and " + format(name, kept.getExact(name)) + " is kept for the minResources of groups that have started" : "")));
+        String needs = format(name, needed.getExact(name)) + " " + name + (start.toCome.get(name) > 0 ? " for its minResources" : "");
+        String beside = kept.get(name) > 0 ? " beside " + format(name, kept.getExact(name)) + " kept for groups that have started" : "";
+        String left = format(name, free.subtract(kept.getExact(name)).max(BigInteger.ZERO));
+        return PreFilterDecision
+            .reject(Status.unresolvable("its PodGroup needs " + needs + ", but the nodes have " + left + " free" + beside));
       }
     }
     return PreFilterDecision.SKIP;

@@ -139,10 +139,12 @@ public final class PodGroupIndex implements PodGroups {
     return succeededByController.getOrDefault(controllerUid, 0);
   }
 
-  /** Returns the object that stands for the pod's group, also if that is invalid; or {@code null}. */
+  /** Returns the object that stands for the pod's group, also if that is invalid; the pod's controller if it is missing; or {@code null}. */
   public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
     Member member = member(pod);
-    return member == null ? null : objectOf(member);
+    ObjectRef<?> object = member == null ? null : objectOf(member);
+    boolean ownerInstead = object == null && member != null && !member.blocked.isEmpty() && OwnerReferences.controllerOf(pod.pod()) != null;
+    return ownerInstead ? GroupWarnings.subjectOf(pod) : object;
   }
 
   private @Nullable ObjectRef<?> objectOf(Member member) {

@@ -31,6 +31,8 @@ final class Runs {
   private final Map<String, Run> runs = new LinkedHashMap<>();
   private final ToIntFunction<String> reported;
   private @Nullable Map<String, Integer> counted;
+  /** Numbers the changes that this scheduler has seen. For earlier ones, only the times in the pods tell the order. */
+  private long changes;
 
   /** Times are compared as the API writes them, in which the order of texts is that of time. */
   private static final class Run {
@@ -47,6 +49,8 @@ final class Runs {
     @Nullable String firstStart;
     String lastStart = "";
     String lastEnd = "";
+    long firstSeenBound = Long.MAX_VALUE;
+    long lastSeenBound;
 
     Run(String uid) {
       this.uid = uid;
@@ -59,7 +63,7 @@ final class Runs {
     }
 
     boolean countsFor(Run other) {
-      return equals(other)
+      return equals(other) || other.firstSeenBound < lastSeenBound
           || (other.firstStart != null && (other.firstStart.compareTo(lastEnd) < 0 || other.firstStart.compareTo(lastStart) <= 0));
     }
   }
@@ -112,6 +116,10 @@ final class Runs {
 
   private Run tally(Member member, int difference) {
     Run run = runs.computeIfAbsent(member.run, Run::new);
+    if (member.phase == Member.Phase.BOUND) {
+      run.lastSeenBound = ++changes;
+      run.firstSeenBound = Math.min(run.firstSeenBound, changes);
+    }
     run.existing += difference;
     run.living += member.isPlaced() || member.phase == Member.Phase.PENDING ? difference : 0;
     run.pending += member.phase == Member.Phase.PENDING ? difference : 0;

@@ -166,7 +166,11 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
     lastChange = add(What.NODE_LEFT, nodes.get(node.getMetadata().getName()), -1, 0, "");
   }
 
+  /** A pod that has ended before the run, which a gang may count, is no part of the timeline. */
   private void podAdded(Pod pod) {
+    if (ended(pod)) {
+      return;
+    }
     PodInfo info = PodInfo.of(pod, requests);
     podIndexes.put(info.uid(), pods.size());
     pods.add(new PodFacts(info.namespace(), info.name(), owner(pod), info.priority(), info.resources().onNode()));
@@ -183,7 +187,10 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
   private void podUpdated(Pod before, Pod pod) {
     String was = nodeName(before);
     String is = nodeName(pod);
-    int index = podIndexes.get(pod.getMetadata().getUid());
+    int index = podIndexes.getOrDefault(pod.getMetadata().getUid(), -1);
+    if (index < 0) {
+      return;
+    }
     if (was.isEmpty() && !is.isEmpty()) {
       lastChange = add(What.BOUND, index, nodes.getOrDefault(is, -1), 0, "");
     } else if (is.isEmpty() && !nomination(pod).isEmpty() && !nomination(pod).equals(nomination(before))) {
@@ -228,7 +235,10 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
 
   private void podDeleted(Pod pod) {
     String node = nodeName(pod);
-    lastChange = add(What.POD_GONE, podIndexes.get(pod.getMetadata().getUid()), node.isEmpty() ? -1 : nodes.getOrDefault(node, -1), 0, "");
+    int index = podIndexes.getOrDefault(pod.getMetadata().getUid(), -1);
+    if (index >= 0) {
+      lastChange = add(What.POD_GONE, index, node.isEmpty() ? -1 : nodes.getOrDefault(node, -1), 0, "");
+    }
   }
 
   private static boolean ended(Pod pod) {

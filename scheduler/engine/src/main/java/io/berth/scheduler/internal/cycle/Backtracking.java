@@ -4,9 +4,11 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.framework.selector.Selector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -56,7 +58,7 @@ final class Backtracking {
     final List<PodInfo> pods;
     /** The nodes that fit such a member now, or may once other members are placed. */
     final BitSet possible;
-    final boolean dependsOnOrder;
+    final List<Selector> awaited;
     /** The nodes that are still to be tried, in order. */
     int[] open = {};
     int seated;
@@ -65,7 +67,15 @@ final class Backtracking {
       this.leaf = leaf;
       this.pods = pods;
       this.possible = possible;
-      this.dependsOnOrder = Seating.dependsOnOrder(pods.get(0));
+      this.awaited = Seating.awaitedBy(pods.get(0));
+    }
+
+    boolean dependsOnOrder() {
+      return !awaited.isEmpty();
+    }
+
+    boolean isSelectedBy(Collection<Selector> selectors) {
+      return selectors.stream().anyMatch(selector -> selector.matches(pods.get(0).labels()));
     }
 
     boolean hasAffinity() {
@@ -208,7 +218,7 @@ final class Backtracking {
 
   /**
    * Seats the kinds with the fewest nodes first, and among those the largest. Kinds with a required affinity go ahead, because only the
-   * first pod of a series may take a node that has no match. Each of them gets a turn at being that pod.
+   * first pod of a series may take a node that has no match. Each of them gets a turn at being that pod. Their matches follow.
    */
   private boolean seatLayout(PodGroupInfo top, int mark) {
     List<Kind> kinds = new ArrayList<>();
@@ -216,7 +226,9 @@ final class Backtracking {
       kind.open = Arrays.stream(seating.order(domain)).filter(kind.possible::get).toArray();
       kinds.add(kind);
     }));
-    kinds.sort(Comparator.comparing((Kind kind) -> !kind.hasAffinity()).thenComparingInt(kind -> kind.open.length)
+    Set<Selector> awaited = kinds.stream().flatMap(kind -> kind.awaited.stream()).collect(Collectors.toSet());
+    kinds.sort(Comparator.comparing((Kind kind) -> !kind.hasAffinity()).thenComparing(kind -> !kind.isSelectedBy(awaited))
+        .thenComparingInt(kind -> kind.open.length)
         .thenComparingLong(kind -> -kind.request(ResourceName.CPU)));
     int withAffinity = (int) kinds.stream().filter(Kind::hasAffinity).count();
     stepsHere = stepsPerLayout;
@@ -236,7 +248,7 @@ final class Backtracking {
       return accepted.getAsBoolean();
     }
     // A member that no minimum needs may still be the match that another one waits for.
-    boolean mayHelp = kinds.stream().anyMatch(kind -> kind.dependsOnOrder && kind.candidates() > 0 && wanted.contains(kind.leaf));
+    boolean mayHelp = kinds.stream().anyMatch(kind -> kind.dependsOnOrder() && kind.candidates() > 0 && wanted.contains(kind.leaf));
     List<Kind> turns = kinds.stream().filter(kind -> kind.candidates() > 0 && (mayHelp || wanted.contains(kind.leaf)))
         .sorted(Comparator.comparing(kind -> !wanted.contains(kind.leaf))).toList();
     Map<Kind, int[]> before = new HashMap<>();
@@ -262,10 +274,13 @@ final class Backtracking {
     while (kind.open.length > 0 && takeStep()) {
       int node = seating.placeOnFirst(kind.pods.get(kind.seated), kind.leaf, kind.open);
       if (node < 0) {
-        kind.open = kind.dependsOnOrder ? kind.open : new int[0];
+        boolean mayFitLater =
+            kind.dependsOnOrder()
+                && kinds.stream().anyMatch(other -> !other.equals(kind) && other.candidates() > 0 && other.isSelectedBy(kind.awaited));
+        kind.open = mayFitLater ? kind.open : new int[0];
         return false;
       }
-      kind.open = kind.dependsOnOrder ? kind.open : Arrays.stream(kind.open).dropWhile(other -> other != node).toArray();
+      kind.open = kind.dependsOnOrder() ? kind.open : Arrays.stream(kind.open).dropWhile(other -> other != node).toArray();
       kind.seated++;
       if (seatNext(kinds, accepted)) {
         return true;

@@ -106,9 +106,11 @@ final class Seating {
     return pod.topologySpreadConstraints().stream().filter(rule -> rule.whenUnsatisfiable().equals(SpreadConstraint.DO_NOT_SCHEDULE));
   }
 
-  /** Returns whether a node that does not fit the pod may fit it after another member is placed. */
-  static boolean dependsOnOrder(PodInfo pod) {
-    return !pod.requiredAffinityTerms().isEmpty() || hardSpread(pod).findAny().isPresent();
+  /** Returns the selectors of the pods whose placement may make a node fit this pod. */
+  static List<Selector> awaitedBy(PodInfo pod) {
+    return Stream
+        .concat(pod.requiredAffinityTerms().stream().map(AffinityTerm::selector), hardSpread(pod).map(SpreadConstraint::mergedSelector))
+        .toList();
   }
 
   /** Returns a value that is equal for pods which the default plugins treat alike, given the selectors of all members. */
@@ -257,7 +259,7 @@ final class Seating {
     var nodes = new BitSet();
     ClusterSnapshot snapshot = trial.snapshot();
     search.feasible().forEach(node -> nodes.set(snapshot.indexOf(node.name())));
-    for (int index : dependsOnOrder(pod) ? domain.nodes : new int[0]) {
+    for (int index : awaitedBy(pod).isEmpty() ? new int[0] : domain.nodes) {
       Status status = search.diagnosis().nodes().get(snapshot.nodes().get(index).name());
       if (status != null && LIFTED_BY_OTHERS.contains(String.valueOf(status.plugin()))) {
         nodes.set(index);

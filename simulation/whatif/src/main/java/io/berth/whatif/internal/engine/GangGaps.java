@@ -128,6 +128,17 @@ final class GangGaps {
         });
   }
 
+  /** Repeats a warning of the scheduler, which begins with its object. */
+  void repeat(String message) {
+    String[] parts = message.split(": ", 2);
+    Manifest manifest = bySubject.get(parts[0]);
+    if (manifest == null) {
+      problems.warning(parts[1], new Problem(null, parts[0], "", parts[1], ""));
+    } else {
+      warn(manifest, parts[1], "");
+    }
+  }
+
   /** The Deployment of a custom workload is named as that workload. */
   private void warn(Manifest manifest, String what, String advice) {
     String custom = annotations(manifest.object()).get(Workloads.CUSTOM_SOURCE);

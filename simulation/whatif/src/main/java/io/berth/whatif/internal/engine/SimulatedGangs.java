@@ -1,7 +1,6 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.app.manifest.Manifest;
-import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Plugin;
@@ -134,6 +133,6 @@ public final class SimulatedGangs implements SimulationFeature {
             .ifPresent(group -> gaps.checkRuledGang(pod, owners.apply(pod), group.root().kind()));
       }
     }
-    ignored.forEach(message -> problems.warning(message.replaceFirst("^.*?: ", ""), new Problem(null, "", "", message, "")));
+    ignored.forEach(gaps::repeat);
   }
 }
