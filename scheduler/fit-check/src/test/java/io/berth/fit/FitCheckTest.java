@@ -33,7 +33,9 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
+import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.CSINode;
+import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.util.ArrayList;
 import java.util.List;
@@ -197,6 +199,21 @@ final class FitCheckTest {
 
       assertThat(nodes(check.ask(room))).containsExactly("n2", "n2", "-");
       assertThat(nodes(check.ask(room))).containsExactly("n2", "n2", "-");
+    }
+  }
+
+  @Test
+  void newVolumesShareTheCapacityThatTheirDriverReports() throws InterruptedException {
+    var driver = parse(CSIDriver.class, "{'metadata': {'name': 'lvm'}, 'spec': {'storageCapacity': true}}");
+    var lvm = parse(StorageClass.class, "{'metadata': {'name': 'lvm'}, 'provisioner': 'lvm', 'volumeBindingMode': 'WaitForFirstConsumer'}");
+    var capacity = parse(CSIStorageCapacity.class, """
+        {'metadata': {'name': 'n1'}, 'storageClassName': 'lvm', 'capacity': '3Gi',
+         'nodeTopology': {'matchLabels': {'kubernetes.io/hostname': 'n1'}}}""");
+    try (var check = load(node("n1", "8"), driver, lvm, capacity)) {
+      FitQuestion room = headroom(newPod("db", "1").volumes(ephemeral("lvm")));
+
+      assertThat(check.ask(room).fitting()).isEqualTo(3);
+      assertThat(check.ask(room).fitting()).isEqualTo(3);
     }
   }
 

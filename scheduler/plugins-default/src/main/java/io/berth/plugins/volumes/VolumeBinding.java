@@ -45,6 +45,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
   private static final Status WRONG_NODE = Status.unresolvable("node(s) didn't match PersistentVolume's node affinity");
   private static final Status VOLUME_MISSING =
       Status.unresolvable("node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)");
+  private static final String FIT_CHECK = "fit check";
   private static final StateKey.Immutable<Claims> CLAIMS = StateKey.ofImmutable("PreFilterVolumeBinding");
   private static final StateKey.Immutable<VolumeBinder> BINDER = StateKey.ofImmutable("ReserveVolumeBinding");
 
@@ -129,8 +130,10 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
   /** A provisioner creates a volume in the topology of the selected node, so the nodes with the same topology labels will reach it. */
   private DelayedClaims.@Nullable Gang gangOf(CycleState state, PodInfo pod, List<VolumeClaimInfo> delayed) {
     PodGroupState group = handle.podGroups().of(pod);
+    // A fit check's pods count each other's storage as a gang's do: no provisioner will report what the earlier ones have taken.
+    boolean inFitCheck = !delayed.isEmpty() && handle.planning().isInTrial() && !handle.planning().isRunning();
     if (group == null) {
-      return null;
+      return inFitCheck ? new DelayedClaims.Gang(FIT_CHECK, Map.of()) : null;
     }
     Map<String, Map<String, String>> reach = new HashMap<>();
     for (VolumeClaimInfo claim : UpstreamPass.isMarked(state) ? List.<VolumeClaimInfo>of() : delayed) {
@@ -142,7 +145,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
         reach.put(claim.key(), labels);
       }
     }
-    return new DelayedClaims.Gang(group.root().toString(), reach);
+    return new DelayedClaims.Gang(inFitCheck ? FIT_CHECK : group.root().toString(), reach);
   }
 
   @Override
