@@ -5,12 +5,14 @@ import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.Selector;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +41,8 @@ final class Backtracking {
   /** The steps in one layout, beside two for each member. */
   private static final int STEPS_PER_LAYOUT = 2000;
   private static final int LAYOUTS_AT_THE_LIMIT = 5;
+  /** Layouts are made by recursion. */
+  private static final int MAX_LAYOUT_DEPTH = 600;
   /** A bound over so many nodes costs as much as placing a member. */
   private static final int NODES_PER_STEP = 100;
 
@@ -48,6 +52,7 @@ final class Backtracking {
   private final int stepsPerLayout;
   private final Map<PodGroupInfo, List<Kind>> kindsByLeaf = new HashMap<>();
   private final Map<PodGroupInfo, Domain> layout = new LinkedHashMap<>();
+  private int depth;
   private int stepsHere;
   private int stepsInAll;
   private boolean gaveUp;
@@ -88,6 +93,20 @@ final class Backtracking {
 
     long request(ResourceName name) {
       return pods.get(0).resources().onNode().get(name);
+    }
+  }
+
+  /** The alternatives for one further member, and the one that is being tried. */
+  private static final class Choice {
+    final List<Kind> turns;
+    final int mark;
+    final Map<Kind, int[]> openBefore = new HashMap<>();
+    int turn;
+    int node = -1;
+
+    Choice(List<Kind> turns, int mark) {
+      this.turns = turns;
+      this.mark = mark;
     }
   }
 
@@ -185,7 +204,8 @@ final class Backtracking {
 
   /** Tries the first child in each of its domains, and then the others without it. */
   private boolean layChildren(List<PodGroupInfo> children, int needed, Domain parent, boolean lacksPods, BooleanSupplier rest) {
-    if (children.size() < needed || !spend(0)) {
+    gaveUp |= depth == MAX_LAYOUT_DEPTH;
+    if (children.size() < needed || depth == MAX_LAYOUT_DEPTH || !spend(0)) {
       return false;
     }
     if (children.isEmpty() || (needed <= 0 && !lacksPods)) {
@@ -193,12 +213,17 @@ final class Backtracking {
     }
     PodGroupInfo child = children.get(0);
     List<PodGroupInfo> later = children.subList(1, children.size());
-    for (Domain domain : domainsOf(child, parent)) {
-      if (layWithin(child, domain, lacksPods, () -> layChildren(later, needed - 1, parent, lacksPods, rest))) {
-        return true;
+    depth++;
+    try {
+      for (Domain domain : domainsOf(child, parent)) {
+        if (layWithin(child, domain, lacksPods, () -> layChildren(later, needed - 1, parent, lacksPods, rest))) {
+          return true;
+        }
       }
+      return layChildren(later, child.hasMinimum(seating::countIn) ? needed - 1 : needed, parent, lacksPods, rest);
+    } finally {
+      depth--;
     }
-    return layChildren(later, child.hasMinimum(seating::countIn) ? needed - 1 : needed, parent, lacksPods, rest);
   }
 
   private List<Domain> domainsOf(PodGroupInfo node, Domain parent) {
@@ -233,7 +258,7 @@ final class Backtracking {
     int withAffinity = (int) kinds.stream().filter(Kind::hasAffinity).count();
     stepsHere = stepsPerLayout;
     for (int turn = 0; turn < Math.max(1, withAffinity); turn++) {
-      if (isAttainable() && seatNext(kinds, () -> isAccepted(top, mark))) {
+      if (isAttainable() && seatAll(kinds, () -> isAccepted(top, mark))) {
         return true;
       }
       Collections.rotate(kinds.subList(0, withAffinity), -1);
@@ -241,55 +266,59 @@ final class Backtracking {
     return false;
   }
 
-  private boolean seatNext(List<Kind> kinds, BooleanSupplier accepted) {
-    Set<PodGroupInfo> wanted =
-        layout.keySet().stream().filter(node -> missing(node) > 0).flatMap(PodGroupInfo::tree).collect(Collectors.toSet());
-    if (wanted.isEmpty()) {
-      return accepted.getAsBoolean();
-    }
-    // A member that no minimum needs may still be the match that another one waits for.
-    boolean mayHelp = kinds.stream().anyMatch(kind -> kind.dependsOnOrder() && kind.candidates() > 0 && wanted.contains(kind.leaf));
-    List<Kind> turns = kinds.stream().filter(kind -> kind.candidates() > 0 && (mayHelp || wanted.contains(kind.leaf)))
-        .sorted(Comparator.comparing(kind -> !wanted.contains(kind.leaf))).toList();
-    Map<Kind, int[]> before = new HashMap<>();
-    try {
-      for (Kind kind : turns) {
-        before.put(kind, kind.open);
-        if (seatOneOf(kind, kinds, accepted)) {
-          return true;
-        }
-        if (stepsHere < 0 || !isAttainable()) {
-          return false;
-        }
-      }
-      return false;
-    } finally {
-      before.forEach((kind, open) -> kind.open = open);
-    }
-  }
-
-  /** Tries the kind's open nodes for its next member, and closes them. A node stays open if another member may make it fit. */
-  private boolean seatOneOf(Kind kind, List<Kind> kinds, BooleanSupplier accepted) {
-    int mark = seating.size();
-    while (kind.open.length > 0 && takeStep()) {
-      int node = seating.placeOnFirst(kind.pods.get(kind.seated), kind.leaf, kind.open);
-      if (node < 0) {
-        boolean mayFitLater =
-            kind.dependsOnOrder()
-                && kinds.stream().anyMatch(other -> !other.equals(kind) && other.candidates() > 0 && other.isSelectedBy(kind.awaited));
-        kind.open = mayFitLater ? kind.open : new int[0];
-        return false;
-      }
-      kind.open = kind.dependsOnOrder() ? kind.open : Arrays.stream(kind.open).dropWhile(other -> other != node).toArray();
-      kind.seated++;
-      if (seatNext(kinds, accepted)) {
+  /** Goes one member deeper after each success, and one back after each dead end. A gang may have too many members for recursion. */
+  private boolean seatAll(List<Kind> kinds, BooleanSupplier accepted) {
+    Deque<Choice> choices = new ArrayDeque<>();
+    do {
+      Set<PodGroupInfo> wanted =
+          layout.keySet().stream().filter(node -> missing(node) > 0).flatMap(PodGroupInfo::tree).collect(Collectors.toSet());
+      if (!wanted.isEmpty()) {
+        choices.push(new Choice(turns(kinds, wanted), seating.size()));
+      } else if (accepted.getAsBoolean()) {
         return true;
       }
+      while (!choices.isEmpty() && !advance(choices.element(), kinds)) {
+        choices.pop().openBefore.forEach((kind, open) -> kind.open = open);
+      }
+    } while (!choices.isEmpty());
+    return false;
+  }
+
+  /** Returns the kinds to try next. A member that no minimum needs may still be the match that another one waits for. */
+  private static List<Kind> turns(List<Kind> kinds, Set<PodGroupInfo> wanted) {
+    boolean mayHelp = kinds.stream().anyMatch(kind -> kind.dependsOnOrder() && kind.candidates() > 0 && wanted.contains(kind.leaf));
+    return kinds.stream().filter(kind -> kind.candidates() > 0 && (mayHelp || wanted.contains(kind.leaf)))
+        .sorted(Comparator.comparing(kind -> !wanted.contains(kind.leaf))).toList();
+  }
+
+  /** Takes back the member of this choice and closes its node, if it has one. Then seats the next alternative, or returns false. */
+  private boolean advance(Choice choice, List<Kind> kinds) {
+    if (choice.node >= 0) {
+      Kind kind = choice.turns.get(choice.turn);
       kind.seated--;
-      seating.rollBackTo(mark);
-      kind.open = Arrays.stream(kind.open).filter(other -> other != node).toArray();
+      seating.rollBackTo(choice.mark);
+      kind.open = Arrays.stream(kind.open).filter(other -> other != choice.node).toArray();
+    }
+    for (; choice.turn < choice.turns.size(); choice.turn++) {
+      Kind kind = choice.turns.get(choice.turn);
+      choice.openBefore.putIfAbsent(kind, kind.open);
+      choice.node = kind.open.length > 0 && takeStep() ? seatOneOf(kind, kinds) : -1;
+      if (choice.node >= 0 || stepsHere < 0 || !isAttainable()) {
+        return choice.node >= 0;
+      }
     }
     return false;
+  }
+
+  /** Returns the node of the kind's next member, or -1. The nodes that reject it are closed, unless another member may make them fit. */
+  private int seatOneOf(Kind kind, List<Kind> kinds) {
+    int node = seating.placeOnFirst(kind.pods.get(kind.seated), kind.leaf, kind.open);
+    boolean mayFitLater = kind.dependsOnOrder()
+        && (node >= 0
+            || kinds.stream().anyMatch(other -> !other.equals(kind) && other.candidates() > 0 && other.isSelectedBy(kind.awaited)));
+    kind.open = mayFitLater ? kind.open : Arrays.stream(kind.open).dropWhile(other -> other != node).toArray();
+    kind.seated += node >= 0 ? 1 : 0;
+    return node;
   }
 
   private boolean takeStep() {
