@@ -121,6 +121,7 @@ public final class GpuPacking {
     /** A claim that is allocated for this pod alone counts as unallocated, so that a placed pod is explained as it was scored. */
     private Packer.Scorer newScorer(@Nullable ClaimsState claims, PodInfo pod) {
       AllocatedState allocated = link.allocated();
+      boolean cacheable = true;
       List<ClaimToAllocate> taking = new ArrayList<>();
       for (int i = 0; claims != null && i < claims.size(); i++) {
         ClaimInfo claim = claims.claim(i);
@@ -128,12 +129,13 @@ public final class GpuPacking {
         boolean own = claim.reservedFor().size() == 1 && claim.isReservedFor(pod.uid());
         if (own && booked != null) {
           allocated = allocated.without(booked.taken());
+          cacheable = false;
         }
         if ((own || !claim.isAllocated()) && i != claims.specialIndex()) {
           taking.add(claim.toAllocate(manager.allocator()));
         }
       }
-      return packer.scorer(pod, taking, allocated);
+      return packer.scorer(pod, taking, allocated, cacheable);
     }
 
     @Override

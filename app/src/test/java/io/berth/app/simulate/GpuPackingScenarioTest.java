@@ -162,6 +162,15 @@ final class GpuPackingScenarioTest {
   }
 
   @Test
+  void aShareOpensASmallPartitionAndNotTheWholeGpu() {
+    String request = "capacity: {requests: {memory: 8Gi, compute: 10}}";
+    Outcome outcome = new GpuInput().deviceClass(DRIVER, "").claiming("a", request, "").claiming("b", request, "")
+        .simulate("../examples/drivers/gpu-shared-partitions.yaml", PACKING);
+
+    assertThat(outcome.claimsByDevice()).containsOnlyKeys("worker/gpu-0-partition-0");
+  }
+
+  @Test
   void podsWithoutGpusPreferNodesWithoutGpusAndSpreadOverThem() {
     Outcome outcome = new GpuInput().nodes(2, EIGHT).node("cpu-a", "").node("cpu-b", "").pods("web", 6, "cpu: 8", "").simulate(PACKING);
 
@@ -201,6 +210,15 @@ final class GpuPackingScenarioTest {
     assertThat(without.simulate(PACKING).nodesOf("new")).containsExactly("empty");
     assertThat(with.simulate(PACKING).nodesOf("new")).containsExactly("half");
     assertThat(with.run(PACKING, "--explain", "new").out()).contains("; the node is kept whole for large pods and gangs");
+  }
+
+  @Test
+  void aPodWithoutGpusLeavesAKeptNodeTheCpuOfALargePod() {
+    Outcome outcome = new GpuInput().node("empty", EIGHT).node("used", EIGHT).pod("old", "cpu: 32, nvidia.com/gpu: 1", "nodeName: used")
+        .pod("large", "cpu: 60, " + EIGHT, GATED).pods("small", 9, "cpu: 4, nvidia.com/gpu: 1", GATED).pod("new", "cpu: 16", "")
+        .simulate(PACKING);
+
+    assertThat(outcome.nodesOf("new")).containsExactly("used");
   }
 
   @Test
@@ -286,7 +304,7 @@ final class GpuPackingScenarioTest {
     GpuInput input = deviceNodes(1, 1, SHAREABLE).holding("half", "n0", "d0", share(50), consumed(50)).claiming("new", share(30), "");
 
     assertThat(input.run(PACKING, "--explain", "new").out())
-        .contains("GpuPacking: takes 0.3 of 0.5 free GPUs; unusable GPUs go from 0.03 to 0.2\n");
+        .contains("GpuPacking: takes 0.3 of 0.5 free GPUs; unusable GPUs go from 0.01 to 0.2\n");
   }
 
   @Test
@@ -297,6 +315,37 @@ final class GpuPackingScenarioTest {
     Ran ran = Ran.berth("simulate", "../examples/manifests/gpu-cluster", GPU_CLUSTER, "--apply", gang.toString());
 
     assertThat(ran.out()).contains("7 placed, 0 pending").doesNotContain("preempted");
+  }
+
+  @Test
+  void threeClaimsOfEightFindWholeNodesBesideFourClaimsOfOne() {
+    GpuInput input = deviceNodes(4, 8, "");
+    IntStream.range(0, 4).forEach(i -> input.claiming("small" + i, "count: 1", "schedulerName: berth"));
+    IntStream.range(0, 3).forEach(i -> input.claiming("large" + i, "count: 8", "schedulerName: berth"));
+
+    assertThat(input.simulate(GPU_CLUSTER).nodesOf("large")).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theJobOfTheGuideSurvivesAReclaimByItsPodFailurePolicy(boolean withPolicy) throws IOException {
+    String job = Files.readString(Path.of("../examples/changes/train.yaml")).replace("  parallelism:", "  backoffLimit: 1\n  parallelism:");
+    Path train =
+        Files.writeString(folder.resolve("train.yaml"), withPolicy ? job : job.replaceAll("(?m)^ +(podFailurePolicy|rules):.*\n", ""));
+    Path queues =
+        Files.writeString(folder.resolve("queues.yaml"), Files.readString(Path.of("../examples/manifests/gpu-cluster/queues.yaml"))
+            .replaceFirst("quota: 16", "quota: 0").replaceFirst("quota: 16", "quota: 32"));
+    Path script = Files.writeString(folder.resolve("script.yaml"), "- at: 1m\n  create: {apiVersion: v1, kind: Pod,"
+        + " metadata: {name: owner, labels: {kai.scheduler/queue: serving}}, spec: {schedulerName: berth,"
+        + " containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 8}}}]}}");
+    GpuInput nodes = new GpuInput();
+    IntStream.range(0, 2).forEach(i -> nodes.add("{apiVersion: v1, kind: Node, metadata: {name: n%d, labels: {rack: r}},"
+        + " status: {allocatable: {cpu: 64, memory: 512Gi, pods: 110, %s}}}", i, EIGHT));
+
+    Outcome outcome = nodes.simulate(train.toString(), queues.toString(), GPU_CLUSTER, "--script", script.toString(), "--until", "10m");
+
+    assertThat(outcome.nodesOf("owner")).hasSize(1);
+    assertThat(outcome.report().get("pending")).hasSize(withPolicy ? 2 : 0);
   }
 
   @Test

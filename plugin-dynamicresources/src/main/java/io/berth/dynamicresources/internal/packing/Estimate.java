@@ -8,6 +8,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The states of nodes and their {@link UsableGpus}, cached for as long as the mix and the known asks stay the same. */
 final class Estimate {
@@ -26,10 +27,12 @@ final class Estimate {
 
   private record GpuKey(GpuKind kind, Amounts left) {}
 
-  private record Seen(NodeInfo node, Inventory.Stock stock, List<Amounts> left, Room room) {}
+  private record Seen(NodeInfo node, Room room) {}
 
   /** A node's state with its usable GPUs. There is one object for each state. */
   static final class Room {
+    static final Room NO_GPUS = new Room(new NodeState(0, 0, List.of(), new BitSet()), 0);
+
     final NodeState state;
     final long usable;
 
@@ -92,25 +95,27 @@ final class Estimate {
   }
 
   Room roomOf(NodeInfo node, Inventory.Stock stock, AllocatedState allocated) {
+    return stock.gpus().isEmpty()
+        ? Room.NO_GPUS
+        : rooms.computeIfAbsent(stateOf(node, stock, allocated).sorted(), state -> new Room(state, usable.on(state)));
+  }
+
+  /** Returns the node's room, which is read only if the node has changed or was {@linkplain #forget forgotten} since the last call. */
+  @SuppressWarnings("ReferenceEquality") // each change makes another NodeInfo
+  Room cachedRoomOf(NodeInfo node, Function<NodeInfo, Room> reader) {
     Seen seen = lastSeen.get(node.name());
-    if (seen == null || !isUnchanged(seen, node, stock, allocated)) {
-      Room room = rooms.computeIfAbsent(stateOf(node, stock, allocated).sorted(), state -> new Room(state, usable.on(state)));
-      seen = new Seen(node, stock, stock.gpus().stream().map(gpu -> gpu.left(node, allocated)).toList(), room);
+    if (seen == null || seen.node != node) {
+      seen = new Seen(node, reader.apply(node));
       lastSeen.put(node.name(), seen);
     }
     return seen.room;
   }
 
-  @SuppressWarnings("ReferenceEquality") // both are replaced when they change
-  private static boolean isUnchanged(Seen seen, NodeInfo node, Inventory.Stock stock, AllocatedState allocated) {
-    boolean same = seen.node == node && seen.stock == stock;
-    for (int i = 0; same && i < seen.left.size(); i++) {
-      same = seen.left.get(i).equals(stock.gpus().get(i).left(node, allocated));
-    }
-    return same;
-  }
-
   void forget(String node) {
     lastSeen.remove(node);
+  }
+
+  void forgetAll() {
+    lastSeen.clear();
   }
 }

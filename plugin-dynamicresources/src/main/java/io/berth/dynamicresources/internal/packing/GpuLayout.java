@@ -44,6 +44,12 @@ record GpuLayout(long size, int counters, Amounts totals, List<Part> parts) {
     return opened == null ? null : subtract(opened, share);
   }
 
+  /** Returns the share of the GPU's counters that the option would draw: none if its device is in use already. */
+  double drawOf(Amounts left, Option option) {
+    Part part = parts.get(option.part);
+    return left.get(part.idle) == 0 ? 0 : part.draw.shareOf(totals, 0, counters);
+  }
+
   private static @Nullable Amounts subtract(Amounts left, Amounts demand) {
     return left.timesFor(demand, 1) == 1 ? left.minus(demand, 1) : null;
   }

@@ -10,6 +10,7 @@ import io.berth.dynamicresources.slices.NodePools;
 import io.berth.dynamicresources.slices.PoolAccess;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
+import io.berth.framework.NodeChanges;
 import io.berth.framework.NodeScoreList;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Scores nodes and sorts devices for one profile. Filter and Score fill its caches, so its lock guards them. */
-public final class Packer {
+public final class Packer implements NodeChanges.Listener {
   /** Asks are never removed, so the inventory starts again when it has this many more than the mix needs. */
   private static final int MOST_SPARE_ASKS = 256;
 
@@ -39,6 +40,7 @@ public final class Packer {
   private Inventory inventory;
   private int askLimit = MOST_SPARE_ASKS;
   private @Nullable Estimate estimate;
+  private Object poolsVersion = new Object();
   private boolean classesChanged;
 
   /**
@@ -54,12 +56,22 @@ public final class Packer {
     sharing = handle.featureGates().enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY);
     inventory = new Inventory(scarce, sharing);
     handle.informer(ResourceKind.DEVICE_CLASSES).addHandler(ResourceEventHandler.onChange(changed -> classesChanged = true));
+    handle.nodeChanges().addListener(this);
   }
 
-  /** Prepares the scores of a pod that takes its extended resources, and devices for these claims. */
-  public synchronized Scorer scorer(PodInfo pod, List<ClaimToAllocate> claims, AllocatedState allocated) {
+  /**
+   * Prepares the scores of a pod that takes its extended resources, and devices for these claims.
+   *
+   * @param cacheable whether {@code allocated} is the state of the cluster or of a trial, so that it changes only together with a node or
+   *     with a call of {@link NodeChanges}
+   */
+  public synchronized Scorer scorer(PodInfo pod, List<ClaimToAllocate> claims, AllocatedState allocated, boolean cacheable) {
     Demand demand = prepare(() -> reader.of(pod, claims));
-    return new Scorer(currentEstimate(), demand, devices.pools(), allocated);
+    if (!devices.pools().version().equals(poolsVersion)) {
+      poolsVersion = devices.pools().version();
+      allChanged();
+    }
+    return new Scorer(currentEstimate(), demand, allocated, cacheable);
   }
 
   /** Returns the order of devices for a pod. */
@@ -70,8 +82,20 @@ public final class Packer {
   /** Drops the cached data of a deleted node. */
   public synchronized void forget(String node) {
     inventory.forget(node);
+    changed(node);
+  }
+
+  @Override
+  public synchronized void changed(String node) {
     if (estimate != null) {
       estimate.forget(node);
+    }
+  }
+
+  @Override
+  public synchronized void allChanged() {
+    if (estimate != null) {
+      estimate.forgetAll();
     }
   }
 
@@ -119,34 +143,32 @@ public final class Packer {
     private final PodFit fit;
     private final DevicePools pools;
     private final AllocatedState allocated;
+    private final boolean cacheable;
     private Set<Long> keptSizes = Set.of();
 
-    private Scorer(Estimate current, Demand demand, DevicePools pools, AllocatedState allocated) {
+    private Scorer(Estimate current, Demand demand, AllocatedState allocated, boolean cacheable) {
       this.current = current;
       this.demand = demand;
       this.fit = current.fitOf(demand);
-      this.pools = pools;
+      this.pools = devices.pools();
       this.allocated = allocated;
+      this.cacheable = cacheable;
     }
 
-    /** Returns a cache key for the raw scores, or {@code null} in a trial, whose allocations are not reported as changes of nodes. */
-    @SuppressWarnings("ReferenceEquality") // each change makes another state
+    /** Returns a cache key for the raw scores, or {@code null}. */
     public @Nullable Object signature() {
-      return allocated == devices.allocated()
-          ? List.of(current.mix().version(), inventory.version(), demand, pools.version())
-          : null;
+      return cacheable ? List.of(current.mix().version(), inventory.version(), demand, pools.version()) : null;
     }
 
     /** Returns the node's raw score. */
     public long score(NodeInfo node) {
       synchronized (Packer.this) {
-        Inventory.Stock stock = stockOf(node);
-        return stock.gpus().isEmpty() ? Ranking.NO_GPUS : fit.score(current.roomOf(node, stock, allocated));
+        return fit.score(cacheable ? current.cachedRoomOf(node, this::read) : read(node));
       }
     }
 
-    private Inventory.Stock stockOf(NodeInfo node) {
-      return inventory.of(node, pools.poolsFor(node.name(), node.labels()));
+    private Estimate.Room read(NodeInfo node) {
+      return current.roomOf(node, inventory.of(node, pools.poolsFor(node.name(), node.labels())), allocated);
     }
 
     /** Replaces the raw scores by scores from 0 to 100. */
@@ -157,11 +179,10 @@ public final class Packer {
     /** Returns the reason for the node's score, after {@link #normalize}. */
     public String explain(NodeInfo node) {
       synchronized (Packer.this) {
-        Inventory.Stock stock = stockOf(node);
-        if (stock.gpus().isEmpty()) {
+        NodeState before = read(node).state;
+        if (before.gpus().isEmpty()) {
           return "the node has no GPUs";
         }
-        NodeState before = current.roomOf(node, stock, allocated).state;
         NodeState after = fit.place(before, new ArrayList<>());
         boolean kept = keptSizes.contains(Ranking.splitNodeSize(score(node)));
         return "takes " + gpus(before.free() - after.free()) + " of " + gpus(before.free()) + " free GPUs; unusable GPUs go from "

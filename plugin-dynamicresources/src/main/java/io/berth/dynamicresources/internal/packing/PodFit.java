@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The devices that one kind of pod would take on a node, and the usable GPUs that this would cost. */
 final class PodFit {
@@ -21,7 +23,11 @@ final class PodFit {
    *
    * @param gpu the index of its GPU in the node's state
    */
-  record Candidate(int gpu, Option option, GpuState before, GpuState after) {}
+  record Candidate(int gpu, Option option, GpuState before, GpuState after) {
+    double draw() {
+      return before.kind.layout().drawOf(before.left, option);
+    }
+  }
 
   PodFit(Estimate estimate, Demand demand) {
     this.estimate = estimate;
@@ -30,17 +36,25 @@ final class PodFit {
 
   /** Returns the raw score of {@link Ranking}. */
   long score(Estimate.Room room) {
+    if (room.state.gpus().isEmpty()) {
+      return Ranking.NO_GPUS;
+    }
     Long known = scores.get(room);
     if (known == null) {
-      long free = room.state.free();
       NodeState after = place(room.state, new ArrayList<>());
-      boolean splitsWholeNode =
-          free == room.state.size() && after.free() < free && !Census.isLarge(demand.gpus(), free / GpuLayout.ONE_GPU);
-      known = Ranking.rawScore(steps(room.usable - estimate.usable().on(after)), free, splitsWholeNode);
+      known = Ranking.rawScore(steps(room.usable - estimate.usable().on(after)), room.state.free(), splitsWholeNode(room.state, after));
       scores.put(room, known);
       estimate.countResult();
     }
     return known;
+  }
+
+  /** Returns whether the pod is not large, and takes a GPU of a whole free node, or the CPU or memory that a large pod needs there. */
+  private boolean splitsWholeNode(NodeState before, NodeState after) {
+    if (before.free() < before.size() || Census.isLarge(demand.gpus(), before.size() / GpuLayout.ONE_GPU)) {
+      return false;
+    }
+    return after.free() < before.free() || estimate.usable().largeShapesOn(after) < estimate.usable().largeShapesOn(before);
   }
 
   private long steps(long loss) {
@@ -69,7 +83,7 @@ final class PodFit {
     return state;
   }
 
-  /** Sorts the devices by the usable GPUs that each one costs, and then by the fullest GPU. */
+  /** Sorts the devices by the usable GPUs that each one costs, and then by the fullest GPU. Oversized partitions come last. */
   private List<Candidate> rank(NodeState node, int ask) {
     List<Candidate> candidates = new ArrayList<>();
     Map<List<GpuState>, Candidate> distinct = new HashMap<>();
@@ -88,10 +102,22 @@ final class PodFit {
       long before = estimate.usable().on(node);
       Map<List<GpuState>, Long> losses = new HashMap<>();
       distinct.forEach((change, each) -> losses.put(change, steps(before - estimate.usable().on(node.with(each.gpu, each.after)))));
-      candidates.sort(Comparator.comparingLong((Candidate each) -> losses.getOrDefault(change(each), 0L))
+      Set<Candidate> oversized = oversized(candidates);
+      candidates.sort(Comparator.comparing((Candidate each) -> oversized.contains(each))
+          .thenComparingLong(each -> losses.getOrDefault(change(each), 0L))
           .thenComparingLong(each -> each.before.free));
     }
     return candidates;
+  }
+
+  /**
+   * Returns the partitions for which the same GPU has a smaller idle one. A share would otherwise open the whole GPU, which has the most
+   * room for further shares, and so bar all partitions to pods that come later.
+   */
+  private static Set<Candidate> oversized(List<Candidate> candidates) {
+    Map<Integer, Double> smallest = new HashMap<>();
+    candidates.stream().filter(each -> each.draw() > 0).forEach(each -> smallest.merge(each.gpu, each.draw(), Math::min));
+    return candidates.stream().filter(each -> each.draw() > smallest.getOrDefault(each.gpu, 0.0)).collect(Collectors.toSet());
   }
 
   private static List<GpuState> change(Candidate candidate) {
