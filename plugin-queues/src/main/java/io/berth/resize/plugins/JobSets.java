@@ -34,7 +34,12 @@ final class JobSets implements EventSink<Job> {
   private final Consumer<String> jobChanged;
   /** By {@code namespace/name} of the JobSet, and then by name. */
   private final Map<String, Map<String, Part>> sets = new HashMap<>();
+  /** By the same keys, until a Job or a Topology changes. */
+  private final Map<String, Subgroups> built = new HashMap<>();
   private boolean watching;
+
+  /** The subgroups of a JobSet's replicated jobs, and those of its Jobs by name. */
+  private record Subgroups(List<PodGroupInfo> replicated, Map<String, PodGroupInfo> leaves) {}
 
   /** The fields of a Job that shape the gang. The annotations are those of its template in the JobSet. */
   private record Part(int pods, Map<String, String> labels, Map<String, String> annotations) {}
@@ -57,11 +62,30 @@ final class JobSets implements EventSink<Job> {
       watching = true;
       handle.watch(ResourceKind.of(Job.class).all(), this);
     }
-    Map<String, Part> parts = sets.getOrDefault(set.namespace() + "/" + set.name(), Map.of());
+    String key = set.namespace() + "/" + set.name();
+    Map<String, Part> parts = sets.getOrDefault(key, Map.of());
     if (!parts.containsKey(job)) {
       return new PodGroupSource.Resolution.Blocked(
           "waiting for Job " + job + " of " + set + "; the scheduler needs list and watch on Jobs");
     }
+    Subgroups subgroups = built.computeIfAbsent(key, unused -> build(parts, constrain));
+    boolean allExist = parts.size() >= GroupObjects.number(requireNonNull(parts.get(job)).labels, PREFIX + "global-replicas", 0);
+    root.children(subgroups.replicated, allExist ? Math.min(needed, subgroups.replicated.size()) : needed);
+    return new PodGroupSource.Resolution.Member(root.build(), requireNonNull(subgroups.leaves.get(job)));
+  }
+
+  /** Builds all subgroups again, because a Topology has changed. */
+  void rebuildAll() {
+    built.keySet().stream().sorted().toList().forEach(this::invalidate);
+  }
+
+  private void invalidate(String key) {
+    built.remove(key);
+    String namespace = key.substring(0, key.indexOf('/') + 1);
+    sets.getOrDefault(key, Map.of()).keySet().forEach(job -> jobChanged.accept(namespace + job));
+  }
+
+  private static Subgroups build(Map<String, Part> parts, BiConsumer<PodGroupInfo.Builder, Map<String, String>> constrain) {
     Map<String, PodGroupInfo> leaves = new HashMap<>();
     Map<String, List<String>> byReplicatedJob = new TreeMap<>();
     parts.forEach((name, part) -> {
@@ -74,9 +98,7 @@ final class JobSets implements EventSink<Job> {
         .children(entry.getValue().stream().map(leaves::get).toList(), GroupObjects.number(
             requireNonNull(parts.get(entry.getValue().get(0))).labels, PREFIX + "replicatedjob-replicas", entry.getValue().size()))
         .build()).toList();
-    boolean allExist = parts.size() >= GroupObjects.number(requireNonNull(parts.get(job)).labels, PREFIX + "global-replicas", 0);
-    return new PodGroupSource.Resolution.Member(
-        root.children(replicated, allExist ? Math.min(needed, replicated.size()) : needed).build(), requireNonNull(leaves.get(job)));
+    return new Subgroups(replicated, leaves);
   }
 
   @Override
@@ -102,7 +124,7 @@ final class JobSets implements EventSink<Job> {
       String key = meta.getNamespace() + "/" + owner.getName();
       Map<String, Part> parts = sets.computeIfAbsent(key, unused -> new TreeMap<>());
       if (!Objects.equals(part, part == null ? parts.remove(meta.getName()) : parts.put(meta.getName(), part))) {
-        parts.keySet().forEach(name -> jobChanged.accept(meta.getNamespace() + "/" + name));
+        invalidate(key);
       }
       sets.remove(key, Map.of());
     });

@@ -79,6 +79,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     queues.onJobChange(pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
     GroupObjects.onChange(topologies, SpecObject::getSpec, topology -> {
       groups.rebuildAll();
+      jobSets.rebuildAll();
       ownersWithTopology.forEach(link -> handle.podGroups().changed(NAME, link));
       ownersWithTopology.clear();
     });

@@ -45,6 +45,8 @@ final class Places {
   private final boolean popFromBackoff;
   private @Nullable Function<PodInfo, Role> roles;
   private boolean elasticIsReady;
+  /** False only if no gang is in its backoff. */
+  private boolean gangsBackOff;
   private Instant nextEarlyTurn = Instant.MIN;
   private long sequence;
   private boolean drained;
@@ -117,6 +119,7 @@ final class Places {
     pod.setPlace(QueuePlace.BACKOFF);
     pod.sequence = sequence++;
     backoff.add(pod);
+    gangsBackOff |= pod.role instanceof Role.Member;
     metrics.incoming(QueueMetrics.BACKOFF, event);
     notifyObserver(pod, PendingPod.Place.BACKOFF, event);
   }
@@ -137,11 +140,13 @@ final class Places {
    * most once a second, since a gang that fails may wake the member again.
    */
   void putMinimumsBeforeElastic() {
-    boolean due = elasticIsReady && backoff.size() > 0 && !timers.now().isBefore(nextEarlyTurn);
+    boolean due = elasticIsReady && gangsBackOff && !timers.now().isBefore(nextEarlyTurn);
     elasticIsReady = false;
-    List<QueuedPod> gangs = !due ? List.of()
-        : backoff.sorted().stream().filter(pod -> pod.role instanceof Role.Member && pod.hasRejectors()).toList();
-    for (QueuedPod member : gangs) {
+    if (!due) {
+      return;
+    }
+    gangsBackOff = false;
+    for (QueuedPod member : backoff.sorted().stream().filter(pod -> pod.role instanceof Role.Member && pod.hasRejectors()).toList()) {
       nextEarlyTurn = timers.now().plusSeconds(1);
       backoff.remove(member);
       moveToActive(member, QueueEvents.POP_FROM_BACKOFF_Q, true);
