@@ -104,6 +104,9 @@ public final class Berth {
   public void main(String... args) {
     boolean terminal = Boolean.getBoolean("berth.terminal");
     System.setErr(new EscapingLog(System.err));
+    if (args.length > 0 && List.of("simulate", "plan", "queues", "resize").contains(args[0])) {
+      logAsWarnings();
+    }
     System.exit(execute(new Console(System.in, writer(FileDescriptor.out), writer(FileDescriptor.err), terminal, System::nanoTime), args));
   }
 
@@ -141,6 +144,12 @@ public final class Berth {
       A args = TypedArgs.read(name + "Args", tree, type);
       return new NamedFactory(name, handle -> factory.apply(handle, args));
     };
+  }
+
+  /** Beside a report, what the scheduler logs should read as the command's own warnings do. Virtual time makes a time stamp useless. */
+  private static void logAsWarnings() {
+    Map.of("showDateTime", "false", "showShortLogName", "false", "showLogName", "false", "warnLevelString", "warning:")
+        .forEach((name, value) -> System.getProperties().putIfAbsent("org.slf4j.simpleLogger." + name, value));
   }
 
   private static PrintWriter writer(FileDescriptor to) {

@@ -36,11 +36,18 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "1: something failed that is not the input's fault",
       "2: the command line or the input cannot be used",
       "3: memory ran out; BERTH_JAVA_OPTS=-Xmx4g gives more",
-      "4: resize check: the resize is refused"
+      "4: resize check: the resize is refused",
+      "5: simulate and plan: what --fail-on names was found"
     })
 public final class BerthCommand implements Runnable {
 
   private static final Map<String, BiFunction<Console, PluginRegistry, Object>> COMMANDS = new LinkedHashMap<>();
+  /** Options that another command or kubectl has, with their counterpart. */
+  private static final Map<String, String> HABITS = Map.of(
+      "plan --drain", "Use --empty for a plan, or berth simulate --drain for what kubectl drain would do.",
+      "simulate --empty", "Use --drain for what kubectl drain would do, or berth plan --empty for a plan.",
+      "simulate -R", "Folders are always read with their subfolders.",
+      "simulate -k", "Run: kubectl kustomize FOLDER | berth simulate -");
 
   static {
     COMMANDS.put("simulate", SimulateCommand::new);
@@ -123,7 +130,12 @@ public final class BerthCommand implements Runnable {
     CommandLine command = exception.getCommandLine();
     err.println(Printable.lines(told(exception)));
     if (exception instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
-      unmatched.printSuggestions(err);
+      String hint = HABITS.get(command.getCommandName() + " " + unmatched.getUnmatched().get(0).replaceFirst("=.*", ""));
+      if (hint == null) {
+        unmatched.printSuggestions(err);
+      } else {
+        err.println(hint);
+      }
     }
     if (command.getParent() != null) {
       err.println("See " + command.getCommandSpec().qualifiedName() + " --help.");

@@ -12,5 +12,8 @@ public final class ExitCodes {
   /** The command line or the input cannot be used; what is wrong is on standard error. */
   public static final int UNUSABLE = 2;
 
+  /** The command did what it was asked, and found what {@code --fail-on} names. */
+  public static final int FOUND = 5;
+
   private ExitCodes() {}
 }

@@ -17,6 +17,11 @@ public interface Timers {
    */
   Timer schedule(Duration delay, Runnable task);
 
+  /** Returns whether this time is simulated. A scheduler then logs its decisions and retries only at the level DEBUG. */
+  default boolean isVirtual() {
+    return false;
+  }
+
   /** A scheduled task. */
   interface Timer {
     /**

@@ -52,6 +52,24 @@ public final class Output {
     return problems.hasErrors() ? ExitCodes.UNUSABLE : ExitCodes.OK;
   }
 
+  /**
+   * Prints an answer with the warnings and errors, and returns the exit status that follows from those.
+   *
+   * @param endsWithGuesses whether the answer's text ends with its guesses. The warnings then go before it, so that the guesses are the last
+   *     lines, and a terminal shows them only there
+   */
+  public static int printWithProblems(Runnable answer, boolean endsWithGuesses, Problems problems, Console console) {
+    if (!endsWithGuesses || problems.hasErrors()) {
+      answer.run();
+      return printProblems(problems, console);
+    }
+    problems.warnings().stream().skip(console.errIsTerminal() ? problems.guesses().size() : 0).forEach(line -> warning(line, console));
+    console.err().flush();
+    answer.run();
+    console.out().flush();
+    return ExitCodes.OK;
+  }
+
   /** Prints a warning as one line. */
   public static void warning(String text, Console console) {
     console.err().println("warning: " + Printable.line(text));

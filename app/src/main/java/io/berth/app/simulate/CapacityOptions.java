@@ -1,5 +1,6 @@
 package io.berth.app.simulate;
 
+import io.berth.app.internal.FailOnOption;
 import io.berth.whatif.WhatIf;
 import io.berth.whatif.internal.questions.DrainQuestion;
 import io.berth.whatif.result.Answer;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code berth simulate} that ask a capacity question. */
@@ -31,6 +33,8 @@ final class CapacityOptions {
   @Option(names = "--drain", paramLabel = "NODE", split = ",", description = "Can these nodes be drained, and in which order?")
   private @Nullable List<String> drain;
 
+  @Mixin FailOnOption failOn = new FailOnOption();
+
   /** Refuses options that do not go with the question. */
   void check(SimulationOptions others) {
     // A method reference would keep picocli's classes out of the launcher's class-data archive.
@@ -38,6 +42,9 @@ final class CapacityOptions {
     List<String> given = Stream.concat(QUESTIONS.stream(), EXCLUDED.stream()).filter(isGiven).toList();
     if (given.size() > 1 && QUESTIONS.contains(given.get(0))) {
       throw others.invalid(given.get(0) + " cannot be combined with " + given.get(1) + "; run them one after the other.");
+    }
+    if (isGiven.test("--fail-on") && (isGiven.test("--replay") || isGiven.test("--trace-format"))) {
+      throw others.invalid("--fail-on is for manifests and clusters; read the report of a replay or trace with -o json.");
     }
     if (drain != null && drain.isEmpty()) {
       throw others.invalid("--drain names no node; write it like --drain node-7,node-8.");

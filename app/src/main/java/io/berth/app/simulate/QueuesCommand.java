@@ -4,6 +4,7 @@ import io.berth.app.Console;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.internal.FilenameOption;
 import io.berth.app.internal.Output;
 import io.berth.app.manifest.Problems;
 import io.berth.resize.plugins.FairShare;
@@ -49,6 +50,8 @@ import picocli.CommandLine.Spec;
 public final class QueuesCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE|DIR|-", arity = "1..*", description = "What to read.")
   private List<String> inputs = new ArrayList<>();
+
+  @Mixin FilenameOption filename = new FilenameOption();
 
   @Mixin private Output output = new Output();
 

@@ -43,7 +43,7 @@ import picocli.CommandLine.Mixin;
       "  berth simulate --replay report.berth",
       "",
       "Exit status: 0 when it ran, pods that stay pending included; 2 when the command line or the input cannot be used; "
-          + "3 when memory ran out; 1 when something else failed."
+          + "3 when memory ran out; 5 for what --fail-on names; 1 when something else failed."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,

@@ -3,6 +3,7 @@ package io.berth.app.simulate;
 import io.berth.app.Console;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.internal.FilenameOption;
 import io.berth.app.internal.Output;
 import io.berth.app.timeline.TimeText;
 import io.berth.simulator.record.RecordingPlayer;
@@ -33,6 +34,8 @@ public final class SimulationOptions {
 
   @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
   List<String> inputs = new ArrayList<>();
+
+  @Mixin FilenameOption filename = new FilenameOption();
 
   @Option(
       names = "--apply",

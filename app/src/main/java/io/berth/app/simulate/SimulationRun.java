@@ -2,6 +2,7 @@ package io.berth.app.simulate;
 
 import io.berth.whatif.WhatIf;
 import io.berth.app.Console;
+import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.TerminalProgress;
@@ -24,6 +25,7 @@ import io.berth.whatif.internal.replay.TraceReport;
 import io.berth.whatif.internal.report.Loop;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.result.Answer;
+import io.berth.whatif.result.SimulationResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -74,10 +76,9 @@ public final class SimulationRun {
         world.beforeStart(() -> beforeStart.accept(world.cluster(), world.time()));
       });
       if (options.replay == null && !options.trace.isGiven()) {
-        simulate(output, problems);
-      } else {
-        world(problems).ifPresent(world -> replay(world, output, problems));
+        return simulate(output, problems);
       }
+      world(problems).ifPresent(world -> replay(world, output, problems));
     }
     return Output.printProblems(problems, console);
   }
@@ -94,7 +95,7 @@ public final class SimulationRun {
     return world.map(World::pluginInputs);
   }
 
-  private void simulate(ReportOutput output, Problems problems) {
+  private int simulate(ReportOutput output, Problems problems) {
     Setup setup = setup(problems);
     setup.apply = options.apply.isEmpty() ? List.of() : List.of(Input.ofFiles(options.apply, console.in()));
     setup.namespace = options.namespace;
@@ -105,9 +106,12 @@ public final class SimulationRun {
     setup.listener = output;
     try {
       Answer answer = capacity.ask(WhatIf.forCommand(setup));
-      output.write(answer::toString, answer::toMap, problems);
+      boolean endsWithGuesses = options.output.isTable() && !(answer instanceof SimulationResult);
+      Runnable print = () -> output.write(answer::toString, answer::toMap, problems);
+      int status = Output.printWithProblems(print, endsWithGuesses, problems, console);
+      return status == ExitCodes.OK ? capacity.failOn.status(answer, console) : status;
     } catch (InvalidInputException reported) {
-      // The errors are among the problems.
+      return Output.printProblems(problems, console);
     }
   }
 

@@ -226,7 +226,8 @@ class PlanByHandTest {
     nodes(4, 1);
     rollout("tolerations: [{operator: Exists}]");
     assertThat(verdict(plan())).startsWith("uncertain a rollout scales down the ReplicaSet of default/web-old-1");
-    assertThat(run(0, "plan", file(), "-o", "kubectl")).contains("\n# await scheduled 'default' 'ReplicaSet/web-old' 1\n");
+    assertThat(run(0, "plan", file(), "-o", "kubectl")).contains("\n# await scheduled 'default' 'ReplicaSet/web-old' 1\n",
+        "\n# await scheduled 'default' 'Deployment/web' 1 'ReplicaSet/web-old'\n");
   }
 
   @Test
@@ -257,7 +258,8 @@ class PlanByHandTest {
     nodes(4, 4);
     pod("web", 1, "n1");
     Files.writeString(Path.of(file()), yaml.toString().replace("kind: ReplicaSet, name: web", "kind: Pool, name: \"it's $HOME\""));
-    assertThat(run(0, "plan", folder.toString(), "--empty", "n1", "-o", "kubectl")).contains("'Pool/it'\\''s $HOME' 1\n");
+    assertThat(run(0, "plan", folder.toString(), "--empty", "n1", "--also-move", "operator-managed", "-o", "kubectl"))
+        .contains("'Pool/it'\\''s $HOME' 1\n");
   }
 
   @Test

@@ -11,6 +11,11 @@ import java.util.stream.Stream;
 /** A small cluster written as YAML, on which tests run commands. */
 final class Sample {
 
+  /** A scheduler configuration with KAI's gangs. */
+  static final String GANGS = """
+      {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
+       profiles: [{plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: KaiPodGroups}]}}}]}""";
+
   private final List<String> documents = new ArrayList<>();
 
   Sample add(String yaml) {

@@ -41,7 +41,8 @@ class SimulateDocTest {
     assertThat(words.get(0)).isEqualTo("./berth");
     String[] args = words.stream().skip(1).map(w -> w.replaceFirst("^(exec:)?examples/", "$1../examples/")).toArray(String[]::new);
     var ran = Ran.berth(args);
-    String printed = (ran.out() + ran.err()).replace("../examples/", "examples/");
+    boolean warnsFirst = ran.out().contains("\nGuessed or left out\n"); // as in a terminal, where the guesses come last
+    String printed = (warnsFirst ? ran.err() + ran.out() : ran.out() + ran.err()).replace("../examples/", "examples/");
     String[] shown = block.output.split("(?m)^\\.\\.\\.\n", -1); // a line "..." stands for omitted lines
     if (shown.length == 1) {
       assertThat(printed).isEqualTo(block.output);

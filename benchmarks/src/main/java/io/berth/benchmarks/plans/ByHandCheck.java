@@ -11,12 +11,14 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * {@code benchmarks/plans-by-hand}: the printed commands of plans for seeded clusters, turned into scripts for {@code berth simulate}. Each
  * plan that is said to come true runs under three schedulers that choose different nodes, and is judged by the printed promises alone.
+ * No plan may do the {@linkplain Traits#harm harm} that volumes, gangs and operators make possible.
  */
 public final class ByHandCheck {
   private static final Pattern QUOTED = Pattern.compile("'([^']*)'");
@@ -24,10 +26,12 @@ public final class ByHandCheck {
   private static final Pattern EMPTIED = Pattern.compile("(?m)^# Empty afterwards: (.*)");
   private static final Pattern VERDICT = Pattern.compile("(?m)^# By hand: (comes true|uncertain|does not come true)");
   private static final String CONFIGURATION = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: ";
+  private static final Pattern EVICTED = Pattern.compile("/pods/(w\\d+)-\\d+/eviction");
+  private static final String GANGS = "multiPoint: {enabled: [{name: QueueCapacity}, {name: KaiPodGroups}]}";
   private static final Map<String, String> SCHEDULERS = new TreeMap<>(Map.of(
-      "default", "[{}]",
-      "packing", "[{pluginConfig: [{name: NodeResourcesFit, args: {scoringStrategy: {type: MostAllocated}}}]}]",
-      "random", "[{plugins: {score: {disabled: [{name: '*'}]}}}]"));
+      "default", "[{plugins: {" + GANGS + "}}]",
+      "packing", "[{plugins: {" + GANGS + "}, pluginConfig: [{name: NodeResourcesFit, args: {scoringStrategy: {type: MostAllocated}}}]}]",
+      "random", "[{plugins: {" + GANGS + ", score: {disabled: [{name: '*'}]}}}]"));
   private static final String CLASSES = """
       ---
       {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 10}
@@ -72,26 +76,31 @@ public final class ByHandCheck {
         ? ClusterGenerator.sample(seed, withGpus.get(random.nextInt(withGpus.size())), nodes + 4, frees)
         : ClusterGenerator.mixed(1000 + seed, nodes, frees && random.nextInt(4) > 0);
     boolean priorities = random.nextInt(4) == 0;
-    String manifests = Manifests.of(cluster, workload -> constraints(workload, priorities, random)) + CLASSES;
+    Traits traits = Traits.draw(cluster, new Random(new Random(seed).nextLong()));
+    String manifests = Manifests.of(cluster, workload -> constraints(workload, priorities, random), traits) + CLASSES;
     String option = goal.equals("empty") ? "--empty=n0,n" + (1 + random.nextInt(nodes - 1)) : "--fewest-nodes=" + frees;
-    String commands = BerthCommand.run(List.of("plan", manifests, option, "-o", "kubectl"));
+    String commands = BerthCommand.run(List.of("plan", manifests, option, "--config", CONFIGURATION + SCHEDULERS.get("default"), "-o", "kubectl"));
     out.print(verbose ? manifests + commands : "");
     Matcher verdict = VERDICT.matcher(commands);
     verdicts.merge(goal + ": " + (verdict.find() ? verdict.group(1) : "no plan"), 1, Integer::sum);
+    Map<String, Long> evictions =
+        EVICTED.matcher(commands).results().collect(Collectors.groupingBy(each -> each.group(1), Collectors.counting()));
+    List<String> faults = new ArrayList<>(traits.harm(cluster, evictions, goal.equals("empty") ? List.of() : emptied(commands)));
     if (commands.contains("# By hand: comes true")) {
-      List<String> faults = simulate(cluster, manifests, commands);
-      faults.forEach(fault -> out.println("seed " + seed + ", " + fault));
-      failed += faults.isEmpty() ? 0 : 1;
+      faults.addAll(simulate(cluster, manifests, commands, traits.minimums()));
     }
+    faults.forEach(fault -> out.println("seed " + seed + ", " + fault));
+    failed += faults.isEmpty() ? 0 : 1;
   }
 
   /** Returns the promises of the commands that are not kept under one of the schedulers. */
-  static List<String> simulate(Cluster cluster, String manifests, String commands) throws IOException {
+  static List<String> simulate(Cluster cluster, String manifests, String commands, Map<String, Integer> minimums) throws IOException {
     List<String> faults = new ArrayList<>();
     for (Map.Entry<String, String> scheduler : SCHEDULERS.entrySet()) {
       String config = CONFIGURATION + scheduler.getValue();
       String report = BerthCommand.run(List.of("simulate", manifests, "--config", config, "--script", script(commands), "-o", "json"));
-      faults(cluster, commands, JsonMapper.shared().readTree(report)).forEach(fault -> faults.add(scheduler.getKey() + ": " + fault));
+      faults(cluster, commands, minimums, JsonMapper.shared().readTree(report))
+          .forEach(fault -> faults.add(scheduler.getKey() + ": " + fault));
     }
     return faults;
   }
@@ -122,7 +131,7 @@ public final class ByHandCheck {
   }
 
   /** Compares the end of a simulation with the comments and the last wait for each workload. */
-  private static List<String> faults(Cluster cluster, String commands, JsonNode report) {
+  private static List<String> faults(Cluster cluster, String commands, Map<String, Integer> minimums, JsonNode report) {
     List<String> faults = new ArrayList<>();
     Map<String, Integer> promised = new HashMap<>();
     commands.lines().filter(line -> line.startsWith("await scheduled ")).map(line -> line.split("[ '/]+", -1))
@@ -135,15 +144,14 @@ public final class ByHandCheck {
       List<Cluster.Pod> pods = cluster.workloads().get(index).pods();
       int before = evicts ? 0 : (int) pods.stream().filter(pod -> pod.node() != Cluster.NONE).count();
       int running = pods.size() - pending.getOrDefault("w" + index, 0);
-      if (running < promised.getOrDefault("w" + index, before)) {
+      if (running < promised.getOrDefault("w" + index, before) || (running > 0 && running < minimums.getOrDefault("w" + index, 0))) {
         faults.add("only " + running + " pods of w" + index + " run");
       }
     }
     if (evicts && report.get("pending").size() > number(headline, 2) - number(headline, 1) + number(headline, 3)) {
       faults.add(report.get("pending").size() + " pods are pending");
     }
-    Matcher emptied = EMPTIED.matcher(commands);
-    for (String name : emptied.find() ? List.of(emptied.group(1).split(", ", -1)) : List.<String>of()) {
+    for (String name : emptied(commands)) {
       JsonNode node = report.at("/utilisation/nodes").valueStream().filter(each -> each.get("node").asString().equals(name)).findFirst()
           .orElseThrow();
       if (node.requiredAt("/resources/pods/after").asInt() > 0) {
@@ -151,6 +159,11 @@ public final class ByHandCheck {
       }
     }
     return faults;
+  }
+
+  private static List<String> emptied(String commands) {
+    Matcher emptied = EMPTIED.matcher(commands);
+    return emptied.find() ? List.of(emptied.group(1).split(", ", -1)) : List.of();
   }
 
   private static int number(Matcher matcher, int group) {

@@ -6,36 +6,44 @@ import io.berth.benchmarks.plans.Cluster.Node;
 import io.berth.benchmarks.plans.Cluster.Pod;
 import io.berth.benchmarks.plans.Cluster.Size;
 import io.berth.benchmarks.plans.Cluster.Workload;
+import io.berth.benchmarks.plans.Traits.Trait;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A cluster as a dump in YAML: nodes {@code n0}, {@code n1} and so on, and a ReplicaSet with its pods for each workload. */
+/** A cluster as a dump in YAML: nodes {@code n0}, {@code n1} and so on, and a controller with its pods for each workload. */
 final class Manifests {
+  private static final String STORAGE = "accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}";
+
   private final Cluster cluster;
   private final UnaryOperator<String> moreSpec;
+  private final Traits traits;
   private final StringBuilder yaml = new StringBuilder();
   private long shares;
 
-  private Manifests(Cluster cluster, UnaryOperator<String> moreSpec) {
+  private Manifests(Cluster cluster, UnaryOperator<String> moreSpec, Traits traits) {
+    this.traits = traits;
     this.moreSpec = moreSpec;
     this.cluster = cluster;
   }
 
   static String of(Cluster cluster) {
-    return of(cluster, workload -> "");
+    return of(cluster, workload -> "", Traits.NONE);
   }
 
   /** The function gives further fields of a workload's pods, each after a comma, for the workload's name. */
-  static String of(Cluster cluster, UnaryOperator<String> moreSpec) {
-    var manifests = new Manifests(cluster, moreSpec);
+  static String of(Cluster cluster, UnaryOperator<String> moreSpec, Traits traits) {
+    var manifests = new Manifests(cluster, moreSpec, traits);
     if (cluster.sharedGpus()) {
       manifests.add("resource.k8s.io/v1", "DeviceClass", "name: gpu", "spec: {}");
     }
     IntStream.range(0, cluster.nodes().size()).forEach(node -> manifests.node("n" + node, cluster.nodes().get(node)));
     IntStream.range(0, cluster.workloads().size()).forEach(each -> manifests.workload("w" + each, cluster.workloads().get(each)));
+    if (traits.idleDisk() != NONE) {
+      manifests.disk("idle", "kubernetes.io/hostname", "n" + traits.idleDisk());
+    }
     return manifests.yaml.toString();
   }
 
@@ -43,6 +51,10 @@ final class Manifests {
     add("v1", "Node", format("name: %s, labels: {kubernetes.io/hostname: %1$s, topology.kubernetes.io/zone: z%d}", name, node.zone()),
         format("status: {allocatable: {cpu: %dm, memory: %dMi, pods: '%d'%s}}", node.cpu(), node.memory(), Cluster.MAX_PODS,
             wholeGpus(node.gpus())));
+    if (traits.attachLimit() > 0) {
+      add("storage.k8s.io/v1", "CSINode", "name: " + name,
+          format("spec: {drivers: [{name: disk.example.com, nodeID: %s, allocatable: {count: %d}}]}", name, traits.attachLimit()));
+    }
     if (cluster.sharedGpus()) {
       String devices = IntStream.range(0, node.gpus())
           .mapToObj(gpu -> "{name: gpu-" + gpu + ", allowMultipleAllocations: true, capacity: {milli: {value: '1000'}}}")
@@ -56,7 +68,10 @@ final class Manifests {
   private void workload(String name, Workload workload) {
     Size size = workload.size();
     boolean claims = cluster.sharedGpus() && size.gpus() > 0;
-    String labels = "{app: " + name + "}";
+    boolean disks = traits.has(name, Trait.ZONAL_DISKS) || traits.has(name, Trait.LOCAL_DISKS);
+    boolean custom = traits.has(name, Trait.UNKNOWN_CONTROLLER);
+    String kind = disks ? "StatefulSet" : custom ? "Fleet" : "ReplicaSet";
+    String labels = "{app: " + name + (traits.has(name, Trait.RAY_HEAD) ? ", ray.io/node-type: head}" : "}");
     String spec = format("containers: [{name: c, image: i, resources: {requests: {cpu: %dm, memory: %dMi%s}, limits: {%s}}}]",
         size.cpu(), size.memory(), wholeGpus(size.gpus()), wholeGpus(size.gpus()).replaceFirst(", ", ""))
         + (claims ? ", resourceClaims: [{name: gpu, resourceClaimTemplateName: " + name + "}]" : "")
@@ -67,10 +82,13 @@ final class Manifests {
     if (claims) {
       add("resource.k8s.io/v1", "ResourceClaimTemplate", "name: " + name, "spec: {" + claimSpec(size) + "}");
     }
-    if (!workload.bare()) {
-      add("apps/v1", "ReplicaSet", format("name: %s, uid: %1$s", name), format(
-          "spec: {replicas: %d, selector: {matchLabels: %s}, template: {metadata: {labels: %2$s}, spec: {%s}}}",
-          workload.pods().size(), labels, spec));
+    if (!workload.bare() && !custom) {
+      Integer minimum = traits.minimums().get(name);
+      String gang = minimum == null ? "" : ", annotations: {kai.scheduler/batch-min-member: '" + minimum + "'}";
+      String ofSet = ", podManagementPolicy: Parallel, volumeClaimTemplates: [{metadata: {name: data}, spec: {" + STORAGE + "}}]";
+      add("apps/v1", kind, format("name: %s, uid: %1$s%s", name, gang), format(
+          "spec: {replicas: %d, selector: {matchLabels: %s}, template: {metadata: {labels: %2$s}, spec: {%s}}%s}",
+          workload.pods().size(), labels, spec, disks ? ofSet : ""));
     }
     if (workload.budget() != NONE) {
       add("policy/v1", "PodDisruptionBudget", "name: " + name,
@@ -80,18 +98,36 @@ final class Manifests {
       Pod pod = workload.pods().get(i);
       String podName = name + "-" + i;
       String metadata = format("name: %s, uid: %1$s, labels: %s", podName, labels)
-          + (workload.bare() ? "" : owner("apps/v1", "ReplicaSet", name));
+          + (workload.bare() ? "" : owner(custom ? "example.com/v1" : "apps/v1", kind, name));
+      String ownSpec = spec + (disks ? ", volumes: [{name: data, persistentVolumeClaim: {claimName: data-" + podName + "}}]" : "");
+      if (traits.has(name, Trait.LOCAL_DISKS)) {
+        disk("data-" + podName, "kubernetes.io/hostname", "n" + pod.node());
+      } else if (disks) {
+        int zone = pod.node() == NONE ? Math.max(0, workload.zone()) : cluster.nodes().get(pod.node()).zone();
+        disk("data-" + podName, "topology.kubernetes.io/zone", "z" + zone);
+      }
       if (pod.node() == NONE) {
-        add("v1", "Pod", metadata, "spec: {" + spec + "}");
+        add("v1", "Pod", metadata, "spec: {" + ownSpec + "}");
       } else {
         add("v1", "Pod", metadata, format(
             "spec: {nodeName: n%d, %s}\nstatus: {phase: Running, conditions: [{type: Ready, status: 'True'}]%s}",
-            pod.node(), spec, claims ? ", resourceClaimStatuses: [{name: gpu, resourceClaimName: " + podName + "}]" : ""));
+            pod.node(), ownSpec, claims ? ", resourceClaimStatuses: [{name: gpu, resourceClaimName: " + podName + "}]" : ""));
         if (claims) {
           claim(podName, pod, size);
         }
       }
     }
+  }
+
+  /** Adds a claim and its volume, which the nodes with this label reach. */
+  private void disk(String name, String key, String value) {
+    add("v1", "PersistentVolumeClaim", "name: " + name + ", annotations: {pv.kubernetes.io/bind-completed: 'yes'}",
+        format("spec: {%s, volumeName: %s}\nstatus: {phase: Bound}", STORAGE, name));
+    add("v1", "PersistentVolume", "name: " + name, format(
+        "spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, csi: {driver: disk.example.com, volumeHandle: %s}, "
+            + "claimRef: {namespace: default, name: %1$s}, "
+            + "nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: %s, operator: In, values: [%s]}]}]}}}",
+        name, key, value));
   }
 
   private void claim(String name, Pod pod, Size size) {

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A short share of {@code benchmarks/opsche-solvers product} and {@code benchmarks/plans-by-hand}. */
@@ -46,9 +47,9 @@ class PlanBenchmarksTest {
       var cluster = new Cluster("two nodes", frees, false, List.of(node, node), workloads);
       String manifests = Manifests.of(cluster);
       String commands = BerthCommand.run(List.of("plan", manifests, "--fewest-nodes=" + frees, "-o", "kubectl"));
-      assertThat(ByHandCheck.simulate(cluster, manifests, commands)).isEmpty();
+      assertThat(ByHandCheck.simulate(cluster, manifests, commands, Map.of())).isEmpty();
       String broken = commands.replaceAll(frees ? "(?m)^kubectl cordon.*" : "(?m)^kubectl uncordon.*", "");
-      assertThat(ByHandCheck.simulate(cluster, manifests, broken)).anyMatch(fault -> fault.matches(".*(is not empty|0 pods of w1 run)"));
+      assertThat(ByHandCheck.simulate(cluster, manifests, broken, Map.of())).anyMatch(fault -> fault.matches(".*(is not empty|0 pods of w1 run)"));
     }
   }
 

@@ -21,6 +21,9 @@ public interface VictimRules {
   /** The reason with which a queue refuses to give up a non-preemptible pod. A plan may be told to move such pods. */
   String NON_PREEMPTIBLE = "pods are non-preemptible";
 
+  /** The reason for not moving the oldest members of a group. A plan may move some of them instead of younger ones. */
+  String NEEDED_FOR_MINIMUM = "pods are needed for the minimum of their group";
+
   /** The reason for not moving the pods of a group that is marked against disruption. A plan may be told to move them. */
   String NOT_SAFE_TO_DISRUPT = "pods belong to a group that is not safe to disrupt";
 

@@ -2,6 +2,7 @@ package io.berth.opsche.enforce;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.Histogram;
@@ -86,7 +87,7 @@ final class RunReporter implements PlanObserver {
     steps.add(plan.placements().size(), "placement");
     steps.add(plan.moves().size(), "move");
     steps.add(plan.evictions().size(), "eviction");
-    LOG.info("run {} carries out a plan: {}", event.run(), some(plan.steps()));
+    DecisionLog.at(Level.INFO, LOG, handle.timers()).log("run {} carries out a plan: {}", event.run(), some(plan.steps()));
   }
 
   private void ended(PlanEvent event) {

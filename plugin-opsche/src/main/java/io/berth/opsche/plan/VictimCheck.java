@@ -110,11 +110,17 @@ final class VictimCheck {
       return not.reason();
     }
     VictimGroup group = own.groupOf(victim.info()); // the victim's own profile may know no groups
-    if (group != null && !group.isElastic(victim.info())) {
+    if (group != null && !group.isElastic(victim.info()) && !isLimitedBySnapshot(victim, group)) {
       return "it is needed for the minimum of its group";
     }
     NodeInfo node = Objects.requireNonNull(snapshot.node(victim.node())).info();
     return own.mayEvict(victim.info(), node) instanceof PreemptionEligibility.NotEligible not ? not.reason() : null;
+  }
+
+  /** The snapshot limits the members that may leave a group, if their own profile knows it. */
+  private boolean isLimitedBySnapshot(SnapshotPod member, VictimGroup group) {
+    VictimGroup own = room.victimRules(EvictionCause.PLAN_MOVE, member.info()).groupOf(member.info());
+    return own != null && own.name().equals(group.name());
   }
 
   /** The links from the nodes that a plan's victims leave to its placements. */

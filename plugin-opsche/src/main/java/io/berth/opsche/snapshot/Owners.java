@@ -61,6 +61,13 @@ final class Owners {
     return same ? owner : null;
   }
 
+  /** Returns whether the pod has a controller of which it is not known what it does when it loses a pod. */
+  boolean isOfUnknownKind(PodInfo pod) {
+    OwnerReference reference = facts.of(pod).controller();
+    return reference != null
+        && KINDS.stream().noneMatch(kind -> kind.kind().equals(reference.getKind()) && agree(reference.getApiVersion(), kind.apiVersion()));
+  }
+
   private static boolean agree(@Nullable String one, @Nullable String other) {
     return one == null || other == null || one.equals(other);
   }

@@ -45,10 +45,15 @@ public record Pin(String name, String description) {
       new Pin("template-changed", "has a template with another priority class, runtime class or resource claim");
   public static final Pin GPU_FRACTION = new Pin("gpu-fraction", "shares a GPU through KAI's annotations, or reserves one for such pods");
   public static final Pin NON_PREEMPTIBLE = new Pin("non-preemptible", "is non-preemptible in its queue");
+  public static final Pin OPERATOR_MANAGED =
+      new Pin("operator-managed", "has a controller of an unknown kind, and neither a disruption budget nor safe-to-evict=true");
+  static final Pin RAY_HEAD = new Pin(OPERATOR_MANAGED.name, "is the head of a Ray cluster, whose jobs would not survive a move");
+  static final Pin LEADER_OR_WORKER = new Pin(OPERATOR_MANAGED.name, "is in a LeaderWorkerSet, whose whole group would restart");
+  static final Pin KUEUE = new Pin(OPERATOR_MANAGED.name, "is managed by Kueue, so its replacement would have to queue for quota");
 
   /** The reasons that an option can lift. Lifting one also lifts the other reasons of the same name. */
   public static final List<Pin> LIFTABLE =
-      List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE, SYSTEM);
+      List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE, SYSTEM, OPERATOR_MANAGED);
 
   /** Returns the reason for an answer of the victim rules. */
   static Pin ofRefusal(String reason) {

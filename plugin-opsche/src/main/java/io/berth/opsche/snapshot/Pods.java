@@ -88,7 +88,18 @@ public final class Pods {
       pins.add(Pin.NO_DISRUPTION);
     }
     pins.addAll(volumePins(pod));
+    pins.addAll(operatorPins(pod.labels()));
     return pins;
+  }
+
+  private static List<Pin> operatorPins(Map<String, String> labels) {
+    if ("head".equals(labels.get("ray.io/node-type"))) {
+      return List.of(Pin.RAY_HEAD);
+    }
+    if (labels.containsKey("leaderworkerset.sigs.k8s.io/name")) {
+      return List.of(Pin.LEADER_OR_WORKER);
+    }
+    return "true".equals(labels.get("kueue.x-k8s.io/managed")) ? List.of(Pin.KUEUE) : List.of();
   }
 
   /** Berth neither counts nor allocates such shares, so it could not give a replacement one. */

@@ -15,8 +15,11 @@ public final class SnapshotNode {
   private final Map<Integer, Integer> devices;
   private final @Nullable String unusable;
   private final boolean undisrupted;
+  private final List<String> localVolumes;
 
-  SnapshotNode(NodeInfo info, Resources allocatable, List<SnapshotPod> pods, Map<Integer, Integer> devices, boolean undisrupted) {
+  SnapshotNode(NodeInfo info, Resources allocatable, List<SnapshotPod> pods, Map<Integer, Integer> devices, boolean undisrupted,
+      List<String> localVolumes) {
+    this.localVolumes = localVolumes;
     this.info = info;
     this.undisrupted = undisrupted;
     this.allocatable = allocatable;
@@ -61,13 +64,16 @@ public final class SnapshotNode {
     return unusable;
   }
 
-  /** Returns whether the node may be proposed for removal: it is not in the control plane, and no annotation forbids it. */
+  /** Returns whether the node may be proposed for removal: it has no local data, is not in the control plane, and no annotation forbids it. */
   public boolean isRemovable() {
     return keptBy() == null;
   }
 
   /** Returns why the node is not {@linkplain #isRemovable removable}, as a phrase that follows its name, or {@code null}. */
   public @Nullable String keptBy() {
+    if (!localVolumes.isEmpty()) {
+      return "holds the local volume" + (localVolumes.size() == 1 ? " " : "s ") + String.join(", ", localVolumes);
+    }
     if (info.labels().containsKey("node-role.kubernetes.io/control-plane")) {
       return "is in the control plane";
     }

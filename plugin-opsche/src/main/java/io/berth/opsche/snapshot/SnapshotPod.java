@@ -23,6 +23,8 @@ public final class SnapshotPod {
   private final PodDevices devices;
   private final boolean uncheckedVolumes;
   private @Nullable PodGroupInfo gang;
+  /** What the pod takes beside its requests: one of the node's pods, and attachments of disks. */
+  private Resources slots = ONE_POD;
 
   /** Creates a pod that is pending, or pinned for the given reason. */
   SnapshotPod(PodInfo info, @Nullable Pin pin, PodDevices devices) {
@@ -47,6 +49,16 @@ public final class SnapshotPod {
     this.budget = budget;
     this.moveCost = moveCost;
     this.devices = devices;
+  }
+
+  /** Returns a copy of a movable pod that is charged to this budget. */
+  SnapshotPod chargedTo(String other) {
+    return new SnapshotPod(info, replacement, pin, other, moveCost, ordinal, nonPreemptible, devices, uncheckedVolumes);
+  }
+
+  /** Adds the pod's disks. To be called before the pod is part of a snapshot. */
+  void attach(Resources disks) {
+    slots = ONE_POD.plus(disks);
   }
 
   /** Returns the pod as the scheduler knows it. */
@@ -98,14 +110,17 @@ public final class SnapshotPod {
         .<Object>map(node -> List.of(node.name(), node.minPods(), node.minChildren(), node.requiredKeys())).toList();
   }
 
-  /** Returns what the pod or its replacement needs on a new node, including one of the resource {@code pods}. */
+  /**
+   * Returns what the pod or its replacement needs on a new node. That includes one of the resource {@code pods}, and one of
+   * {@code attachable-volumes-csi-DRIVER} for each disk whose driver has an attach limit that the cluster's disks could exceed.
+   */
   public Resources requests() {
-    return replacement.resources().incoming().plus(ONE_POD);
+    return replacement.resources().incoming().plus(slots);
   }
 
   /** Returns what the pod takes of its present node. It differs from {@link #requests} after a resize or a change of template. */
   public Resources holds() {
-    return info.resources().onNode().plus(ONE_POD);
+    return info.resources().onNode().plus(slots);
   }
 
   /** Returns why the pod must stay on its node, or {@code null} if it is movable or pending. */

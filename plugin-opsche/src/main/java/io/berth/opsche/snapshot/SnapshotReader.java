@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -128,14 +129,18 @@ public final class SnapshotReader {
     infos.forEach(node -> requested.addAll(node.requested().names()));
     waiting.forEach(pod -> requested.addAll(pod.resources().incoming().names()));
     var reading = new Reading(infos, now);
-    List<List<SnapshotPod>> pods = infos.stream().map(reading::podsOf).toList();
+    List<List<SnapshotPod>> pods = reading.elastic.settle(infos.stream().map(reading::podsOf).toList());
     pods.stream().flatMap(List::stream)
         .filter(pod -> !pod.arriving().resources().equals(pod.info().resources()))
         .forEach(pod -> requested.addAll(pod.arriving().resources().incoming().names()));
+    Optional<AttachLimits> attachLimits =
+        storageByProfile.values().stream().filter(each -> !each.isEmpty()).findAny().map(each -> new AttachLimits(each, infos, waiting));
+    Map<String, List<String>> localVolumes = reading.volumes.localVolumes();
     List<SnapshotNode> nodes = new ArrayList<>();
     for (NodeInfo node : infos) {
-      Resources allocatable = devices.allocatable(node, requested);
-      nodes.add(new SnapshotNode(node, allocatable, pods.get(nodes.size()), devices.freeShares(node.name()), isUndisrupted(node)));
+      Resources allocatable = devices.allocatable(node, requested).plus(attachLimits.map(limits -> limits.allocatable(node)).orElse(Resources.EMPTY));
+      nodes.add(new SnapshotNode(node, allocatable, pods.get(nodes.size()), devices.freeShares(node.name()), isUndisrupted(node),
+          localVolumes.getOrDefault(node.name(), List.of())));
     }
     Set<String> placed = nodes.stream().flatMap(node -> node.pods().stream()).map(SnapshotPod::uid).collect(Collectors.toSet());
     owners.retain(placed);
@@ -146,12 +151,12 @@ public final class SnapshotReader {
         .sorted(BY_KEY)
         .toList();
     List<List<SnapshotPod>> gangs = gangs(waiting, placed);
-    Map<String, Integer> allowed = new HashMap<>(reading.retries);
-    budgets.all().forEach(budget -> allowed.put(budget.key(), budget.evictionsAllowed()));
+    List<SnapshotPod> all = Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).toList();
+    attachLimits.ifPresent(limits -> all.forEach(pod -> pod.attach(limits.requestOf(pod.info()))));
     Map<String, Set<String>> volumeNodes = new HashMap<>();
-    Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).filter(pod -> pod.pin() == null)
+    all.stream().filter(pod -> pod.pin() == null)
         .forEach(pod -> volumeNodes.compute(pod.uid(), (uid, none) -> reading.volumes.reachedNodes(pod.arriving())));
-    return new PlanSnapshot(nodes, pending, gangs, allowed, namespaceLabels(), volumeNodes, handle.featureGates());
+    return new PlanSnapshot(nodes, pending, gangs, reading.allowed, namespaceLabels(), volumeNodes, handle.featureGates());
   }
 
   /** Leaves out a gang for which room is being made already. */
@@ -182,11 +187,13 @@ public final class SnapshotReader {
     private final VolumeReader volumes;
     private final Set<String> holders = new HashSet<>();
     private final Map<String, Integer> jobSizes = new HashMap<>();
-    /** The retries of each Job that has fewer retries than running pods. They limit a plan as a disruption budget does. */
-    private final Map<String, Integer> retries = new HashMap<>();
+    /** The evictions that each budget allows. A Job's retries count as one, if it has fewer of them than running pods. */
+    private final Map<String, Integer> allowed = new HashMap<>();
+    private final ElasticGroups elastic = new ElasticGroups(handle, allowed);
 
     Reading(List<NodeInfo> nodes, Instant now) {
       this.now = now;
+      budgets.all().forEach(budget -> allowed.put(budget.key(), budget.evictionsAllowed()));
       volumes = new VolumeReader(storageByProfile, nodes);
       List<PodInfo> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
       orderedSets = new OrderedSets(owners, facts, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
@@ -219,6 +226,9 @@ public final class SnapshotReader {
       Owners.Prediction next = owners.predict(pod);
       List<Pin> pins = new ArrayList<>(volumes.refine(next.pins(), next.replacement()));
       handle.room().refusalsToMove(pod, node).forEach(refusal -> pins.add(Pin.ofRefusal(refusal.reason())));
+      if (pins.removeIf(ElasticGroups.NEEDED::equals)) {
+        elastic.noteNeeded(pod);
+      }
       pin = ownScheduler.test(next.replacement().schedulerName()) ? firstNotLifted(pins) : Pin.OTHER_SCHEDULER;
       if (pin != null) {
         return pinned(pod, pin);
@@ -228,8 +238,13 @@ public final class SnapshotReader {
         return pinned(pod, Pin.SEVERAL_BUDGETS);
       }
       boolean system = Pods.isSystemPod(pod);
-      if (system && covering.isEmpty() && !Pods.isSafeToEvict(pod) && !lifted.contains(Pin.SYSTEM.name())) {
+      boolean expectsEviction = !covering.isEmpty() || Pods.isSafeToEvict(pod);
+      if (system && !expectsEviction && !lifted.contains(Pin.SYSTEM.name())) {
         return pinned(pod, Pin.SYSTEM);
+      }
+      boolean movesAsJob = facts.of(pod).pins().stream().anyMatch(own -> own.name().equals(Pin.JOB.name())); // or it would be pinned
+      if (!expectsEviction && !movesAsJob && owners.isOfUnknownKind(pod) && !lifted.contains(Pin.OPERATOR_MANAGED.name())) {
+        return pinned(pod, Pin.OPERATOR_MANAGED);
       }
       String budget = covering.isEmpty() || !covering.get(0).chargesEvictionOf(pod.pod()) ? null : covering.get(0).key();
       int retriesLeft = Owners.retriesLeft(pod, next.owner());
@@ -241,7 +256,7 @@ public final class SnapshotReader {
         }
         if (retriesLeft < atStake) {
           budget = job;
-          retries.put(job, retriesLeft);
+          allowed.put(job, retriesLeft);
         }
       }
       return new SnapshotPod(pod, next.replacement(), null, budget, Pods.moveCost(pod, now), orderedSets.position(pod),

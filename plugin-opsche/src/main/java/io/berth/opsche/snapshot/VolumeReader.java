@@ -1,5 +1,6 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.internal.volumes.LocalVolumes;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
@@ -70,6 +71,15 @@ final class VolumeReader {
     return reaches.isEmpty() ? null : nodesByReach.computeIfAbsent(reaches, key -> nodes.stream()
         .filter(node -> reaches.stream().allMatch(reach -> reach.includes(node.labels(), storage.driversOf(node.name()))))
         .map(NodeInfo::name).collect(Collectors.toUnmodifiableSet()));
+  }
+
+  /** Returns the bound local volumes of each node that has any, each with its claim. */
+  Map<String, List<String>> localVolumes() {
+    List<VolumeInfo> volumes = storageByProfile.values().stream().distinct().flatMap(storage -> storage.volumes().list().stream()).toList();
+    Map<String, List<String>> names = new HashMap<>();
+    LocalVolumes.boundByNode(volumes, nodes.stream().map(NodeInfo::node).toList()).forEach(
+        (node, local) -> names.put(node, local.stream().map(volume -> volume.name() + " (claim " + volume.claimKey() + ")").toList()));
+    return names;
   }
 
   /** Returns {@code null} unless every claim is bound to a known volume. */

@@ -2,10 +2,12 @@ package io.berth.simulator;
 
 import io.berth.defaults.internal.PodAmounts;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.PodResourcesOptions;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
@@ -13,6 +15,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceSubRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ExactDeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -46,6 +49,13 @@ final class QuotaUsage {
       usage.putAll(of(PodAmounts.of(pod, WITH_STATUS)));
     } else if (object instanceof ReplicationController) {
       usage.put(kind.plural(), ONE);
+    } else if (object instanceof PersistentVolumeClaim stored) {
+      var claim = new VolumeClaimInfo(stored);
+      List<String> prefixes = claim.className().isEmpty() ? List.of("") : List.of("", claim.className() + ".storageclass.storage.k8s.io/");
+      for (String prefix : prefixes) {
+        usage.put(prefix + kind.plural(), ONE);
+        usage.put(prefix + "requests.storage", claim.request());
+      }
     } else if (object instanceof ResourceClaim claim && claim.getSpec() != null && claim.getSpec().getDevices() != null) {
       for (DeviceRequest request : claim.getSpec().getDevices().getRequests()) {
         devicesByClass(request).forEach(

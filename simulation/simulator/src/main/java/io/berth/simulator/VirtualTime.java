@@ -60,6 +60,11 @@ public final class VirtualTime implements Timers {
   }
 
   @Override
+  public boolean isVirtual() {
+    return true;
+  }
+
+  @Override
   public long nanoTime() {
     return nowNanos;
   }

@@ -235,8 +235,9 @@ class NoSilentFailureTest {
 
     assertThat(answers).allSatisfy(answer -> {
       assertThat(answer.pluginExceptions()).singleElement().extracting(Throwable::getMessage).isEqualTo("boom");
-      assertThat(answer.warnings()).anyMatch(line -> line.startsWith("the answer may be wrong: plugin Mine threw"));
-      assertThat(answer.toString()).startsWith("Warning: the answer may be wrong").contains("at NoSilentFailureTest.java:");
+      assertThat(answer.guesses()).anyMatch(line -> line.startsWith("the answer may be wrong: plugin Mine threw"));
+      assertThat(answer.toString()).containsPattern("^Warning: the answer may be wrong|Guessed or left out\n- the answer may be wrong")
+          .contains("at NoSilentFailureTest.java:");
     });
     assertThat(CLUSTER.run().pluginExceptions()).isEmpty();
   }

@@ -108,7 +108,7 @@ public final class ProfileOptions {
     }
     if (!skipped.isEmpty()) {
       String what = "is used without " + String.join(", ", skipped);
-      problems.warning(what, Problem.ofFile(file.toString(), what, "the real scheduler may decide otherwise"));
+      problems.guess(what, Problem.ofFile(file.toString(), what, "the real scheduler may decide otherwise"));
     }
     Map<String, Profile> byName = new LinkedHashMap<>();
     Stream<Profile> further = SchedulerConfiguration.ofDefaults(schedulerNames, plugins).profiles().stream();

@@ -109,7 +109,7 @@ public final class ClusterDump {
       // A server also forbids the API groups that it lacks, so a refusal counts only where an owner shows that the group is in use.
       boolean denied = failure.reason() == WatchFailure.Reason.FORBIDDEN && ownerGroups.contains(failure.kind().group());
       if (denied || !failure.isKindUnavailable()) {
-        problems.warning(failure.message(), Problem.ofFile(server, failure.message(), "that kind is left out; its pods are not"));
+        problems.guess(failure.message(), Problem.ofFile(server, failure.message(), "that kind is left out; its pods are not"));
       }
     } else if (!failure.isKindUnavailable() || (failure.kind().group().isEmpty() && REQUIRED.contains(failure.kind().kind()))) {
       errors.add(failure.message());

@@ -4,6 +4,7 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.internal.FilenameOption;
 import io.berth.app.internal.Output;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Problem;
@@ -54,6 +55,8 @@ final class CheckCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "FILE|DIR|-", arity = "1..*", description = "What to read.")
   private List<String> inputs = new ArrayList<>();
+
+  @Mixin FilenameOption filename = new FilenameOption();
 
   @Mixin private ProposalOptions proposalOptions = new ProposalOptions();
 

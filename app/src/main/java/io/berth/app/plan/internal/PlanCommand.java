@@ -5,6 +5,8 @@ import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.internal.ProfileOptions;
+import io.berth.app.internal.FailOnOption;
+import io.berth.app.internal.FilenameOption;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.WordReader;
 import io.berth.app.internal.dump.ClusterOption;
@@ -54,7 +56,7 @@ import picocli.CommandLine.Spec;
       "  berth plan cluster.yaml --solver 'exec:python3 examples/solvers/one_move.py'",
       "",
       "Exit status: 0 when the question was answered, also if there is no plan; 2 when the command line or the input cannot be used; "
-          + "1 when the solver failed or its plan was rejected."
+          + "1 when the solver failed or its plan was rejected; 5 for what --fail-on names."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -71,6 +73,8 @@ public final class PlanCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
   private List<String> inputs = new ArrayList<>();
 
+  @Mixin FilenameOption filename = new FilenameOption();
+
   @Mixin private ClusterOption cluster = new ClusterOption();
 
   @Mixin private QuestionOptions question = new QuestionOptions();
@@ -84,6 +88,8 @@ public final class PlanCommand implements Callable<Integer> {
 
   @Option(names = "--html", paramLabel = "FILE", description = "Write a page that shows the nodes before and after the plan.")
   private @Nullable Path html;
+
+  @Mixin private FailOnOption failOn = new FailOnOption();
 
   @Mixin private ProfileOptions profiles = new ProfileOptions();
 
@@ -109,13 +115,16 @@ public final class PlanCommand implements Callable<Integer> {
     List<String> target = script ? cluster.kubectlOptions() : List.of(); // before the search, during which the context may be switched
     PlanAnswer answer = plan(problems);
     Optional<String> failure = Optional.ofNullable(answer).flatMap(PlanAnswer::failure);
-    if (answer != null && failure.isEmpty()) {
-      Output.of(script ? "table" : format.name()).print(script ? () -> answer.toKubectl(target) : answer::toString, answer::toMap, console);
-      writePage(answer.report(), problems);
+    if (answer == null || failure.isPresent()) {
+      int status = Output.printProblems(problems, console);
+      failure.ifPresent(reason -> Output.error(reason, console));
+      return failure.isPresent() ? ExitCodes.FAILED : status;
     }
-    int status = Output.printProblems(problems, console);
-    failure.ifPresent(reason -> Output.error(reason, console));
-    return failure.isPresent() ? ExitCodes.FAILED : status;
+    writePage(answer.report(), problems);
+    Output output = Output.of(script ? "table" : format.name());
+    Runnable print = () -> output.print(script ? () -> answer.toKubectl(target) : answer::toString, answer::toMap, console);
+    int status = Output.printWithProblems(print, format == Format.TABLE, problems, console);
+    return status == ExitCodes.OK ? failOn.status(answer, console) : status;
   }
 
   private @Nullable PlanAnswer plan(Problems problems) {

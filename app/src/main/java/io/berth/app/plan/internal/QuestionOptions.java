@@ -47,7 +47,8 @@ final class QuestionOptions {
       names = "--also-move",
       paramLabel = "KIND",
       split = ",",
-      description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone, non-preemptible, system.")
+      description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone, non-preemptible, system, "
+          + "operator-managed.")
   private List<String> alsoMove = new ArrayList<>();
 
   @Option(

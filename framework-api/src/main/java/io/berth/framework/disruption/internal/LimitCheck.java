@@ -5,6 +5,7 @@ import io.berth.framework.cluster.EventNote;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The check of a request against its {@link EvictionLimits}. */
 final class LimitCheck {
@@ -58,7 +60,7 @@ final class LimitCheck {
   private String report(RoomRequest request) {
     String message = "reportOnly is set; not carried out: " + request;
     if (reported.put(message, true) == null) {
-      LOG.info("{}", message);
+      DecisionLog.at(Level.INFO, LOG, room.handle().timers()).log("{}", message);
       PodInfo winner = request.placements().stream().filter(placement -> !placement.standIn()).map(RoomRequest.Placement::pod)
           .findFirst().orElse(request.victims().get(0).pod());
       room.handle().eventRecorder().event(winner, null, EventNote.normal("WouldEvict", "Evicting", message, winner.schedulerName()));

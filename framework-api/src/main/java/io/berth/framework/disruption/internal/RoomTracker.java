@@ -144,7 +144,7 @@ public final class RoomTracker implements RoomService {
     plugins.forEach(plugin -> refusals.addAll(plugin.refusalsToMove(pod, node)));
     VictimGroup group = new Groups(plugins).of(pod);
     if (group != null && !group.isElastic(pod)) {
-      refusals.add(new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group"));
+      refusals.add(new PreemptionEligibility.NotEligible(VictimRules.NEEDED_FOR_MINIMUM));
     }
     if (brake.mayEvict(pod) instanceof PreemptionEligibility.NotEligible braked) {
       refusals.add(braked);

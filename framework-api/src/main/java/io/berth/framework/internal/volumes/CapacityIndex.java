@@ -41,4 +41,10 @@ public final class CapacityIndex {
     TopologyIndex<Capacity> index = byClass.get(claim.className());
     return index == null ? null : index.first(nodeLabels, FIRST, capacity -> capacity.covers(claim, nodeLabels) && test.test(capacity));
   }
+
+  /** Returns the first capacity of the class, by name, that a node with these labels reaches. */
+  public @Nullable Capacity reached(String className, Map<String, String> nodeLabels) {
+    TopologyIndex<Capacity> index = byClass.get(className);
+    return index == null ? null : index.first(nodeLabels, FIRST, capacity -> capacity.topology().matches(nodeLabels));
+  }
 }

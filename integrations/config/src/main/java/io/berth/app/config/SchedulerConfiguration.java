@@ -1,6 +1,5 @@
 package io.berth.app.config;
 
-import io.berth.app.manifest.DocumentTree;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Source;
@@ -91,7 +90,7 @@ public record SchedulerConfiguration(
       problems.error(Problem.ofFile(file.toString(), "does not exist", "check the spelling"));
       return null;
     }
-    Map<String, Object> tree = DocumentTree.read(source, problems);
+    Map<String, Object> tree = ConfigurationFile.read(source, problems);
     if (tree == null) {
       return null;
     }

@@ -180,7 +180,7 @@ class SchedulerConfigurationTest {
   void filesThatAreNoConfigurationAreTold() throws IOException {
     assertThat(errors("a: [")).singleElement().asString().startsWith("c.yaml:1: malformed YAML");
     assertThat(errors("- a\n").get(1)).isEqualTo("c.yaml:1: is a list, but must be an object; correct the file");
-    assertThat(errors("a: 1\n---\nb: 1\n").get(2)).isEqualTo("c.yaml:3: has more than one document; correct the file");
+    assertThat(errors("a: 1\n---\nb: 1\n").get(2)).startsWith("c.yaml: has no KubeSchedulerConfiguration, neither as a document");
     assertThat(errors("").get(3)).isEqualTo("c.yaml: is empty; name a file that is not");
     assertThat(SchedulerConfiguration.read(dir.resolve("nowhere.yaml"), problems)).isNull();
     assertThat(problems.errors()).last().asString().endsWith("nowhere.yaml: does not exist; check the spelling");

@@ -52,7 +52,7 @@ final class DocumentReader {
   /** Leaves out a document that is not a manifest. */
   void leaveOut(Origin origin) {
     issues.discard();
-    otherFiles.add(origin.document() > 1 ? origin.file() + ":" + origin.line() : origin.file());
+    otherFiles.add(origin.document() > 1 && origin.item() == 0 ? origin.file() + ":" + origin.line() : origin.file());
   }
 
   /** Names all documents that were left out in one warning. */
@@ -67,7 +67,13 @@ final class DocumentReader {
 
   /** Reads the document that begins with the given token, the current one. */
   void document(Tokens tokens, Token first, Origin origin) {
-    if (first != Token.NULL) {
+    if (first == Token.BEGIN_LIST) { // as jq .items and Sonobuoy write them
+      counted();
+      int item = 0;
+      for (Token token = tokens.next(); token != Token.END_LIST && token != Token.END; token = tokens.next()) {
+        new ObjectReading(this, tokens, new Origin(origin.file(), origin.document(), ++item, tokens.line()), null, null).read(token);
+      }
+    } else if (first != Token.NULL) {
       new ObjectReading(this, tokens, origin, null, null).read(first);
     }
   }
@@ -78,7 +84,7 @@ final class DocumentReader {
     binder.clear();
     if (isOptional()) {
       issues.discard();
-      problems.warning("malformed " + origin.file(), new Problem(origin, "", "", "is left out: " + cause.getMessage(), cause.advice()));
+      problems.guess("malformed " + origin.file(), new Problem(origin, "", "", "is left out: " + cause.getMessage(), cause.advice()));
     } else {
       issues.tell(origin, "", "");
       problems.error(new Problem(origin, "", "", String.valueOf(cause.getMessage()), cause.advice()));

@@ -33,28 +33,38 @@ public final class DocumentTree {
 
   /** Reads the document; {@code null} when it cannot be read or is no object, which is told. Fields that are empty are left out. */
   public static @Nullable Map<String, Object> read(Source source, Problems problems) {
+    List<Map<String, Object>> documents = read(source, 1, problems);
+    return documents == null ? null : documents.get(0);
+  }
+
+  /** Reads one document or more, in the same way. */
+  public static @Nullable List<Map<String, Object>> readAll(Source source, Problems problems) {
+    return read(source, Integer.MAX_VALUE, problems);
+  }
+
+  private static @Nullable List<Map<String, Object>> read(Source source, int most, Problems problems) {
     try (var in = source.opener().open()) {
       var splitter = new DocumentSplitter(in);
-      Map<String, Object> found = null;
+      List<Map<String, Object>> found = new ArrayList<>();
       while (splitter.next()) {
         Tokens tokens = Syntax.tokens(source, splitter);
         Token first = tokens.next();
         if (first == Token.END || first == Token.NULL) {
           continue;
         }
-        if (first != Token.BEGIN_MAP || found != null) {
-          String what = found != null ? "has more than one document" : "is " + first.noun() + ", but must be an object";
+        if (first != Token.BEGIN_MAP || found.size() == most) {
+          String what = found.size() == most ? "has more than one document" : "is " + first.noun() + ", but must be an object";
           String advice = ObjectIssues.adviceOnSpaces(tokens.text(), "correct the file");
           problems.error(new Problem(new Origin(source.name(), 0, 0, tokens.line()), "", "", what, advice));
           return null;
         }
-        found = new DocumentTree(tokens).map();
+        found.add(new DocumentTree(tokens).map());
         tokens.next();
       }
-      if (found == null) {
-        problems.error(Problem.ofFile(source.name(), "is empty", "name a file that is not"));
+      if (!found.isEmpty()) {
+        return found;
       }
-      return found;
+      problems.error(Problem.ofFile(source.name(), "is empty", "name a file that is not"));
     } catch (MalformedException e) {
       problems.error(new Problem(new Origin(source.name(), 0, 0, e.line()), "", "", String.valueOf(e.getMessage()), e.advice()));
     } catch (IOException e) {

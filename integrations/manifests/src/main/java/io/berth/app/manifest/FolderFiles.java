@@ -76,7 +76,7 @@ final class FolderFiles {
     if (!passedOver.isEmpty()) {
       String names = String.join(", ", passedOver);
       String more = unnamed > 0 ? " and " + unnamed + " more" : "";
-      problems.warning(names, new Problem(null, "", "", "left out, but may hold objects: " + names + more, advice));
+      problems.guess(names, new Problem(null, "", "", "left out, but may hold objects: " + names + more, advice));
     }
   }
 }

@@ -2,11 +2,13 @@ package io.berth.app.manifest;
 
 import java.util.Locale;
 
-/** The little that is read of an object whose kind is left out: its name, and whether it holds a pod template. */
+/** The little that is read of an object whose kind is left out: its name, and the signs that it would give pods. */
 final class IgnoredObject {
   private String namespace = "";
   private String name = "";
   private boolean holdsPodTemplate;
+  private boolean hasReplicas;
+  private boolean isLive;
 
   /** Reads the value of a top-level field. */
   void read(String field, Tokens tokens) {
@@ -29,6 +31,7 @@ final class IgnoredObject {
       } else if (value == Token.TEXT && key.equals("namespace")) {
         namespace = tokens.text();
       }
+      isLive |= key.equals("uid");
       tokens.skip(value);
     }
   }
@@ -40,6 +43,7 @@ final class IgnoredObject {
       Token token = tokens.next();
       holdsPodTemplate |= (token == Token.BEGIN_LIST && key.equals("containers"))
           || (token == Token.BEGIN_MAP && key.toLowerCase(Locale.ROOT).contains("podtemplate"));
+      hasReplicas |= token == Token.INTEGER && (key.equals("replicas") || key.equals("instances"));
       key = token == Token.KEY ? tokens.text() : "";
       switch (token) {
         case BEGIN_MAP, BEGIN_LIST -> depth++;
@@ -58,5 +62,21 @@ final class IgnoredObject {
 
   String subject(String kind, String defaultNamespace) {
     return Manifest.subject(kind, namespace.isEmpty() ? defaultNamespace : namespace, name);
+  }
+
+  /** Reports the object. The pods of one that comes from an API server exist, so they are not missing from the input. */
+  void report(String apiVersion, String kind, Origin origin, Kinds kinds, Problems problems) {
+    String type = apiVersion + " " + kind;
+    String why = kinds.whyIgnored(apiVersion, kind);
+    if (why == null && !isLive && (isWorkload(kind) || hasReplicas)) {
+      why = "kind " + type + " is not known, and the object is left out although it "
+          + (holdsPodTemplate ? "holds a pod template; describe its pods" : "has replicas; if they are pods, describe them")
+          + " with --workload-rules";
+    }
+    if (why != null) {
+      problems.guess("kind " + type, new Problem(origin, "", "", why, ""));
+    } else {
+      problems.harmlessKind(type, Kinds.isBuiltIn(apiVersion) ? "not used by the simulation" : "not known", origin);
+    }
   }
 }

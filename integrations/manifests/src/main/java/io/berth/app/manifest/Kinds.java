@@ -62,8 +62,11 @@ final class Kinds {
     return kind.endsWith("List") && kind.length() >= 4;
   }
 
-  /** Why objects of that kind are left out. */
-  String whyIgnored(String apiVersion, String kind) {
+  /** Returns why objects of a kind are left out although users expect them to count, or {@code null} for any other kind. */
+  @Nullable String whyIgnored(String apiVersion, String kind) {
+    if (kind.equals("KubeSchedulerConfiguration")) {
+      return "a KubeSchedulerConfiguration among the objects is not used; give it with --config";
+    }
     if (apiVersion.startsWith("kustomize.config.k8s.io/")) {
       return "the kustomization is not applied; run: kubectl kustomize FOLDER | berth simulate -";
     }
@@ -79,14 +82,19 @@ final class Kinds {
       return "kind " + name + " is left out, so a gang is placed pod by pod; convert it to scheduling.k8s.io/v1beta1";
     }
     for (String known : Stream.concat(TYPES.keySet().stream(), ofPlugins.keySet().stream()).toList()) {
-      if (known.endsWith(" " + kind) || known.equalsIgnoreCase(name)) {
+      if ((known.endsWith(" " + kind) && (isBuiltIn(apiVersion) || group(known).equals(group(name)))) || known.equalsIgnoreCase(name)) {
         return "kind " + name + " is not known, and the object is left out; only " + known + " is read";
       }
     }
-    int slash = apiVersion.indexOf('/');
-    String group = slash < 0 ? apiVersion : apiVersion.substring(0, slash);
-    return BUILT_IN.contains(group) || group.endsWith(".k8s.io")
-        ? "kind " + name + " is not used by the simulation, and the object is left out"
-        : "kind " + name + " is not known, and the object is left out";
+    return name.matches("[\\w./-]+ [\\w-]+") ? null : "kind " + name + " is not known, and the object is left out";
+  }
+
+  /** Returns whether the API server itself has this group. */
+  static boolean isBuiltIn(String apiVersion) {
+    return BUILT_IN.contains(group(apiVersion)) || group(apiVersion).endsWith(".k8s.io");
+  }
+
+  private static String group(String apiVersion) {
+    return apiVersion.split("[/ ]", -1)[0];
   }
 }

@@ -244,12 +244,14 @@ final class ObjectReading {
     }
     boolean usable = bean != null && !reader.issues().hasErrors();
     reader.issues().tell(origin, kind == null ? "" : kind, subject);
-    if (mode == Mode.IGNORED && kind != null && apiVersion != null) {
-      reader.problems().warning(
-          "kind " + apiVersion + " " + kind, new Problem(origin, "", "", reader.kinds().whyIgnored(apiVersion, kind), ""));
-      if (ignored != null && ignored.isWorkload(kind)) {
+    if (ignored != null && kind != null && apiVersion != null) {
+      ignored.report(apiVersion, kind, origin, reader.kinds(), reader.problems());
+      if (ignored.isWorkload(kind)) {
         reader.sink().unknownWorkload(ignored.subject(kind, reader.defaultNamespace()));
       }
+    } else if (bean != null && usable && HelmHooks.isNeverInstalled(bean)) {
+      String what = "is left out, since helm install does not create the hooks for tests, rollbacks and deletions";
+      reader.problems().warning("helm hook", new Problem(origin, subject, "", what, ""));
     } else if (bean != null && usable) {
       reader.sink().accept(new Manifest(bean, origin));
     } else if (bean != null && bean.getMetadata() != null && bean.getMetadata().getName() != null) {

@@ -2,8 +2,12 @@ package io.berth.app.manifest;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Collects everything that is wrong with an input, so that the user sees it all at once. Errors make the input unusable; warnings tell
@@ -16,7 +20,9 @@ public final class Problems {
 
   private final List<Problem> errors = new ArrayList<>();
   private final Map<String, Counted> warnings = new LinkedHashMap<>();
+  private final Map<String, Counted> guesses = new LinkedHashMap<>();
   private long errorCount;
+  private long guessCount;
   private long warningCount;
 
   /** Adds an error. */
@@ -34,11 +40,31 @@ public final class Problems {
    */
   public void warning(String kind, Problem problem) {
     warningCount++;
-    var known = warnings.get(kind);
+    count(warnings, kind, problem);
+  }
+
+  /**
+   * Adds a warning about something that had to be guessed or left out, and that could change the answer.
+   *
+   * @param kind as for {@link #warning}
+   */
+  public void guess(String kind, Problem problem) {
+    guessCount++;
+    count(guesses, kind, problem);
+  }
+
+  /** Warns of an object that is left out without effect. All kinds that are left out for one reason share a line. */
+  void harmlessKind(String kind, String reason, Origin origin) {
+    warning(reason, new Problem(origin, "", "", "kind " + kind + " is " + reason + ", and the object is left out", ""));
+    Optional.ofNullable(warnings.get(reason)).ifPresent(counted -> counted.kinds.add(kind));
+  }
+
+  private static void count(Map<String, Counted> byKind, String kind, Problem problem) {
+    var known = byKind.get(kind);
     if (known != null) {
       known.count++;
-    } else if (warnings.size() < CAP) {
-      warnings.put(kind, new Counted(problem));
+    } else if (byKind.size() < CAP) {
+      byKind.put(kind, new Counted(problem));
     }
   }
 
@@ -54,7 +80,7 @@ public final class Problems {
 
   /** How many warnings there are, repetitions included. */
   public long warningCount() {
-    return warningCount;
+    return warningCount + guessCount;
   }
 
   /** The errors, in the order of the input, and a last line for those that were not kept. */
@@ -67,22 +93,38 @@ public final class Problems {
     return List.copyOf(lines);
   }
 
-  /** The warnings, one line a kind, in the order in which the kinds came up. */
+  /** The warnings, one line a kind: first the {@link #guesses}, then the others, each in the order in which the kinds came up. */
   public List<String> warnings() {
+    return Stream.concat(guesses().stream(), lines(warnings, warningCount).stream()).toList();
+  }
+
+  /** Returns the warnings that could change the answer. */
+  public List<String> guesses() {
+    return lines(guesses, guessCount);
+  }
+
+  private static List<String> lines(Map<String, Counted> byKind, long all) {
     var lines = new ArrayList<String>();
     long told = 0;
-    for (var w : warnings.values()) {
+    for (var entry : byKind.entrySet()) {
+      Counted w = entry.getValue();
       told += w.count;
-      lines.add(w.count == 1 ? w.first.toString() : w.first + " (" + w.count + " times; this is the first)");
+      if (w.kinds.size() > 1) {
+        String what = w.count + " objects are left out, since their kinds are " + entry.getKey() + ": " + String.join(", ", w.kinds);
+        lines.add(new Problem(null, "", "", what, "").toString());
+      } else {
+        lines.add(w.count == 1 ? w.first.toString() : w.first + " (" + w.count + " times; this is the first)");
+      }
     }
-    if (told < warningCount) {
-      lines.add("and " + (warningCount - told) + " more warnings");
+    if (told < all) {
+      lines.add("and " + (all - told) + " more warnings");
     }
     return List.copyOf(lines);
   }
 
   private static final class Counted {
     final Problem first;
+    final Set<String> kinds = new LinkedHashSet<>();
     long count = 1;
 
     Counted(Problem first) {

@@ -130,6 +130,6 @@ final class SnapshotReading {
   }
 
   private void warn(Tokens tokens, String field, String what, String advice) {
-    reader.problems().warning("snapshot " + field, new Problem(origin.atLine(tokens.line()), "", field, what, advice));
+    reader.problems().guess("snapshot " + field, new Problem(origin.atLine(tokens.line()), "", field, what, advice));
   }
 }

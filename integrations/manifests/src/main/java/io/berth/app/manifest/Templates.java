@@ -84,7 +84,7 @@ final class Templates {
     excluded.add(normal(file));
     String folder = Objects.toString(file.getParent(), ".");
     String argument = folder.matches("[\\w./\\\\:-]+") ? folder : "'" + folder.replace("'", "'\\''") + "'";
-    problems.warning(command, Problem.ofFile(file.toString(), what, "run: " + command + " " + argument + " | berth simulate -"));
+    problems.guess(command, Problem.ofFile(file.toString(), what, "run: " + command + " " + argument + " | berth simulate -"));
   }
 
   private static Path normal(Path path) {

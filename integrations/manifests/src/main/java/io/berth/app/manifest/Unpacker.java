@@ -1,11 +1,15 @@
 package io.berth.app.manifest;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -112,6 +116,11 @@ final class Unpacker {
     private final Meter packed;
     private final int layer;
     private final FolderFiles others = new FolderFiles();
+    /** The files of folders named {@code templates}, which are read last, unless a {@code Chart.yaml} turns up beside their folder. */
+    private final List<Postponed> postponed = new ArrayList<>();
+    private int postponedBytes;
+
+    private record Postponed(ArchiveEntry entry, byte[] content) {}
 
     Archive(Source source, InputStream in, int layer) {
       this.source = source;
@@ -120,12 +129,12 @@ final class Unpacker {
     }
 
     void read(Packing packing) throws IOException {
-      try (ArchiveInputStream<?> archive = packing == Packing.TAR ? new TarArchiveInputStream(packed, "UTF-8") : new Zip(packed)) {
+      try (ArchiveInputStream<?> archive = packing == Packing.TAR ? new Tar(packed) : new Zip(packed)) {
         ArchiveEntry entry = next(archive);
         while (entry != null) {
           var checksum = new CRC32();
           var content = new BufferedInputStream(new CheckedInputStream(new Meter(archive, layer), checksum));
-          read(entry, content);
+          readOrPostpone(entry, content);
           drain(content);
           ArchiveEntry next = next(archive); // a zip may have an entry's checksum behind its data
           if (entry instanceof ZipArchiveEntry zipped && zipped.getCrc() != checksum.getValue()) {
@@ -134,6 +143,9 @@ final class Unpacker {
           entry = next;
         }
       }
+      for (Postponed file : postponed) {
+        read(file.entry, new BufferedInputStream(new ByteArrayInputStream(file.content)));
+      }
       others.report("unpack the archive, and name such a file to read it", problems);
     }
 
@@ -141,7 +153,11 @@ final class Unpacker {
     private @Nullable ArchiveEntry next(ArchiveInputStream<?> archive) throws IOException {
       packed.allow(MAX_HEADER_BYTES,
           () -> new IOException("the header of a file in it is longer than " + (MAX_HEADER_BYTES >> 20) + " MiB"));
+      packed.ended = false;
       ArchiveEntry entry = archive.getNextEntry();
+      if (entry == null && (archive instanceof Tar tar ? !tar.complete : packed.ended)) {
+        throw new EOFException(); // the library takes a cut inside a header for the end
+      }
       packed.allowance = Long.MAX_VALUE;
       if (entry instanceof ZipArchiveEntry zipped) {
         check(zipped, archive);
@@ -161,6 +177,20 @@ final class Unpacker {
         packed.allow(MAX_BUFFERED_BYTES, () -> new RefusedException(
             "has an uncompressed file of more than " + (MAX_BUFFERED_BYTES >> 20) + " MiB whose size follows its data", UNPACK_FIRST));
       }
+    }
+
+    private void readOrPostpone(ArchiveEntry entry, BufferedInputStream content) throws IOException {
+      String path = entry.getName().replace('\\', '/');
+      if (("/" + path).contains("/templates/") && !entry.isDirectory() && !isInChart(path)) {
+        int room = MAX_BUFFERED_BYTES - postponedBytes;
+        byte[] bytes = peek(content, room + 1);
+        if (bytes.length <= room) {
+          postponed.add(new Postponed(entry, bytes));
+          postponedBytes += bytes.length;
+          return;
+        }
+      }
+      read(entry, content);
     }
 
     private void read(ArchiveEntry entry, BufferedInputStream content) throws IOException {
@@ -186,15 +216,34 @@ final class Unpacker {
       return entry instanceof TarArchiveEntry tar && (tar.isSymbolicLink() || tar.isLink());
     }
 
-    /** Helm writes Chart.yaml before the templates. */
     private boolean isTemplate(String path, String name) {
       if (path.equals("Chart.yaml") || path.endsWith("/Chart.yaml")) {
         chartFolders.add(path.substring(0, path.length() - "Chart.yaml".length()));
-        problems.warning("helm template", Problem.ofFile(name, Templates.NOT_RENDERED, "pipe the output of helm template into Berth"));
+        problems.guess("helm template", Problem.ofFile(name, Templates.NOT_RENDERED, "pipe the output of helm template into Berth"));
         return true;
       }
+      return isInChart(path);
+    }
+
+    private boolean isInChart(String path) {
       int templates = ("/" + path).indexOf("/templates/");
       return templates >= 0 && chartFolders.contains(path.substring(0, templates));
+    }
+  }
+
+  private static final class Tar extends TarArchiveInputStream {
+    /** Whether the block of zeros that ends an archive has been read. */
+    boolean complete;
+
+    Tar(InputStream in) {
+      super(in, "UTF-8");
+    }
+
+    @Override
+    protected boolean isEOFRecord(byte @Nullable [] record) {
+      boolean end = super.isEOFRecord(record);
+      complete |= end && record != null;
+      return end;
     }
   }
 
@@ -215,6 +264,7 @@ final class Unpacker {
     private final InputStream in;
     private final int layer;
     private long allowance = Long.MAX_VALUE;
+    private boolean ended;
     private Supplier<IOException> refusal = IOException::new;
 
     Meter(InputStream in, int layer) {
@@ -237,6 +287,7 @@ final class Unpacker {
     public int read(byte[] target, int offset, int length) {
       try {
         int count = in.read(target, offset, length);
+        ended |= count < 0;
         count(Math.max(0, count));
         return count;
       } catch (IOException e) {

@@ -128,10 +128,10 @@ class BadInputTest {
     assertThat(reading.manifests()).isEmpty();
     assertThat(reading.warnings())
         .containsExactly(
-            "in.yaml:1: document 1: kind v1 ConfigMap is not used by the simulation, and the object is left out (2 times; this is the first)",
-            "in.yaml:5: document 3: kind example.com/v1 Foo is not known, and the object is left out",
             "in.yaml:7: document 4: kind apps/v1beta1 Deployment is not known, and the object is left out; only apps/v1 Deployment is read",
-            "in.yaml:9: document 5: kind v1 pod is not known, and the object is left out; only v1 Pod is read");
+            "in.yaml:9: document 5: kind v1 pod is not known, and the object is left out; only v1 Pod is read",
+            "in.yaml:1: document 1: kind v1 ConfigMap is not used by the simulation, and the object is left out (2 times; this is the first)",
+            "in.yaml:5: document 3: kind example.com/v1 Foo is not known, and the object is left out");
   }
 
   @Test

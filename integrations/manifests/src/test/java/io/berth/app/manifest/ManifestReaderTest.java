@@ -193,6 +193,6 @@ class ManifestReaderTest {
   void aFileNamedJsonIsReadAsJson() {
     var reading = Reading.of("IN.JSON", "[1]".getBytes(StandardCharsets.UTF_8));
     assertThat(reading.errors())
-        .containsExactly("IN.JSON:1: document 1: is a list, but must be an object; begin it with apiVersion and kind");
+        .containsExactly("IN.JSON:1: document 1 item 1: is a whole number, but must be an object; begin it with apiVersion and kind");
   }
 }

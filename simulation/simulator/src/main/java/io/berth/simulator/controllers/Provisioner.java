@@ -7,6 +7,7 @@ import io.berth.framework.internal.volumes.Capacity;
 import io.berth.framework.internal.volumes.CapacityIndex;
 import io.berth.framework.internal.volumes.ClassInfo;
 import io.berth.framework.internal.volumes.InTreePlugin;
+import io.berth.framework.internal.volumes.LocalVolumes;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.internal.volumes.VolumeInfo;
 import io.berth.framework.internal.volumes.VolumeKinds;
@@ -15,6 +16,7 @@ import io.berth.framework.resource.ExactQuantity;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.Session;
+import io.berth.simulator.internal.WorkQueue;
 import io.berth.simulator.internal.WorkQueue.Next;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelector;
@@ -44,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A provisioner for all classes. A new volume is reachable from the nodes that share the selected node's topology. The topology keys are
- * those in the node's CSINode, else those of the class's other volumes, else those of {@code allowedTopologies}, else the zone.
+ * those in the node's CSINode, else the host name for a known local provisioner, else those of the class's other volumes, else those of
+ * {@code allowedTopologies}, else the zone.
  */
 final class Provisioner {
   private final Session session;
@@ -57,9 +60,16 @@ final class Provisioner {
   /** The UIDs of the claims whose volumes were requested. */
   private final Set<String> provisioned = new HashSet<>();
 
-  /** Calls {@code retry} when a node is added or deleted, or a capacity is added. */
+  /** The sizes of deleted volumes that are still to be added to each capacity object. */
+  private final Map<ObjectKey, ExactQuantity> freed = new HashMap<>();
+  private final WorkQueue<ObjectKey> toRaise;
+  private final Runnable retry;
+
+  /** Calls {@code retry} when a node is added or deleted, or a capacity is added or raised. */
   Provisioner(Session session, Runnable retry) {
     this.session = session;
+    this.retry = retry;
+    toRaise = session.queue(this::raise);
     nodes = session.mirror(ResourceKind.NODES, (key, before, after) -> {
       if (before == null || after == null) {
         retry.run();
@@ -115,9 +125,43 @@ final class Provisioner {
     }, session.executor()));
   }
 
-  private @Nullable CSIStorageCapacity lowered(Capacity capacity, VolumeClaimInfo claim) {
+  /** Gives the room of a deleted volume back to the capacity that it was taken from. */
+  void reclaimed(VolumeInfo volume) {
+    nodes.list().stream().map(Provisioner::labels).filter(volume.reach()::matchesAffinity).findFirst()
+        .map(labels -> capacities.reached(volume.className(), labels)).map(Provisioner::keyOf).ifPresent(key -> {
+          freed.merge(key, volume.capacity(), ExactQuantity::plus);
+          toRaise.add(key);
+        });
+  }
+
+  private Next raise(ObjectKey key) {
+    CSIStorageCapacity object = capacityObjects.get(key);
+    ExactQuantity amount = freed.remove(key);
+    if (object == null || object.getCapacity() == null || amount == null) {
+      return Next.DONE;
+    }
+    CSIStorageCapacity copy = Beans.shallow(object);
+    copy.setCapacity(new Quantity(ExactQuantity.of(object.getCapacity()).plus(amount).toString()));
+    if (object.getCapacity().equals(object.getMaximumVolumeSize())) {
+      copy.setMaximumVolumeSize(copy.getCapacity());
+    }
+    return new Next.Answered(session.cluster().update(VolumeKinds.CAPACITIES, copy).thenApplyAsync(outcome -> {
+      if (outcome.isDone()) {
+        retry.run();
+      } else {
+        freed.merge(key, amount, ExactQuantity::plus);
+      }
+      return outcome;
+    }, session.executor()));
+  }
+
+  private static ObjectKey keyOf(Capacity capacity) {
     int slash = capacity.key().indexOf('/');
-    CSIStorageCapacity object = capacityObjects.get(new ObjectKey(capacity.key().substring(0, slash), capacity.key().substring(slash + 1)));
+    return new ObjectKey(capacity.key().substring(0, slash), capacity.key().substring(slash + 1));
+  }
+
+  private @Nullable CSIStorageCapacity lowered(Capacity capacity, VolumeClaimInfo claim) {
+    CSIStorageCapacity object = capacityObjects.get(keyOf(capacity));
     if (object == null || object.getCapacity() == null) {
       return null;
     }
@@ -150,10 +194,12 @@ final class Provisioner {
   private List<String> topologyKeys(StorageClass storageClass, String driver, Node node) {
     List<String> allowed = storageClass.getAllowedTopologies().stream().flatMap(term -> term.getMatchLabelExpressions().stream())
         .map(TopologySelectorLabelRequirement::getKey).distinct().toList();
+    List<String> otherwise = LocalVolumes.isLocalProvisioner(driver)
+        ? List.of(LocalVolumes.HOSTNAME)
+        : keysByClass.getOrDefault(storageClass.getMetadata().getName(), allowed.isEmpty() ? List.of(ZoneLabel.ZONE) : allowed);
     return Stream.ofNullable(csiNodes.get(ObjectKey.of(node))).flatMap(csiNode -> Stream.ofNullable(csiNode.getSpec()))
         .flatMap(spec -> spec.getDrivers().stream()).filter(each -> driver.equals(each.getName()))
-        .map(CSINodeDriver::getTopologyKeys).findFirst()
-        .orElse(keysByClass.getOrDefault(storageClass.getMetadata().getName(), allowed.isEmpty() ? List.of(ZoneLabel.ZONE) : allowed));
+        .map(CSINodeDriver::getTopologyKeys).findFirst().orElse(otherwise);
   }
 
   private static Map<String, String> labels(Node node) {

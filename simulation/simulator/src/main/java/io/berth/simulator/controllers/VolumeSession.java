@@ -75,6 +75,9 @@ final class VolumeSession {
     VolumeInfo now = after == null ? null : new VolumeInfo(after);
     index.changed(was, now);
     provisioner.learn(now);
+    if (was != null && now == null && deletedClaims.contains(was.claimUid())) {
+      provisioner.reclaimed(was);
+    }
     taken.remove(key.name());
     volumeQueue.add(key);
     ObjectKey former = claimOf(before);

@@ -2,6 +2,7 @@ package io.berth.simulator.controllers;
 
 import io.berth.defaults.internal.ClaimTemplates;
 import io.berth.framework.cluster.Cluster;
+import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
@@ -69,11 +70,15 @@ final class VolumeUsers {
     this.defaults = defaults;
     podQueue = session.queue(this::reconcilePod);
     slotQueue = session.queue(this::reconcileSlot);
-    sets = session.mirror(ResourceKind.STATEFUL_SETS, (key, before, after) -> {});
+    var retention = new ClaimRetention(session, claims);
+    sets = session.mirror(ResourceKind.STATEFUL_SETS, (key, before, after) -> retention.setChanged(before, after));
     drivers = session.mirror(VolumeKinds.DRIVERS, (key, before, after) -> {});
     pods = session.mirror(ResourceKind.PODS, (key, before, after) -> {
       if (Stream.of(before, after).anyMatch(pod -> pod != null && !PodVolumes.claimNames(pod).isEmpty())) {
         podQueue.add(key);
+      }
+      if (before != null && after == null) {
+        retention.podDeleted(before);
       }
     });
     session.mirror(VolumeKinds.ATTACHMENTS, (key, before, after) -> {
@@ -112,7 +117,7 @@ final class VolumeUsers {
       if (known == null && volume.getEphemeral() == null && !PodRules.nodeName(pod).isEmpty()) {
         unknownClaims.add(claimKey);
       } else if (known == null && !unknownClaims.contains(claimKey) && !PodRules.isTerminating(pod)) {
-        template(pod, volume, name).map(defaults).ifPresent(claim -> writes.add(cluster.create(VolumeKinds.CLAIMS, claim)));
+        template(pod, volume, name).map(defaults).ifPresent(claim -> writes.add(create(claim, pod)));
       }
     }
     return writes.isEmpty() ? Next.DONE : new Next.Answered(Writes.all(writes));
@@ -166,5 +171,16 @@ final class VolumeUsers {
         .withNewMetadata().withName("csi-" + slot.volume + "-" + slot.node).endMetadata()
         .withNewSpec().withAttacher(csi.getDriver()).withNodeName(slot.node)
         .withNewSource().withPersistentVolumeName(slot.volume).endSource().endSpec().build()), Duration.ofMillis(1));
+  }
+
+  /** Creates a claim, and records a refusal, such as that of a quota, as an event of its pod. */
+  private CompletionStage<WriteOutcome<PersistentVolumeClaim>> create(PersistentVolumeClaim claim, Pod pod) {
+    return cluster.create(VolumeKinds.CLAIMS, claim).thenApply(outcome -> {
+      if (!outcome.isDone()) {
+        String note = "claim " + claim.getMetadata().getName() + " cannot be created: " + outcome.describe();
+        cluster.event(ObjectRef.of(ResourceKind.PODS, pod), EventNote.warning("FailedBinding", "", note, "volume_claim"));
+      }
+      return outcome;
+    });
   }
 }

@@ -14,7 +14,7 @@ public interface RunListener {
 
   /** Called if the manifests to apply have no object. */
   default void nothingApplied(Problems problems) {
-    problems.warning("nothing applied", new Problem(null, "", "", "nothing was applied: " + NOTHING_APPLIED, ""));
+    problems.guess("nothing applied", new Problem(null, "", "", "nothing was applied: " + NOTHING_APPLIED, ""));
   }
 
   /** Called before each step of the script. */

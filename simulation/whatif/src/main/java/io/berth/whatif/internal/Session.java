@@ -151,7 +151,7 @@ public final class Session {
   private Optional<PlanAnswer> plan(Question question, InputReader.Request request) {
     return configuration()
         .map(configuration -> question.answer(request, configuration, setup.progress, problems, renderer))
-        .map(report -> PlanAnswer.of(report, problems.warnings(), renderer));
+        .map(report -> PlanAnswer.of(report, renderer));
   }
 
   /** Divides the cluster among its queues. Without a given configuration, the setup's must have queues by default. */

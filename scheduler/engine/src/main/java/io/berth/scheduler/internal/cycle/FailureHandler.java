@@ -2,11 +2,13 @@ package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.queue.Nominator;
 import io.berth.scheduler.internal.queue.Rejection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Ends an attempt that failed: the pod goes back to the queue, its nomination is noted, and an event and a condition tell why.
@@ -47,7 +49,8 @@ final class FailureHandler {
     if (failure.unschedulable()) {
       LOG.debug("pod {} does not fit: {}", pod.key(), failure.message());
     } else {
-      LOG.error("pod {} could not be scheduled and is retried: {}", pod.key(), failure.message(), failure.cause());
+      DecisionLog.at(Level.ERROR, LOG, context.timers()).setCause(failure.cause())
+          .log("pod {} could not be scheduled and is retried: {}", pod.key(), failure.message());
     }
     PodInfo latest = context.pods().get(pod.key());
     if (latest == null || !latest.nodeName().isEmpty() || !latest.uid().equals(attempt.uid())) {

@@ -9,6 +9,7 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions {
   private static final PreemptionEligibility SIBLING = PreemptionEligibility.notEligible("pods belong to the same gang");
   private static final PreemptionEligibility.NotEligible NEEDED =
-      new PreemptionEligibility.NotEligible("pods are needed for the minimum of their group", PodGroupSource.GANG_SCHEDULING);
+      new PreemptionEligibility.NotEligible(VictimRules.NEEDED_FOR_MINIMUM, PodGroupSource.GANG_SCHEDULING);
   private static final PreemptionEligibility.NotEligible BLOCKED =
       new PreemptionEligibility.NotEligible("pods have a group that is missing or invalid", PodGroupSource.GANG_SCHEDULING);
   private static final PreemptionEligibility.NotEligible IN_DOMAIN =

@@ -112,7 +112,7 @@ public final class Applier {
   }
 
   private void leaveOut(Manifest manifest, String reason) {
-    problems.warning("policy", problem(manifest, "", reason, "it is left out"));
+    problems.guess("policy", problem(manifest, "", reason, "it is left out"));
     refused.put(manifest.subject(), new Shortfall(manifest.subject(), reason));
   }
 

@@ -177,7 +177,7 @@ public final class ControlPlane {
         String what = "comes from an API server, but " + added + " of its pods " + (added == 1 ? "is" : "are") + " not in the input";
         String advice = "added as if its controller had just created " + (added == 1 ? "it" : "them");
         var problem = new Problem(manifest.origin(), manifest.subject(), "", what, advice);
-        problems.warning("missing pods of " + manifest.object().getKind(), problem);
+        problems.guess("missing pods of " + manifest.object().getKind(), problem);
       }
     }
   }
@@ -294,16 +294,22 @@ public final class ControlPlane {
     leftOut.add(change);
   }
 
-  /** Returns the workloads that lack pods, and the objects that were refused or left out. */
-  public List<Shortfall> shortfalls() {
-    return Stream.of(Shortfall.findAll(cluster, creator, failedAtStart), applier.refused(), leftOut).flatMap(Collection::stream).toList();
+  /** Returns the pods that have a node but cannot start there. */
+  public List<Shortfall> blocked() {
+    return kubelets.blocked();
   }
 
-  /** Reports refused pods as warnings, for callers that show no {@link #shortfalls}. */
+  /** Returns the workloads that lack pods, the pods that cannot start, and the objects that were refused or left out. */
+  public List<Shortfall> shortfalls() {
+    return Stream.of(Shortfall.findAll(cluster, creator, failedAtStart), blocked(), applier.refused(), leftOut)
+        .flatMap(Collection::stream).toList();
+  }
+
+  /** Reports refused pods as left out, for callers that show no {@link #shortfalls}. */
   public void warnOfRefusals() {
     shortfalls().stream()
         .filter(Shortfall::isRefusal)
-        .forEach(shortfall -> problems.warning("refused pods", new Problem(null, shortfall.workload(), "", shortfall.reason(), "")));
+        .forEach(shortfall -> problems.guess("refused " + shortfall.workload(), new Problem(null, shortfall.workload(), "", shortfall.reason(), "")));
   }
 
   /** Warns of the workloads among these manifests that have had no pod so far. */

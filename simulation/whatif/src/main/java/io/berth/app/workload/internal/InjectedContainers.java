@@ -109,7 +109,7 @@ final class InjectedContainers {
   private void warn(String workload, List<String> added) {
     if (!added.isEmpty() && warned.add(workload)) {
       String what = "its pods have containers that its template lacks (" + String.join(", ", added) + ")";
-      problems.warning("injected containers", new Problem(null, workload, "", what, "new pods get them too, as from a webhook"));
+      problems.guess("injected containers", new Problem(null, workload, "", what, "new pods get them too, as from a webhook"));
     }
   }
 

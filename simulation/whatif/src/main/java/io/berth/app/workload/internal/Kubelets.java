@@ -27,6 +27,7 @@ final class Kubelets {
   private final Map<String, Map<String, Pod>> podsByNode = new HashMap<>();
   /** The pods that have not started for lack of a volume, by UID. */
   private final Map<String, Pod> withoutVolume = new LinkedHashMap<>();
+  private final ExclusiveDisks disks;
   private boolean started;
   private @Nullable SimulatedKubelet delegate;
 
@@ -34,6 +35,7 @@ final class Kubelets {
     this.cluster = cluster;
     this.timers = timers;
     this.departures = departures;
+    disks = new ExclusiveDisks(cluster);
   }
 
   static boolean isUnreachable(@Nullable Node node) {
@@ -77,8 +79,24 @@ final class Kubelets {
       podsByNode.computeIfAbsent(PodStates.node(pod), node -> new LinkedHashMap<>()).put(pod.getMetadata().getUid(), pod);
       if (started && (before == null ? PodStates.condition(pod, "Ready").isEmpty() : !PodStates.isBound(before))) {
         run(cluster.get(pod));
+      } else if (PodStates.isFinished(pod)) {
+        release(pod);
+      } else if (before == null) {
+        disks.started(pod);
       }
     }
+  }
+
+  private void release(Pod pod) {
+    if (disks.ended(pod)) {
+      claimChanged();
+    }
+  }
+
+  /** Returns the pods that have a node but cannot start there, because another node has their disk. */
+  List<Shortfall> blocked() {
+    return withoutVolume.values().stream().flatMap(waiting -> Stream.ofNullable(cluster.get(waiting))).filter(PodStates::isActive)
+        .flatMap(pod -> Stream.ofNullable(disks.conflict(pod)).map(reason -> new Shortfall(Workloads.subject(pod), reason))).toList();
   }
 
   private void podDeleted(Pod pod) {
@@ -86,6 +104,7 @@ final class Kubelets {
     if (pods != null) {
       pods.remove(pod.getMetadata().getUid());
     }
+    release(pod);
   }
 
   private void nodeUpdated(Node before, Node node) {
@@ -93,6 +112,7 @@ final class Kubelets {
       connect(node);
       finishTerminations(node.getMetadata().getName());
       podsOn(node.getMetadata().getName()).forEach(this::run);
+      claimChanged();
     }
   }
 
@@ -111,9 +131,15 @@ final class Kubelets {
   }
 
   private void run(@Nullable Pod pod) {
-    if (pod != null && PodStates.unscheduledClaim(pod, cluster).isPresent()) {
+    if (pod == null || !PodStates.isActive(pod)) {
+      return;
+    }
+    if (PodStates.unscheduledClaim(pod, cluster).isPresent() || (!PodStates.phase(pod).equals("Running") && disks.conflict(pod) != null)) {
       withoutVolume.put(pod.getMetadata().getUid(), pod);
-    } else if (delegate == null && pod != null && PodStates.isActive(pod) && readiness(cluster.node(PodStates.node(pod))).equals("True")) {
+      return;
+    }
+    disks.started(pod);
+    if (delegate == null && readiness(cluster.node(PodStates.node(pod))).equals("True")) {
       Pod running = PodStates.running(pod, timers.now().truncatedTo(ChronoUnit.SECONDS).toString());
       running.setSpec(null); // a status update ignores the spec, which need not be copied
       cluster.updateStatus(ResourceKind.PODS, running);

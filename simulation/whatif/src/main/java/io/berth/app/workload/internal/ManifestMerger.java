@@ -129,7 +129,7 @@ public final class ManifestMerger {
   private void warnOfGuesses(Manifest manifest, HasMetadata live, boolean keptFields) {
     if (isInferred(live)) {
       String what = "is known only from its pods, so a rollout may be shown that would not happen";
-      problems.warning("apply to inferred", new Problem(manifest.origin(), manifest.subject(), "", what, "berth dump includes workloads"));
+      problems.guess("apply to inferred", new Problem(manifest.origin(), manifest.subject(), "", what, "berth dump includes workloads"));
     } else if (keptFields) {
       String what = "keeps fields that the manifest does not have, because the live object lacks the annotation " + LAST_APPLIED;
       problems.warning("kept", new Problem(manifest.origin(), manifest.subject(), TEMPLATE, what, "set a field to null to remove it"));

@@ -81,7 +81,7 @@ public final class TemplateDrift {
       Optional<String> field = firstDifference(template, pod.getSpec());
       if (field.isPresent()) {
         String what = "its pod " + pod.getMetadata().getName() + " differs from its template in " + field.get();
-        problems.warning("drift of " + workload, new Problem(null, workload, "", what, "new pods follow the template"));
+        problems.guess("drift of " + workload, new Problem(null, workload, "", what, "new pods follow the template"));
         return;
       }
     }

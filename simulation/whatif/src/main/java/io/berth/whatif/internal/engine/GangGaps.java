@@ -133,7 +133,7 @@ final class GangGaps {
     String[] parts = message.split(": ", 2);
     Manifest manifest = bySubject.get(parts[0]);
     if (manifest == null) {
-      problems.warning(parts[1], new Problem(null, parts[0], "", parts[1], ""));
+      problems.guess(parts[1], new Problem(null, parts[0], "", parts[1], ""));
     } else {
       warn(manifest, parts[1], "");
     }
@@ -144,7 +144,7 @@ final class GangGaps {
     String custom = annotations(manifest.object()).get(Workloads.CUSTOM_SOURCE);
     String subject = custom == null ? manifest.subject() : custom.replace("/", " " + manifest.object().getMetadata().getNamespace() + "/");
     if (reported.add(List.of(subject, what))) {
-      problems.warning(advice.isEmpty() ? what : advice, new Problem(manifest.origin(), subject, "", what, advice));
+      problems.guess(advice.isEmpty() ? what : advice, new Problem(manifest.origin(), subject, "", what, advice));
     }
   }
 

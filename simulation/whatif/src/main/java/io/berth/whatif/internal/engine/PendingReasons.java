@@ -45,12 +45,16 @@ public final class PendingReasons {
   private final World world;
   private final Namesakes namesakes;
   private final Progress progress;
+  /** Why a claim of a pod could not be created, as the end of its message, by the pod's key. */
+  private final Map<String, String> refusedClaims = new HashMap<>();
   private final Map<String, List<Rejection>> byGroup = new HashMap<>();
 
   public PendingReasons(World world, Progress progress) {
     this.world = world;
     namesakes = new Namesakes(world.cluster());
     this.progress = progress;
+    world.cluster().events().stream().filter(event -> event.reason().equals("FailedBinding") && event.note().contains("exceeded quota"))
+        .forEach(event -> refusedClaims.put(event.regarding(), " Its " + event.note()));
   }
 
   /**
@@ -69,7 +73,8 @@ public final class PendingReasons {
       if (waiting != null) {
         pending.add(new PendingPod(namespace, pod.getMetadata().getName(), waiting, List.of()));
       } else {
-        String named = located(VolumeTies.named(message, pod, world.cluster()), namespace);
+        String named = located(VolumeTies.named(message, pod, world.cluster()), namespace) 
+            + (message.contains("persistentvolumeclaim") ? refusedClaims.getOrDefault(key, "") : "");
         pending.add(new PendingPod(namespace, pod.getMetadata().getName(), named, rejections(pod, key, message, all)));
       }
     }

@@ -7,6 +7,7 @@ import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.Disk;
+import io.berth.framework.internal.volumes.LocalVolumes;
 import io.berth.framework.internal.volumes.NodeDrivers;
 import io.berth.framework.internal.volumes.VolumeInfo;
 import io.berth.framework.internal.volumes.VolumeKinds;
@@ -34,7 +35,8 @@ final class VolumeGaps {
   private final Set<String> limitedDrivers = new HashSet<>();
   /** The nodes that got a volume of a driver that their CSINode lacks, by driver. */
   private final Map<String, Set<String>> withoutLimit = new TreeMap<>();
-  private final Set<String> guessedClasses = new TreeSet<>();
+  /** Where the first new volume of each class was guessed to be reachable from. */
+  private final Map<String, String> guessedPlaces = new TreeMap<>();
 
   private VolumeGaps(SimulationInput input, InMemoryCluster cluster, Problems problems) {
     this.cluster = cluster;
@@ -52,6 +54,7 @@ final class VolumeGaps {
       cluster.list(ResourceKind.PODS).stream().filter(pod -> PodStates.isBound(pod) && PodStates.isActive(pod)).forEach(gaps::checkClaims);
       scheduled.stream().filter(PodStates::isBound).forEach(gaps::checkDrivers);
       gaps.warnOfDrivers();
+      scheduled.stream().filter(pod -> !PodStates.isBound(pod)).forEach(gaps::checkClasses);
     }
   }
 
@@ -62,6 +65,11 @@ final class VolumeGaps {
             "select the node with a nodeSelector instead")));
   }
 
+  private void checkClasses(Pod pod) {
+    VolumeTies.missingClasses(pod, cluster).forEach((claim, name) -> problems.guess("class " + name,
+        new Problem(null, "Pod " + Workloads.key(pod), "", VolumeTies.lacksClass(claim, name), "add the cluster's StorageClasses")));
+  }
+
   private void checkDrivers(Pod pod) {
     String node = PodStates.node(pod);
     for (VolumeInfo volume : VolumeTies.bound(pod, cluster).values()) {
@@ -70,18 +78,19 @@ final class VolumeGaps {
         if (limitedDrivers.contains(disk.driver())) {
           withoutLimit.computeIfAbsent(disk.driver(), driver -> new TreeSet<>()).add(node);
         }
-        if (!givenVolumes.contains(volume.name())) {
-          guessedClasses.add(volume.className());
+        if (!givenVolumes.contains(volume.name()) && !(LocalVolumes.isLocalProvisioner(disk.driver()) && LocalVolumes.isLocal(volume))) {
+          guessedPlaces.putIfAbsent(volume.className(), volume.reach().isUnrestricted() ? "every node" : volume.place());
         }
       }
     }
   }
 
   private void warnOfDrivers() {
-    withoutLimit.forEach((driver, nodes) -> problems.warning("attach limits", new Problem(null, "", "",
+    withoutLimit.forEach((driver, nodes) -> problems.guess("attach limits", new Problem(null, "", "",
         "driver " + driver + " has an attach limit on other nodes, but none was applied on " + TableReport.names(List.copyOf(nodes)),
         "add the driver to their CSINodes, or set preventPodSchedulingIfMissing in its CSIDriver")));
-    guessedClasses.forEach(name -> problems.warning("volume topology", new Problem(null, "StorageClass " + name, "",
-        "the nodes that reach its new volumes were guessed", "add CSINodes with the driver's topologyKeys")));
+    guessedPlaces.forEach((name, place) -> problems.guess("topology of " + name, new Problem(null, "StorageClass " + name, "",
+        "the nodes that reach its new volumes were guessed, such as " + place + ", which is wrong for node-local disks",
+        "add one of its PersistentVolumes, or CSINodes with the driver's topologyKeys")));
   }
 }

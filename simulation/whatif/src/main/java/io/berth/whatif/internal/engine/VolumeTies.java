@@ -5,6 +5,7 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.volumes.LocalVolumes;
 import io.berth.framework.internal.volumes.NodeDrivers;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
@@ -14,6 +15,9 @@ import io.berth.framework.internal.volumes.VolumeReach;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.input.NodeTemplate;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.Section;
+import io.berth.whatif.internal.report.TextTable;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -26,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The volumes that tie pods to some nodes, as the reports name them. */
 public final class VolumeTies {
@@ -57,12 +61,51 @@ public final class VolumeTies {
 
   /** Adds the volumes to a scheduler's message that blames their affinity or zone. */
   static String named(String message, Pod pod, InMemoryCluster cluster) {
+    if (message.contains("unbound immediate PersistentVolumeClaims")) {
+      return with(message, missingClasses(pod, cluster).entrySet().stream().map(each -> lacksClass(each.getKey(), each.getValue())).toList());
+    }
     if (!message.contains("PersistentVolume's node affinity") && !message.contains("no available volume zone")) {
       return message;
     }
-    String ties = String.join("; ", sentences(pod, cluster));
+    return with(message, sentences(pod, cluster));
+  }
+
+  private static String with(String message, List<String> remarks) {
+    String ties = String.join("; ", remarks);
     int end = message.contains(". ") ? message.indexOf(". ") : message.length();
     return ties.isEmpty() ? message : message.substring(0, end) + " (" + ties + ")" + message.substring(end);
+  }
+
+  /** Returns the classes that the pod's unbound claims ask for and the cluster lacks, by claim. An empty name is the default class. */
+  static Map<String, String> missingClasses(Pod pod, InMemoryCluster cluster) {
+    Map<String, String> missing = new TreeMap<>();
+    for (String name : PodVolumes.claimNames(pod)) {
+      Optional.ofNullable(cluster.get(VolumeKinds.CLAIMS, pod.getMetadata().getNamespace(), name))
+          .filter(claim -> !"".equals(claim.getSpec().getStorageClassName())) // it asks for a volume without a class
+          .map(VolumeClaimInfo::new)
+          .filter(claim -> claim.volumeName().isEmpty() && cluster.get(VolumeKinds.CLASSES, "", claim.className()) == null)
+          .ifPresent(claim -> missing.put(name, claim.className()));
+    }
+    return missing;
+  }
+
+  static String lacksClass(String claim, String name) {
+    return "claim " + claim + " asks for " + (name.isEmpty() ? "the default StorageClass" : "StorageClass " + name) + ", which the input lacks";
+  }
+
+  /** Returns the bound local volumes on these nodes, whose data is lost if the nodes are removed. */
+  public static Section leftOn(Collection<String> nodes, InMemoryCluster cluster) {
+    List<Node> leaving = nodes.stream().flatMap(name -> Stream.ofNullable(cluster.node(name))).toList();
+    List<Map<String, Object>> volumes = new ArrayList<>();
+    var table = new TextTable("NODE", "CLAIM", "VOLUME");
+    List<VolumeInfo> all = cluster.list(VolumeKinds.VOLUMES).stream().map(VolumeInfo::new).toList();
+    LocalVolumes.boundByNode(all, leaving).forEach((node, local) -> local.forEach(volume -> {
+      volumes.add(ReportTree.map("node", node, "claim", String.valueOf(volume.claimKey()), "volume", volume.name()));
+      table.row(node, String.valueOf(volume.claimKey()), volume.name());
+    }));
+    return volumes.isEmpty()
+        ? Section.EMPTY
+        : new Section("Local volumes whose data stays on these nodes\n" + table + "\n", Map.of("localVolumes", volumes));
   }
 
   /** Returns the pods with a volume that no node outside the lost ones reaches, each with the names of these volumes. */
@@ -89,7 +132,7 @@ public final class VolumeTies {
     }
     for (Pod pod : world.cluster().list(ResourceKind.PODS)) {
       if (nodes.contains(PodStates.node(pod)) && PodVolumes.hasScheduledVolume(pod) && !NodeTemplate.isNodeAgent(pod)) {
-        problems.warning("ignored volumes", new Problem(null, "Pod " + Workloads.key(pod), "",
+        problems.guess("ignored volumes", new Problem(null, "Pod " + Workloads.key(pod), "",
             "is moved as if it had no volumes", "its data may not be reachable from the new node"));
       }
     }

@@ -67,7 +67,7 @@ public final class InputGaps {
     found.add(forPlugins.collect(Collectors.joining(", ")), "what plugins decide for", keys(scheduled.stream()));
     if (!found.gaps.isEmpty()) {
       String advice = found.unlisted.isEmpty() ? "berth dump writes a complete input" : "read the cluster as a user who may list them";
-      out.warning("input gaps", new Problem(null, "", "", "the input lacks " + String.join("; ", found.gaps), advice));
+      out.guess("input gaps", new Problem(null, "", "", "the input lacks " + String.join("; ", found.gaps), advice));
     }
   }
 

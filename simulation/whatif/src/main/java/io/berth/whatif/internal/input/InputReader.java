@@ -54,7 +54,8 @@ public final class InputReader {
     Inventory inventory = expansion.cluster();
     List<Manifest> applied = expansion.changes();
     ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), later.stream()).toList());
-    SimulationInput input = SimulationInput.of(inventory, rules, watched, problems).withChanges(applied, given.leftOut);
+    given.leftOut.addAll(expansion.leftOut());
+    SimulationInput input = SimulationInput.of(inventory, rules, watched, problems).withChanges(applied, given.leftOut, expansion.workloads());
     return problems.hasErrors() ? null : input;
   }
 

@@ -5,13 +5,18 @@ import io.berth.app.manifest.Origin;
 import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.internal.volumes.Capacity;
+import io.berth.framework.internal.volumes.LocalVolumes;
+import io.berth.framework.internal.volumes.VolumeInfo;
+import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.selector.Selector;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
@@ -21,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A kind of node, of which healthy copies are made.
@@ -46,7 +52,25 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
             || (object instanceof CSINode && name.equals(object.getMetadata().getName()))
             || (object instanceof CSIStorageCapacity capacity && isLocal(capacity, node))
             || (object instanceof Pod pod && isStatic(pod) && PodStates.node(pod).equals(name)))
+        .map(object -> object instanceof CSIStorageCapacity capacity ? unused(capacity, node, objects) : object)
         .toList());
+  }
+
+  /** Returns the capacity that the node had before its own volumes were created. */
+  private static HasMetadata unused(CSIStorageCapacity capacity, Node node, List<HasMetadata> objects) {
+    ExactQuantity used = objects.stream().filter(PersistentVolume.class::isInstance).map(volume -> new VolumeInfo((PersistentVolume) volume))
+        .filter(volume -> volume.className().equals(capacity.getStorageClassName()) && LocalVolumes.isLocal(volume)
+            && volume.reach().matchesAffinity(node.getMetadata().getLabels()))
+        .map(VolumeInfo::capacity).reduce(ExactQuantity.ZERO, ExactQuantity::plus);
+    // A largest volume below the free capacity is a limit of the driver, and not what the volumes have left.
+    Quantity largest = capacity.getMaximumVolumeSize();
+    boolean fixed = largest != null && capacity.getCapacity() != null
+        && ExactQuantity.of(largest).compareTo(ExactQuantity.of(capacity.getCapacity())) < 0;
+    return capacity.edit().withCapacity(plus(capacity.getCapacity(), used)).withMaximumVolumeSize(fixed ? largest : plus(largest, used)).build();
+  }
+
+  private static @Nullable Quantity plus(@Nullable Quantity left, ExactQuantity used) {
+    return left == null ? null : new Quantity(ExactQuantity.of(left).plus(used).toString());
   }
 
   private static boolean isLocal(CSIStorageCapacity capacity, Node node) {

@@ -10,6 +10,11 @@ public interface Progress {
   /** Offers a new text. Called often, so the text is computed only on demand. */
   void show(Supplier<String> text);
 
+  /** Does work that cannot tell how far it has come, and meanwhile shows what it is and for how long it has run. */
+  default <T> T during(String what, Supplier<T> work) {
+    return work.get();
+  }
+
   /** Ends a phase of the run, after which the caller may print. */
   default void clear() {}
 }

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param finished pods that have come to their end; they are left out
  * @param changes manifests that are applied once the cluster has been loaded
  * @param leftOut the changes that cannot be simulated, with the reason
+ * @param customWorkloads the objects of kinds with a rule, as they are after the changes
  * @param rules the rules by which custom workloads were expanded
  */
 public record SimulationInput(
@@ -49,6 +50,7 @@ public record SimulationInput(
     List<Manifest> finished,
     List<Manifest> changes,
     List<Shortfall> leftOut,
+    List<HasMetadata> customWorkloads,
     WorkloadRules rules) {
 
   /** Sorts an inventory; what is left out becomes a warning. */
@@ -69,13 +71,14 @@ public record SimulationInput(
         sorter.finished,
         List.of(),
         List.of(),
+        List.of(),
         rules);
   }
 
   /** Returns the input with further changes. */
-  SimulationInput withChanges(List<Manifest> more, List<Shortfall> unusable) {
+  SimulationInput withChanges(List<Manifest> more, List<Shortfall> unusable, List<HasMetadata> custom) {
     List<Manifest> all = Stream.concat(changes.stream(), more.stream()).toList();
-    return new SimulationInput(classes, others, manifests, nodes, running, waiting, unknownNode, finished, all, unusable, rules);
+    return new SimulationInput(classes, others, manifests, nodes, running, waiting, unknownNode, finished, all, unusable, custom, rules);
   }
 
   /** Returns the input with these pods in place of its running and waiting ones. */
@@ -84,14 +87,16 @@ public record SimulationInput(
         pods.stream().map(pod -> new Manifest(pod, Origin.of("")))
             .collect(Collectors.partitioningBy(m -> PodStates.isBound((Pod) m.object())));
     return new SimulationInput(
-        classes, others, manifests, nodes, bound.get(true), bound.get(false), unknownNode, finished, changes, leftOut, rules);
+        classes, others, manifests, nodes, bound.get(true), bound.get(false), unknownNode, finished, changes, leftOut, customWorkloads,
+        rules);
   }
 
   /** Returns the input with StatefulSets that create all their pods at once. */
   public SimulationInput unordered() {
     UnaryOperator<List<Manifest>> each = list -> list.stream().map(Workloads::unordered).toList();
     return new SimulationInput(
-        classes, each.apply(others), manifests, nodes, running, waiting, unknownNode, finished, each.apply(changes), leftOut, rules);
+        classes, each.apply(others), manifests, nodes, running, waiting, unknownNode, finished, each.apply(changes), leftOut, customWorkloads,
+        rules);
   }
 
   /** Returns the objects of the cluster, in an order in which each finds what its admission reads. */
@@ -155,7 +160,7 @@ public record SimulationInput(
         running.add(manifest);
       } else {
         unknownNode.add(manifest);
-        problems.warning(
+        problems.guess(
             "unknown node",
             new Problem(
                 manifest.origin(),

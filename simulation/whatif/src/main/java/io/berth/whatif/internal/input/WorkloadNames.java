@@ -45,7 +45,7 @@ public final class WorkloadNames {
   }
 
   /** Returns whether the object runs the pods of the custom workload with this name. */
-  private static boolean standsFor(HasMetadata object, String name) {
+  public static boolean standsFor(HasMetadata object, String name) {
     String[] source = object.getMetadata().getAnnotations().getOrDefault(Workloads.CUSTOM_SOURCE, "").split("/", 2);
     return source.length == 2 && matches(name, source[0], object.getMetadata().getNamespace() + "/" + source[1]);
   }

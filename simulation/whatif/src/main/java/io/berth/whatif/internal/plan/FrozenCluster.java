@@ -129,6 +129,10 @@ public final class FrozenCluster implements AutoCloseable {
         .orElseThrow();
   }
 
+  List<Pod> givenPods() {
+    return Stream.concat(input.running().stream(), input.waiting().stream()).map(manifest -> (Pod) manifest.object()).toList();
+  }
+
   /** Returns whether the input has workloads without their pods: controllers had to create some, and only node agents run. */
   boolean lacksPods() {
     Set<String> given = input.podKeys();
@@ -137,13 +141,15 @@ public final class FrozenCluster implements AutoCloseable {
             .anyMatch(pod -> !given.contains(Workloads.key(pod)) && !NodeTemplate.isNodeAgent(pod));
   }
 
-  /** Warns if nodes are emptied while pods wait that the input's workloads lack. Those pods may need the nodes. */
+  /** Warns if no workload has its pods, or if some of these pending pods are not in the input. */
   void warnOfUnscheduledPods(Set<String> pending, Problems problems) {
     Set<String> given = input.podKeys();
     List<String> created = pending.stream().filter(key -> !given.contains(key)).toList();
-    if (!created.isEmpty() && !lacksPods()) {
+    if (lacksPods()) {
+      problems.guess("no pods", new Problem(null, "", "", PlanReport.LACKS_PODS, ""));
+    } else if (!created.isEmpty()) {
       String what = "a plan does not run the scheduler first, so these new pods stay pending: " + TableReport.names(created);
-      problems.warning("unscheduled pods", new Problem(null, "", "", what, "they may need the emptied nodes"));
+      problems.guess("unscheduled pods", new Problem(null, "", "", what, "they may need the emptied nodes"));
     }
   }
 
@@ -156,7 +162,7 @@ public final class FrozenCluster implements AutoCloseable {
         .toList();
     if (!deleted.isEmpty()) {
       String what = "their controllers scale these running pods down, so the plan does not move them: " + TableReport.names(deleted);
-      problems.warning("deleted pods", new Problem(null, "", "", what, "if they are meant to run, check the replicas of their workloads"));
+      problems.guess("deleted pods", new Problem(null, "", "", what, "if they are meant to run, check the replicas of their workloads"));
     }
   }
 

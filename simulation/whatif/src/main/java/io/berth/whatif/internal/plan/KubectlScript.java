@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.plan;
 
 import io.berth.app.manifest.Printable;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pods;
@@ -12,7 +13,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A report as a script for bash. Every name is quoted. The commands of a plan that may not come true are comments. */
@@ -34,12 +38,14 @@ final class KubectlScript {
         local ending
         ending=$(kubectl get pod --namespace "$1" "$2" --ignore-not-found -o 'jsonpath={.metadata.deletionTimestamp}') && [ -z "$ending" ]
       }
-      # scheduled NAMESPACE KIND/NAME COUNT: this pod, or so many pods of this controller, have a node.
+      # scheduled NAMESPACE KIND/NAME COUNT [OLD]: this pod, or so many pods of this controller, have a node. OLD ReplicaSets do not count.
       scheduled() {
+        local old=${4:-}
         local pods='{{range .items}}{{if not .metadata.deletionTimestamp}}Pod/{{.metadata.name}}{{"\\n"}}'
         pods+='{{range .metadata.ownerReferences}}{{.kind}}/{{.name}}{{"\\n"}}{{end}}{{end}}{{end}}'
         local active='spec.nodeName!=,status.phase!=Failed,status.phase!=Succeeded'
-        (($(kubectl get pods --namespace "$1" --field-selector "$active" -o "go-template=$pods" | grep -cxF -- "$2") >= $3))
+        (($(kubectl get pods --namespace "$1" --field-selector "$active" -o "go-template=$pods" |
+          grep -vxF -e "${old// /$'\\n'}" | sed -nE -e p -e 's,^ReplicaSet/(.*)-[^-]+$,Deployment/\\1,p' | grep -cxF -- "$2") >= $3))
       }
       """;
 
@@ -47,14 +53,23 @@ final class KubectlScript {
   /** The pods with a node after the steps so far, by {@link #owner}. */
   private final Map<List<String>, Integer> scheduled = new HashMap<>();
 
-  private KubectlScript() {}
+  private final Set<String> givenUids;
+  /** The controllers that the input's pods name, by their workload. A simulation has made up the name of any other ReplicaSet. */
+  private final Map<String, Set<String>> givenControllers = new HashMap<>();
+
+  private KubectlScript(PlanReport report) {
+    givenUids = report.given().stream().flatMap(pod -> Stream.ofNullable(pod.getMetadata().getUid())).collect(Collectors.toSet());
+    Set<String> keys = report.given().stream().map(Workloads::key).collect(Collectors.toSet());
+    report.snapshot().pods().stream().map(SnapshotPod::info).filter(pod -> keys.contains(pod.key()))
+        .forEach(pod -> givenControllers.computeIfAbsent(PlanCosts.workload(pod), workload -> new TreeSet<>()).add(controller(pod)));
+  }
 
   /** Every call of kubectl gets the options, which choose the cluster. */
   static String of(PlanReport report, List<String> options) {
-    var script = new KubectlScript();
+    var script = new KubectlScript(report);
     report.snapshot().pods().stream()
         .filter(pod -> !pod.info().terminating() && pod.info().pod().getSpec().getNodeName() != null && !pod.isPending())
-        .forEach(pod -> script.scheduled.merge(owner(pod), 1, Integer::sum));
+        .forEach(pod -> script.scheduled.merge(script.owner(pod), 1, Integer::sum));
     report.byHand().steps().forEach(script::add);
     var text = new StringBuilder("#!/usr/bin/env bash\n");
     comment(report.headline(), text);
@@ -91,10 +106,13 @@ final class KubectlScript {
     }
   }
 
-  /** Unlike {@code kubectl delete}, the Eviction API respects disruption budgets. */
+  /** Unlike {@code kubectl delete}, the Eviction API respects disruption budgets. The UID spares a later pod of the same name. */
   private void evict(PodInfo pod) {
     var eviction = JsonMapper.shared().createObjectNode().put("apiVersion", "policy/v1").put("kind", "Eviction");
     eviction.putObject("metadata").put("name", pod.name());
+    if (givenUids.contains(pod.uid())) {
+      eviction.putObject("deleteOptions").putObject("preconditions").put("uid", pod.uid());
+    }
     String path = "/api/v1/namespaces/" + pod.namespace() + "/pods/" + pod.name() + "/eviction";
     commands.add("kubectl create --raw " + quoted(path) + " -f - <<< " + quoted(eviction.toString()));
   }
@@ -108,13 +126,27 @@ final class KubectlScript {
       counts.put(owner(step.pod()), scheduled.merge(owner(step.pod()), step.isMove() ? 0 : step.isPlacement() ? 1 : -1, Integer::sum));
     }
     counts.values().removeIf(count -> count == 0);
-    counts.forEach((owner, count) -> commands.add("await scheduled " + quoted(owner.get(0)) + " " + quoted(owner.get(1)) + " " + count));
+    counts.forEach((owner, count) -> commands.add("await scheduled " + quoted(owner.get(0)) + " " + quoted(owner.get(1)) + " " + count
+        + (owner.get(2).isEmpty() ? "" : " " + quoted(owner.get(2)))));
   }
 
-  /** Returns the namespace, and the {@code Kind/name} of the pod's controller or else of the pod. */
-  private static List<String> owner(SnapshotPod pod) {
-    String workload = Pods.workload(pod.info());
-    return List.of(pod.info().namespace(), workload == null ? "Pod/" + pod.info().name() : workload.replaceFirst("/[^/]*/", "/"));
+  /** Returns the namespace, the {@code Kind/name} by which the pod is counted, and the ReplicaSets to leave out of a Deployment. */
+  private List<String> owner(SnapshotPod pod) {
+    String workload = PlanCosts.workload(pod.info());
+    Set<String> known = givenControllers.getOrDefault(workload, Set.of());
+    return workload.startsWith("Deployment/") && !known.contains(controller(pod.info()))
+        ? List.of(pod.info().namespace(), withoutNamespace(workload), String.join(" ", known))
+        : List.of(pod.info().namespace(), controller(pod.info()), "");
+  }
+
+  /** Returns the {@code Kind/name} of the pod's controller, or else of the pod. */
+  private static String controller(PodInfo pod) {
+    String workload = Pods.workload(pod);
+    return workload == null ? "Pod/" + pod.name() : withoutNamespace(workload);
+  }
+
+  private static String withoutNamespace(String workload) {
+    return workload.replaceFirst("/[^/]*/", "/");
   }
 
   private static String quoted(String word) {

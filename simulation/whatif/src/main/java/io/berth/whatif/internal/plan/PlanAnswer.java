@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.plan;
 
+import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.solver.Planner;
@@ -13,13 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A report on a plan as the result of {@code WhatIf.plan}. */
 public record PlanAnswer(PlanReport report, Rendering rendering) implements PlanResult, Rendering.Rendered {
-  public static PlanAnswer of(PlanReport report, List<String> found, Renderer renderer) {
-    List<String> warnings = report.lacksPods() ? Stream.concat(Stream.of(PlanReport.LACKS_PODS), found.stream()).toList() : found;
-    return new PlanAnswer(report, renderer.render(() -> PlanText.of(report), () -> PlanTree.of(report, warnings), warnings));
+  public static PlanAnswer of(PlanReport report, Renderer renderer) {
+    return new PlanAnswer(report, renderer.answer(() -> PlanText.of(report), () -> PlanTree.of(report, List.of())));
   }
 
   @Override
@@ -62,6 +61,19 @@ public record PlanAnswer(PlanReport report, Rendering rendering) implements Plan
   @Override
   public Map<String, String> pendingPods() {
     return rendering.wording().ofValues(report.pending());
+  }
+
+  @Override
+  public boolean leavesPodsPending() {
+    return !report.pending().isEmpty();
+  }
+
+  @Override
+  public boolean isNo() {
+    boolean missed = report.goal().name().equals(Goal.PLACE_PENDING.name()) ? leavesPodsPending()
+        : report.goal().nodes().isEmpty() ? report.emptied().isEmpty()
+        : !report.kept().isEmpty();
+    return missed || byHand().verdict() == ByHand.Verdict.FAILS;
   }
 
   @Override

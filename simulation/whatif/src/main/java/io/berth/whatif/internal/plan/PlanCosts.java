@@ -68,7 +68,7 @@ final class PlanCosts {
     return status == null || status.getConditions().stream().noneMatch(c -> "Ready".equals(c.getType()) && !"True".equals(c.getStatus()));
   }
 
-  private static String workload(PodInfo pod) {
+  static String workload(PodInfo pod) {
     String owner = Objects.requireNonNullElse(Pods.workload(pod), pod.key());
     String suffix = "-" + pod.labels().get("pod-template-hash");
     return owner.startsWith("ReplicaSet/") && owner.endsWith(suffix)

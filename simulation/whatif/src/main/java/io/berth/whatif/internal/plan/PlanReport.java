@@ -16,6 +16,7 @@ import io.berth.opsche.solver.Planner;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.ManualStep;
 import io.berth.whatif.result.PlanCost;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param kept what keeps each node in use that the goal wants empty
  * @param nodes the new node of each pod: the one that it got in the simulation if the plan comes true by hand, and else the planned one
  * @param drain the answer of {@code berth simulate --drain} for the nodes that the goal names; empty if it names none
+ * @param given the pods of the input; all others were made up by simulated controllers
  * @param lacksPods whether the input has workloads, but no running pod of any
  */
 public record PlanReport(
@@ -46,6 +48,7 @@ public record PlanReport(
     Map<SnapshotPod, String> nodes,
     List<PlanCost> costs,
     Map<String, Object> drain,
+    List<Pod> given,
     boolean lacksPods) {
   static final String LACKS_PODS = "No workload of the input has a running pod, so all replicas count as pending and none can move. "
       + "Give the pods too (berth dump saves them), or ask berth simulate whether the workloads fit.";
@@ -139,6 +142,7 @@ public record PlanReport(
     List<String> notes = new ArrayList<>(lacksPods ? List.of(LACKS_PODS) : List.of());
     if (!emptied().isEmpty()) {
       notes.add("Empty afterwards: " + emptied().stream().map(SnapshotNode::name).collect(Collectors.joining(", ")));
+      emptied().stream().filter(node -> !node.isRemovable()).forEach(node -> notes.add("Do not remove " + node + ": it " + node.keptBy()));
       addTotal("Capacity freed: ", emptied().stream().map(SnapshotNode::allocatable), notes);
       Optional.ofNullable(savings).map(measure -> measure.describe(goal.saving(snapshot, plan()))).ifPresent(notes::add);
     }
@@ -216,10 +220,15 @@ public record PlanReport(
     }
   }
 
+  /** Returns whether the resource only counts pods or their disks, and so is no capacity that people pay for. */
+  static boolean isSlot(ResourceName name) {
+    return name.equals(ResourceName.PODS) || name.name().startsWith("attachable-volumes-csi-");
+  }
+
   private static void addTotal(String label, Stream<Resources> amounts, List<String> notes) {
     Resources total = amounts.reduce(Resources.EMPTY, Resources::plus);
     List<String> parts = total.names().stream()
-        .filter(name -> !name.equals(ResourceName.PODS))
+        .filter(name -> !isSlot(name))
         .map(name -> name + " " + AmountText.forPeople(name, total.getExact(name)))
         .toList();
     if (!parts.isEmpty()) {

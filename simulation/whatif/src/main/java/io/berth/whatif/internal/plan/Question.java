@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,11 +85,13 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
       return null;
     }
     try (cluster) {
-      return answer(cluster, probes.get(0), configuration, problems);
+      Optional<Found> found = progress.during("searching for a plan", () -> find(cluster, probes.get(0), problems));
+      SchedulerConfiguration ordinary = configuration.without(SnapshotReader.PLUGIN);
+      return found.map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, problems))).orElse(null);
     }
   }
 
-  private @Nullable PlanReport answer(FrozenCluster cluster, Probe probe, SchedulerConfiguration configuration, Problems problems) {
+  private Optional<Found> find(FrozenCluster cluster, Probe probe, Problems problems) {
     VirtualTime time = cluster.time();
     Executor schedulerThread = probe.handle().schedulingExecutor();
     CompletableFuture<Void> bound = CompletableFuture.runAsync(
@@ -97,7 +100,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     var awaited = new AwaitedSolver(solver, time);
     CompletableFuture<Optional<Found>> found = bound.thenComposeAsync(done -> search(probe, awaited, problems), schedulerThread);
     awaited.runUntilDone(found);
-    return found.join().map(each -> complete(each, cluster, configuration.without(SnapshotReader.PLUGIN), problems)).orElse(null);
+    return found.join();
   }
 
   private PlanReport complete(Found found, FrozenCluster cluster, SchedulerConfiguration ordinary, Problems problems) {
@@ -106,6 +109,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Stream<SnapshotPod> pods = Stream.concat(snapshot.pending().stream(), plan.victims().stream().map(Step::pod));
     cluster.warnOfGaps(pods.map(pod -> pod.info().pod()).toList(), problems);
     cluster.warnOfDeletedPods(problems);
+    plan.moves().stream().map(Step::pod).filter(SnapshotPod::hasUncheckedVolumes).forEach(pod -> problems.guess("ignored volumes",
+        ofFile("Pod " + pod, "is moved as if it had no volumes", "its data may not be reachable from the new node")));
     Set<String> emptied = emptied(found.goal, snapshot, plan);
     cluster.warnOfUnscheduledPods(emptied.isEmpty() ? Set.of() : found.pending.keySet(), problems);
     Rehearsal.Outcome played = plan.isEmpty() && emptied.isEmpty()
@@ -116,7 +121,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
-        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.lacksPods());
+        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.givenPods(), cluster.lacksPods());
   }
 
   /**
@@ -172,8 +177,18 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
           .map(pod -> PodInfo.of(pod, probe.handle().effectiveRequests()))
           .forEach(pod -> whyNotPlanned(pod, snapshot, probe.handle()).ifPresent(why -> pending.put(pod.key(), "not planned: it " + why)));
       PlanSnapshot seen = withMembersPending(snapshot);
-      return Optional.of(new Found(seen, valued, result, pending, obstacles.ofNodes(maxMoves), steer(probe, seen, result.plan())));
+      return Optional.of(new Found(seen, valued, result, pending, kept(obstacles, snapshot), steer(probe, seen, result.plan())));
     });
+  }
+
+  /** Returns what keeps each node in use. A pod that only an operator's unknown reaction keeps is named with the way out. */
+  private Map<String, List<String>> kept(Obstacles obstacles, PlanSnapshot snapshot) {
+    String name = Pin.OPERATOR_MANAGED.name();
+    Set<String> liftable = snapshot.pods().stream().filter(pod -> pod.pin() != null && pod.pin().name().equals(name))
+        .map(pod -> "pod " + pod + " " + pod.pin().description()).collect(Collectors.toSet());
+    Map<String, List<String>> kept = new LinkedHashMap<>(obstacles.ofNodes(maxMoves));
+    kept.replaceAll((node, reasons) -> reasons.stream().map(why -> liftable.contains(why) ? why + "; see --also-move " + name : why).toList());
+    return kept;
   }
 
   /** The steps and the report treat the members of gangs as pending pods. */

@@ -60,7 +60,7 @@ public record Savings(@Nullable String priceLabel) {
     Set<ResourceName> names = new TreeSet<>(Set.of(ResourceName.CPU, ResourceName.MEMORY));
     snapshot.pods().forEach(pod -> names.addAll(pod.requests().names()));
     snapshot.nodes().forEach(node -> node.allocatable().names().stream().filter(name -> name.name().endsWith("/gpu")).forEach(names::add));
-    names.removeAll(Set.of(ResourceName.PODS, ResourceName.EPHEMERAL_STORAGE));
+    names.removeIf(name -> PlanReport.isSlot(name) || name.equals(ResourceName.EPHEMERAL_STORAGE));
     Resources total = snapshot.nodes().stream().map(SnapshotNode::allocatable).reduce(Resources.EMPTY, Resources::plus);
     double devices = Math.max(1, snapshot.nodes().stream().mapToInt(node -> node.devices().size()).sum());
     Map<String, Long> capacities = new HashMap<>();

@@ -6,6 +6,7 @@ import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -55,7 +56,7 @@ final class Displacement {
       if (!replica.isGone() && PodStates.isBound(pod) && PodStates.isActive(pod) && !NodeTemplate.isNodeAgent(pod)) {
         running.put(replica, pod);
         if (isOnNodes(pod) && PodStates.condition(pod, "Ready").equals("False") && Owner.of(pod).isPresent()) {
-          problems.warning("not ready", new Problem(null, "Pod " + Workloads.key(pod), "", "is not ready",
+          problems.guess("not ready", new Problem(null, "Pod " + Workloads.key(pod), "", "is not ready",
               "its replacement is assumed to become ready, which may let a rollout go on or a budget allow more"));
         }
       }
@@ -69,10 +70,12 @@ final class Displacement {
   Outcome outcome() {
     int moved = 0;
     List<Pod> pending = new ArrayList<>();
+    Set<String> blocked = plane.blocked().stream().map(Shortfall::workload).collect(Collectors.toSet());
     Set<Replica> lost = new LinkedHashSet<>();
     for (Map.Entry<Replica, Pod> entry : running.entrySet()) {
       Pod pod = entry.getKey().pod();
-      if (entry.getKey().isGone() || isOnNodes(pod)) {
+      boolean isNew = !pod.getMetadata().getUid().equals(entry.getValue().getMetadata().getUid());
+      if (entry.getKey().isGone() || isOnNodes(pod) || (isNew && blocked.contains(Workloads.subject(pod)))) {
         lost.add(entry.getKey());
       } else if (!PodStates.isBound(pod)) {
         pending.add(pod);

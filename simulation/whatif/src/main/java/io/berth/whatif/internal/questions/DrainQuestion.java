@@ -1,16 +1,20 @@
 package io.berth.whatif.internal.questions;
 
 import io.berth.app.workload.internal.Drain;
-import io.berth.app.workload.internal.NodeOperations;
 import io.berth.app.workload.internal.Owner;
+import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.VolumeTies;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.ControllerReport;
 import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.DrainResult;
 import io.berth.whatif.result.PendingPod;
@@ -22,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * each node, and the last one proves the order. {@code berth plan --empty} asks this question as well.
  */
 public record DrainQuestion(List<String> nodes) implements CapacityQuestion<DrainResult> {
+  private static final String PENDING = "be pending: ";
 
   public DrainQuestion {
     nodes = nodes.stream().map(DrainQuestion::nodeName).distinct().toList();
@@ -64,7 +70,8 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     }
     Caveats.warnOfRunOncePods(runOnce, inquiry.problems());
     simulation.warnOfGaps(true, inquiry.problems());
-    return describe(inquiry, order, new ControllerReport(order.isEmpty() ? null : simulation.differences(), blocked, List.of()));
+    var report = new ControllerReport(order.isEmpty() ? null : simulation.differences(), blocked, List.of());
+    return describe(inquiry, order, report, VolumeTies.leftOn(nodes, simulation.world().cluster()), !simulation.pending().isEmpty());
   }
 
   /** Cordons the nodes and drains them in their order. Returns the first drain that fails, if any. */
@@ -76,31 +83,53 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
       simulation.controlPlane().nodes().cordon(node, true);
     }
     List<Displacement> drained = new ArrayList<>();
+    Map<String, Displacement> unproven = new LinkedHashMap<>();
     for (String node : order) {
       var displaced = new Displacement(simulation, Set.of(node), inquiry.problems());
-      List<String> obstacles = drain(inquiry, simulation, node, displaced);
-      if (!obstacles.isEmpty()) {
-        return new Drain(node, false, obstacles);
-      }
+      simulation.controlPlane().nodes().drain(node);
+      simulation.settle();
       drained.add(displaced);
+      unproven.put(node, displaced);
+      if (!gangWaitsFor(order.subList(drained.size(), order.size()), simulation, node, displaced)) {
+        for (Map.Entry<String, Displacement> each : unproven.entrySet()) {
+          List<String> obstacles = obstacles(inquiry, simulation, each.getKey(), each.getValue());
+          if (!obstacles.isEmpty()) {
+            return new Drain(each.getKey(), false, obstacles);
+          }
+        }
+        unproven.clear();
+      }
     }
     drained.forEach(displaced -> displaced.warnOfGangs(inquiry.problems()));
     return null;
   }
 
-  /** Drains one node and returns the obstacles. */
-  private static List<String> drain(Inquiry inquiry, Simulation simulation, String node, Displacement displacement) {
-    NodeOperations operations = simulation.controlPlane().nodes();
-    operations.drain(node);
-    simulation.settle();
+  /**
+   * Returns whether a pod is pending while members of its gang run on nodes that are drained later. A gang that must be in one rack can
+   * move to another only when its last member has left the first, so these drains are judged together.
+   */
+  private static boolean gangWaitsFor(List<String> later, Simulation simulation, String node, Displacement displacement) {
+    SimulatedGangs gangs = simulation.world().gangs();
+    Set<PodGroupState> waiting = gangs.of(simulation.pending().stream()).keySet();
+    Stream<Pod> running = simulation.world().cluster().list(ResourceKind.PODS).stream().filter(pod -> later.contains(PodStates.node(pod)));
+    return !waiting.isEmpty() && drainOf(node, simulation).obstacles().isEmpty() && displacement.outcome().notReplaced().isEmpty()
+        && gangs.of(running).keySet().stream().anyMatch(waiting::contains);
+  }
+
+  private static Drain drainOf(String node, Simulation simulation) {
+    return simulation.controlPlane().nodes().drains().stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
+  }
+
+  /** Returns why the pods of a drained node do not all run again. */
+  private static List<String> obstacles(Inquiry inquiry, Simulation simulation, String node, Displacement displacement) {
     Displacement.Outcome displaced = displacement.outcome();
-    Drain drain = operations.drains().stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
+    Drain drain = drainOf(node, simulation);
     Map<String, List<String>> pods = new LinkedHashMap<>();
     Map<String, String> evictedFor = displacement.evictedFor();
     for (PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {
       String key = pod.namespace() + "/" + pod.pod();
       String winners = evictedFor.getOrDefault(key, "");
-      String fate = winners.isEmpty() ? "would be pending: " : "would be evicted for " + winners + " and then be pending: ";
+      String fate = winners.isEmpty() ? "would " + PENDING : "would be evicted for " + winners + " and then " + PENDING;
       String why = fate + pod.message().replaceFirst("\\. (pod group )?preemption: .*", "");
       pods.computeIfAbsent(why, unused -> new ArrayList<>()).add(key);
     }
@@ -114,6 +143,10 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
   }
 
   private static String whyNotMoved(Pod pod, Simulation simulation, List<Shortfall> shortfalls) {
+    Optional<Shortfall> blocked = shortfalls.stream().filter(each -> each.workload().equals(Workloads.subject(pod))).findFirst();
+    if (blocked.isPresent()) {
+      return blocked.get().reason();
+    }
     if (Owner.of(pod).isEmpty()) {
       return "would be lost without a controller (kubectl drain needs --force)";
     }
@@ -125,21 +158,30 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
         .map(each -> " (" + each.sentence() + ")").orElse("");
   }
 
-  private DrainResult describe(Inquiry inquiry, List<String> order, ControllerReport report) {
+  private DrainResult describe(Inquiry inquiry, List<String> order, ControllerReport report, Section volumes, boolean pending) {
     Map<String, Object> fields = ReportTree.map("drainable", order.size() == nodes.size(), "order", order);
     fields.putAll(report.tree());
+    fields.putAll(volumes.fields());
     String which = order.isEmpty() ? "" : (order.size() == 1 ? ": " : ", in this order: ") + String.join(", ", order);
     String headline = order.size() + " of " + TableReport.count(nodes.size(), "node") + " can be drained" + which + ".";
     Map<String, List<String>> blocked = new LinkedHashMap<>();
     report.drains().forEach(drain -> blocked.put(drain.node(), drain.obstacles()));
-    Rendering rendering = inquiry.render(headline, report.text(), fields);
-    return new Result(List.copyOf(order), Collections.unmodifiableMap(blocked), report.changes(), rendering);
+    boolean blockedByPending = blocked.values().stream().flatMap(List::stream).anyMatch(obstacle -> obstacle.contains(PENDING));
+    Rendering rendering = inquiry.render(headline, report.text() + volumes.text(), fields);
+    return new Result(List.copyOf(order), Collections.unmodifiableMap(blocked), report.changes(), pending || blockedByPending,
+        rendering);
   }
 
-  private record Result(List<String> order, Map<String, List<String>> blocked, List<PodChange> changes, Rendering rendering)
+  private record Result(
+      List<String> order, Map<String, List<String>> blocked, List<PodChange> changes, boolean leavesPodsPending, Rendering rendering)
       implements
         DrainResult,
         Rendering.Rendered {
+    @Override
+    public boolean isNo() {
+      return !drainable();
+    }
+
     @Override
     public String toString() {
       return rendering.toString();

@@ -1,15 +1,14 @@
 package io.berth.whatif.internal.questions;
 
-import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.ModelJson;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -23,7 +22,6 @@ import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.rules.CustomWorkloads;
-import io.berth.whatif.internal.rules.WorkloadRules;
 import io.berth.whatif.result.Headroom;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
@@ -59,7 +57,9 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
   public Headroom answer(Inquiry inquiry) {
     Simulation simulation = inquiry.withoutEvictions().start();
     InMemoryCluster cluster = simulation.world().cluster();
-    List<Manifest> file = read(inquiry, simulation.world().kinds());
+    CustomWorkloads.Expansion expansion = CustomReplicas.expand(
+        inquiry, inquiry.read(name, inquiry.input().rules().kindsAnd(simulation.world().kinds())), simulation, inquiry.problems());
+    List<Manifest> file = expansion.changes();
     List<HasMetadata> candidates =
         !name.isFile() ? WorkloadNames.find(name.name(), cluster)
             : file.stream().map(Manifest::object).filter(HeadroomQuestion::hasPods).toList();
@@ -70,7 +70,25 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       String names = TableReport.names(namesakes.stream().map(WorkloadNames::of).toList());
       throw inquiry.invalid("--headroom " + name, "there is no such pod or workload", "the input has " + names);
     }
+    HasMetadata custom = CustomReplicas.sourceOf(candidates, name.isFile() ? expansion.workloads() : inquiry.input().customWorkloads());
+    if (custom != null && candidates.size() > 1) {
+      candidates.forEach(group -> refuseFixedPlacement(group, inquiry));
+      candidates.forEach(group -> refuseOtherScheduler(podOf(group, Workloads.template(group)), simulation.world(), inquiry));
+      simulation.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
+      CustomReplicas.Count count = CustomReplicas.count(custom, expansion.workloads(), inquiry, simulation, MAX_REPLICAS);
+      simulation.warnOfGaps(false, inquiry.problems());
+      return describe(inquiry, Workloads.subject(custom), count.nodes(), count.limit());
+    }
     HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
+    if (custom != null && !name.isFile() && WorkloadNames.find(WorkloadNames.of(custom), cluster).size() > 1) {
+      String advice = "for whole replicas, ask for " + WorkloadNames.of(custom);
+      inquiry.problems().guess("one group", new Problem(null, Workloads.subject(custom), "", "its other pods are not counted", advice));
+    }
+    return countPods(subject, file, inquiry, simulation);
+  }
+
+  private Headroom countPods(HasMetadata subject, List<Manifest> file, Inquiry inquiry, Simulation simulation) {
+    InMemoryCluster cluster = simulation.world().cluster();
     refuseFixedPlacement(subject, inquiry);
     boolean hasCurrentPods = file.isEmpty() && simulation.controlPlane().shortfalls().stream()
         .noneMatch(shortfall -> shortfall.isRefusal() && shortfall.workload().equals(Workloads.subject(subject)));
@@ -88,15 +106,8 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
     List<Pod> pending = results.stream().filter(pod -> !PodStates.isBound(pod)).toList();
     Optional<String> limit = pending.stream().findFirst().map(pod -> inquiry.reasons(simulation, List.of(pod)).get(0).message());
     simulation.warnOfGaps(false, inquiry.problems());
-    return describe(inquiry, Workloads.subject(subject), results, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
-  }
-
-  private List<Manifest> read(Inquiry inquiry, List<ResourceKind<?>> watched) {
-    Problems problems = inquiry.problems();
-    WorkloadRules rules = inquiry.input().rules();
-    var templates = new Inventory(new Problems()); // objects that those of the file may refer to
-    inquiry.input().manifests().stream().filter(manifest -> rules.isOnlyReferredTo(manifest.object())).forEach(templates::accept);
-    return CustomWorkloads.expand(rules, templates, inquiry.read(name, rules.kindsAnd(watched)), watched, problems).changes();
+    List<String> nodes = results.stream().filter(PodStates::isBound).map(PodStates::node).toList();
+    return describe(inquiry, Workloads.subject(subject), nodes, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
   }
 
   private void refuseFixedPlacement(HasMetadata subject, Inquiry inquiry) {
@@ -222,8 +233,7 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
         .filter(gang -> gang.pending().size() < gang.root().tree().mapToLong(PodGroupInfo::minPods).sum()).isPresent();
   }
 
-  private static Headroom describe(Inquiry inquiry, String subject, List<Pod> copies, String limit) {
-    List<String> nodes = copies.stream().filter(PodStates::isBound).map(PodStates::node).toList();
+  private static Headroom describe(Inquiry inquiry, String subject, List<String> nodes, String limit) {
     Map<String, Integer> perNode = nodes.stream().collect(Collectors.toMap(node -> node, node -> 1, Integer::sum, TreeMap::new));
     List<String> shares = perNode.entrySet().stream().map(share -> share.getKey() + " (" + share.getValue() + ")").toList();
     Rendering rendering = inquiry.render(
@@ -237,6 +247,11 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       implements
         Headroom,
         Rendering.Rendered {
+    @Override
+    public boolean isNo() {
+      return replicas == 0;
+    }
+
     @Override
     public String toString() {
       return rendering.toString();

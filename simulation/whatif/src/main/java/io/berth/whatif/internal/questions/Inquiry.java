@@ -87,7 +87,7 @@ public record Inquiry(
     tree.putAll(fields);
     tree.putAll(ofLoops.fields());
     tree.put("warnings", problems.warnings());
-    return renderer.render(() -> text, () -> tree, problems.warnings());
+    return renderer.answer(() -> text, () -> tree);
   }
 
   /** Returns a simulation in which the input's changes are applied and its pending pods have been tried. That state is marked. */
@@ -107,6 +107,7 @@ public record Inquiry(
       simulation.controlPlane().finishTerminations();
       simulation.settle();
       simulation.mark();
+      simulation.controlPlane().warnOfRefusals();
     }
     if (simulation == null || problems.hasErrors()) {
       throw new UnanswerableException();
@@ -140,7 +141,7 @@ public record Inquiry(
     simulation.controlPlane().shortfalls().forEach(shortfall -> findings.add(shortfall.sentence()));
     if (!findings.isEmpty()) {
       String what = "the answer covers only running pods, and not all run after --apply (" + String.join("; ", findings) + ")";
-      problems.warning("unfinished changes", new Problem(null, "", "", what, "run --apply alone to see why"));
+      problems.guess("unfinished changes", new Problem(null, "", "", what, "run --apply alone to see why"));
     }
   }
 

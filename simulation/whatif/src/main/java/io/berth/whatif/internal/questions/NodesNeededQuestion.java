@@ -105,6 +105,16 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
         NodesNeeded,
         Rendering.Rendered {
     @Override
+    public boolean leavesPodsPending() {
+      return !pending.isEmpty() || !incomplete.isEmpty();
+    }
+
+    @Override
+    public boolean isNo() {
+      return leavesPodsPending();
+    }
+
+    @Override
     public String toString() {
       return rendering.toString();
     }
@@ -131,7 +141,7 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
         ? Stream.ofNullable(cluster.node(DrainQuestion.nodeName(name.name())))
         : file.stream().filter(Node.class::isInstance).map(Node.class::cast);
     Stream<HasMetadata> existing =
-        Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, ResourceKind.PODS)
+        Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, VolumeKinds.VOLUMES, ResourceKind.PODS)
             .flatMap(kind -> cluster.list(kind).stream());
     return NodeTemplate.of(inquiry.single(nodes.toList(), "--nodes-needed " + name, "node"), file.isEmpty() ? existing.toList() : file);
   }

@@ -110,7 +110,7 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
     var others = pending.stream().filter(pod -> !report.refusals().containsKey(pod.namespace() + "/" + pod.pod())).toList();
     Map<String, Object> tree = report.tree();
     tree.put("pending", ReportTree.pending(others));
-    Rendering rendering = renderer.render(() -> (report.text() + "\n" + TableReport.pending(others)).stripTrailing() + "\n", () -> tree);
+    Rendering rendering = renderer.report(() -> (report.text() + "\n" + TableReport.pending(others)).stripTrailing() + "\n", () -> tree);
     Map<String, QueueUsage> usage = new TreeMap<>();
     report.after().tree().queues().forEach(queue -> usage.put(queue.name(), report.after().tree().usage(queue.name())));
     return new Result(Collections.unmodifiableMap(new TreeMap<>(report.shares())), Collections.unmodifiableMap(usage),

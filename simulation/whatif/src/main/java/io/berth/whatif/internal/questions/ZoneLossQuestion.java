@@ -10,6 +10,7 @@ import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.ControllerReport;
 import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.PodChange;
@@ -69,16 +70,28 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
       data = lostVolumes.entrySet().stream().map(pod -> Printable.line(pod.getKey() + ": " + String.join(", ", pod.getValue())))
           .collect(Collectors.joining("\n", "Pods whose volumes are lost\n", "\n\n"));
     }
+    Section left = VolumeTies.leftOn(lost, plane.cluster());
+    fields.putAll(left.fields());
     String headline = "Without " + String.join(", ", zones) + " (" + TableReport.count(lost.size(), "node") + "): "
         + TableReport.count(displaced.moved(), "pod") + " moved, " + pending.size() + " pending, " + notReplaced.size() + " not replaced.";
     String gone = notReplaced.isEmpty() ? "" : "Not replaced\n" + TableReport.names(notReplaced) + "\n\n";
-    Rendering rendering = inquiry.render(headline, changes.text() + data + gone + TableReport.pending(pending), fields);
+    Rendering rendering = inquiry.render(headline, changes.text() + data + left.text() + gone + TableReport.pending(pending), fields);
     return new Result(List.copyOf(lost), displaced.moved(), List.copyOf(pending), notReplaced, Collections.unmodifiableMap(lostVolumes),
         changes.changes(), rendering);
   }
 
   private record Result(List<String> nodes, int moved, List<PendingPod> pending, List<String> notReplaced,
       Map<String, List<String>> lostVolumes, List<PodChange> changes, Rendering rendering) implements ZoneLoss, Rendering.Rendered {
+    @Override
+    public boolean leavesPodsPending() {
+      return !pending.isEmpty();
+    }
+
+    @Override
+    public boolean isNo() {
+      return !survives();
+    }
+
     @Override
     public String toString() {
       return rendering.toString();

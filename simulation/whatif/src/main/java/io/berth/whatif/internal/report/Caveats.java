@@ -36,7 +36,7 @@ public final class Caveats {
             .count();
     if (held > 0) {
       String what = held + (held == 1 ? " pod stays" : " pods stay") + " pending because the input has no claims, volumes or storage classes";
-      problems.warning("volumes", new Problem(null, "", "", what, "--ignore-volumes places pods as if they had none"));
+      problems.guess("volumes", new Problem(null, "", "", what, "--ignore-volumes places pods as if they had none"));
     }
   }
 
@@ -47,7 +47,7 @@ public final class Caveats {
         if (!known.contains(claim.namespace() + "/" + pod)) {
           String subject = "ResourceClaim " + claim.namespace() + "/" + claim.name();
           String what = "is held by pod " + pod + ", which is not in the input";
-          problems.warning("absent consumers", new Problem(null, subject, "status.reservedFor", what, "it is given back when the run begins; add the pod"));
+          problems.guess("absent consumers", new Problem(null, subject, "status.reservedFor", what, "it is given back when the run begins; add the pod"));
         }
       }
     }
@@ -57,8 +57,8 @@ public final class Caveats {
   public static void tellIgnoredDevices(List<RecordedEvent> events, Problems problems) {
     for (RecordedEvent event : events) {
       if (event.reason().equals("ResourcePoolIgnored") || event.reason().equals("ResourceSliceIgnored")) {
-        problems.warning(event.note(), new Problem(null, "ResourceSlice " + event.regarding(), "", event.note(), "none of its devices is given away"));
-      } else if (event.reason().equals("FailedResourceClaimCreation") && event.note().contains("exceeded quota")) {
+        problems.guess(event.note(), new Problem(null, "ResourceSlice " + event.regarding(), "", event.note(), "none of its devices is given away"));
+      } else if (event.reason().matches("FailedResourceClaimCreation|FailedBinding") && event.note().contains("exceeded quota")) {
         problems.warning("claim quota", new Problem(null, "Pod " + event.regarding(), "", event.note(), "the pod waits for its claim"));
       }
     }
@@ -71,7 +71,7 @@ public final class Caveats {
     byOwner.forEach((owner, names) -> {
       String what = "no replacement is assumed for " + TableReport.names(List.copyOf(names));
       String why = "its pods run once (restartPolicy Never or OnFailure), and its controller is not simulated";
-      problems.warning("run-once pods of " + owner, new Problem(null, owner, "", what, why));
+      problems.guess("run-once pods of " + owner, new Problem(null, owner, "", what, why));
     });
   }
 

@@ -28,7 +28,7 @@ public final class Renderer {
   /** Records the exception of a plugin, whose name is empty if it is unknown. */
   public void pluginThrew(String plugin, Throwable exception) {
     if (firstByPlugin.putIfAbsent(plugin, exception) == null) {
-      problems.warning("exception of " + plugin, new Problem(null, "", "", doubt(plugin, exception), ""));
+      problems.guess("exception of " + plugin, new Problem(null, "", "", doubt(plugin, exception), ""));
     }
   }
 
@@ -36,15 +36,35 @@ public final class Renderer {
     return "the answer may be wrong: " + PluginExceptions.describe(plugin, exception);
   }
 
-  /** Returns the forms with the warnings so far. The command prints those itself, but a failed test shows only the text. */
-  public Rendering render(Supplier<String> text, Supplier<Map<String, Object>> tree) {
-    return render(text, tree, problems.warnings());
-  }
-
-  /** Returns the forms with these warnings. */
-  public Rendering render(Supplier<String> text, Supplier<Map<String, Object>> tree, List<String> warnings) {
+  /** Returns the forms of a report, whose text ends with its summary. The command prints the warnings, but a failed test shows only that. */
+  public Rendering report(Supplier<String> text, Supplier<Map<String, Object>> tree) {
     String doubts = wording == Wording.COMMAND ? "" : firstByPlugin.entrySet().stream()
         .map(first -> "Warning: " + Printable.line(doubt(first.getKey(), first.getValue())) + "\n\n").collect(Collectors.joining());
-    return new Rendering(() -> doubts + wording.of(text.get()), tree, wording.of(warnings), List.copyOf(firstByPlugin.values()), wording);
+    return render(() -> doubts + text.get(), tree);
+  }
+
+  /** Returns the forms of the answer to a capacity question or of a plan, whose text ends with the guesses. */
+  public Rendering answer(Supplier<String> text, Supplier<Map<String, Object>> tree) {
+    List<String> guesses = problems.guesses();
+    String points = guesses.size() == 1 ? "this point" : "these " + guesses.size() + " points";
+    String closing = "The answer rests on " + points + ", and may be wrong.";
+    String end = guesses.isEmpty()
+        ? ""
+        : guesses.stream().map(guess -> "- " + guess + "\n").collect(Collectors.joining("", "\nGuessed or left out\n", closing + "\n"));
+    return render(() -> text.get() + end, tree);
+  }
+
+  private Rendering render(Supplier<String> text, Supplier<Map<String, Object>> tree) {
+    List<String> guesses = wording.of(problems.guesses());
+    List<String> warnings = wording.of(problems.warnings());
+    Supplier<Map<String, Object>> withGuesses = () -> {
+      Map<String, Object> fields = new LinkedHashMap<>(tree.get());
+      fields.replace("warnings", warnings);
+      if (!guesses.isEmpty()) {
+        fields.put("guesses", guesses);
+      }
+      return fields;
+    };
+    return new Rendering(() -> wording.of(text.get()), withGuesses, warnings, guesses, List.copyOf(firstByPlugin.values()), wording);
   }
 }

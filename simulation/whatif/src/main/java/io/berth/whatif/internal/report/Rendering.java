@@ -11,10 +11,26 @@ import java.util.function.Supplier;
 
 /** The forms of an answer. Text and tree are computed on demand, from values that no longer change. */
 public record Rendering(
-    Supplier<String> text, Supplier<Map<String, Object>> tree, List<String> warnings, List<Throwable> pluginExceptions, Wording wording) {
+    Supplier<String> text, Supplier<Map<String, Object>> tree, List<String> warnings, List<String> guesses,
+    List<Throwable> pluginExceptions, Wording wording) {
   /** An answer that has its forms from a rendering. Its {@code toString()} must return the rendering's. */
   public interface Rendered extends Answer {
     Rendering rendering();
+
+    /** Returns whether pods are without a node at the end, or were not created. */
+    default boolean leavesPodsPending() {
+      return false;
+    }
+
+    /** Returns whether what was asked about cannot be done, or only in part. */
+    default boolean isNo() {
+      return false;
+    }
+
+    @Override
+    default List<String> guesses() {
+      return rendering().guesses();
+    }
 
     @Override
     default List<String> warnings() {

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.report;
 
+import io.berth.app.workload.internal.Drain;
 import io.berth.whatif.result.NodeUsage;
 import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.Placement;
@@ -13,10 +14,9 @@ import java.util.Map;
 public record RunReport(Report report, Rendering rendering) implements SimulationResult, Rendering.Rendered {
   /** Returns the result whose sections follow those on pods. */
   public static RunReport of(Report report, Section sections, Renderer renderer) {
-    return new RunReport(report, renderer.render(
+    return new RunReport(report, renderer.report(
         () -> TableReport.of(report, sections.text()),
-        () -> new Section("", ReportTree.of(report)).and(sections).fields(),
-        report.warnings()));
+        () -> new Section("", ReportTree.of(report)).and(sections).fields()));
   }
 
   @Override
@@ -47,6 +47,16 @@ public record RunReport(Report report, Rendering rendering) implements Simulatio
   @Override
   public boolean changesRun() {
     return report.changesRun();
+  }
+
+  @Override
+  public boolean leavesPodsPending() {
+    return !everythingRuns();
+  }
+
+  @Override
+  public boolean isNo() {
+    return !changesRun() || !report.controllers().drains().stream().allMatch(Drain::drained);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.berth.app.workload.internal.IdleWorkloads;
 import io.berth.app.workload.internal.ManifestMerger;
 import io.berth.app.workload.internal.Namesakes;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
@@ -81,9 +82,15 @@ public final class CustomWorkloads {
   private final Map<String, Applied> applied = new HashMap<>();
 
   private final Map<String, List<String>> idleByReason = new LinkedHashMap<>();
+  private final List<Shortfall> leftOut = new ArrayList<>();
 
-  /** A cluster and the changes to it, with Deployments for the custom workloads. */
-  public record Expansion(Inventory cluster, List<Manifest> changes) {}
+  /**
+   * A cluster and the changes to it, with Deployments for the custom workloads.
+   *
+   * @param workloads the custom workloads as they are after the changes
+   * @param leftOut the changes that do not fit their rules
+   */
+  public record Expansion(Inventory cluster, List<Manifest> changes, List<HasMetadata> workloads, List<Shortfall> leftOut) {}
 
   /** An object in its latest state, and its groups by the names of their Deployments. */
   private record Applied(HasMetadata object, Map<String, Running> groups) {}
@@ -106,16 +113,20 @@ public final class CustomWorkloads {
   public static Expansion expand(
       WorkloadRules rules, Inventory cluster, List<Manifest> changes, Collection<ResourceKind<?>> watched, Problems problems) {
     if (Stream.concat(cluster.manifests().stream(), changes.stream()).allMatch(manifest -> rules.ruleFor(manifest.object()) == null)) {
-      return new Expansion(cluster, changes);
+      return new Expansion(cluster, changes, List.of(), List.of());
     }
     var custom = new CustomWorkloads(rules, cluster, changes, problems);
     List<Manifest> expanded = changes.stream().flatMap(change -> {
       boolean kept = rules.ruleFor(change.object()) == null || watched.stream().anyMatch(kind -> kind.describes(change.object()));
       return Stream.concat(kept ? Stream.of(change) : Stream.empty(), custom.guarded(change, custom::apply).stream());
     }).toList();
+    List<Shortfall> leftOut = List.copyOf(custom.leftOut);
     Inventory inventory = custom.expandCluster();
     custom.idleByReason.forEach((reason, subjects) -> IdleWorkloads.warn(subjects, reason, problems));
-    return new Expansion(inventory, expanded);
+    Stream<HasMetadata> unchanged = cluster.manifests().stream()
+        .filter(manifest -> rules.ruleFor(manifest.object()) != null && !custom.applied.containsKey(id(manifest))).map(Manifest::object);
+    Stream<HasMetadata> changed = custom.applied.values().stream().map(Applied::object);
+    return new Expansion(inventory, expanded, Stream.concat(unchanged, changed).toList(), leftOut);
   }
 
   private Inventory expandCluster() {
@@ -163,7 +174,9 @@ public final class CustomWorkloads {
     try {
       return expansion.apply(manifest, rule).stream().map(deployment -> new Manifest(deployment, manifest.origin())).toList();
     } catch (IllegalArgumentException e) {
-      warn(manifest, "is left out (" + rule.file() + "): " + e.getMessage(), "correct it, or give another rule with --workload-rules");
+      String what = "is left out (" + rule.file() + "): " + e.getMessage();
+      leftOut.add(new Shortfall(manifest.subject(), what));
+      guess(manifest, what, "correct it, or give another rule with --workload-rules");
       return List.of();
     }
   }
@@ -252,7 +265,7 @@ public final class CustomWorkloads {
       }
     }
     if (!known && !before.isEmpty()) {
-      warn(change, "is known only from its pods, which roll out if their images, requests or node selectors differ from the manifest's",
+      guess(change, "is known only from its pods, which roll out if their images, requests or node selectors differ from the manifest's",
           "berth dump includes the object");
     }
     return before;
@@ -280,7 +293,7 @@ public final class CustomWorkloads {
     }
     if (missing.add(from.subject())) {
       String where = rules.isClusterScoped(kind) ? "" : " in namespace " + namespace + Namesakes.remark(namesakes.stream(), name);
-      warn(from, "there is no " + kind + " " + name + where, "its pods have only what the object itself says; add the " + kind);
+      guess(from, "there is no " + kind + " " + name + where, "its pods have only what the object itself says; add the " + kind);
     }
     return Map.of();
   }
@@ -290,6 +303,10 @@ public final class CustomWorkloads {
       String reason = pods.inactive().isEmpty() ? "no replicas are asked for" : pods.inactive();
       idleByReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(manifest.subject());
     }
+  }
+
+  private void guess(Manifest manifest, String what, String advice) {
+    problems.guess(what, new Problem(manifest.origin(), manifest.subject(), "", what, advice));
   }
 
   private void warn(Manifest manifest, String what, String advice) {
