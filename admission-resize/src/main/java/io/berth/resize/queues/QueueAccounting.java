@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ModelJson;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,20 +265,31 @@ public final class QueueAccounting {
 
   /** Adds or replaces an object. An object of another kind than those named above is kept as a possible owner of pods. */
   public void put(HasMetadata object, EffectiveRequests rule) {
-    if (object instanceof Pod pod) {
+    if (typed(object) instanceof Pod pod) {
       setPod(QueuePod.keyOf(pod), rules.reads(pod) ? QueuePod.of(pod, rule) : null);
     } else {
-      set(object, true);
+      set(typed(object), true);
     }
   }
 
   /** Removes the object of this kind and name. */
   public void remove(HasMetadata object) {
-    if (object instanceof Pod) {
+    if (typed(object) instanceof Pod) {
       removePod(QueuePod.keyOf(object));
     } else {
-      set(object, false);
+      set(typed(object), false);
     }
+  }
+
+  /** fabric8 reads a kind without a registered class, such as a Queue, as a generic object. */
+  private static HasMetadata typed(HasMetadata object) {
+    if (!(object instanceof GenericKubernetesResource)) {
+      return object;
+    }
+    return Stream.<ResourceKind<?>>of(KaiQueue.KIND, KaiPodGroup.KIND, ResourceKind.of(PriorityClass.class), ResourceKind.PODS,
+        ResourceKind.NODES, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES)
+        .filter(kind -> kind.kind().equals(object.getKind()) && kind.apiVersion().equals(object.getApiVersion()))
+        .<HasMetadata>map(kind -> ModelJson.shared().convertValue(object, kind.type())).findFirst().orElse(object);
   }
 
   private void set(HasMetadata object, boolean exists) {

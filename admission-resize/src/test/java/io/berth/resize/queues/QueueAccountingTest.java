@@ -4,10 +4,12 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.internal.ModelJson;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -247,5 +249,16 @@ final class QueueAccountingTest {
     assertThat(String.join("\n", findings()))
         .contains("spec.minSubGroup is ignored", "spec.topologyConstraint is ignored", "minMember is 3, but only 1 of its 2 pods");
     assertThat(hold(member("b"))).isEqualTo("fits");
+  }
+
+  @Test
+  void queuesAndGroupsCountAlsoAsFabric8ParsesThem() {
+    HasMetadata queue = ModelJson.shared().convertValue(Q.withLimit("cpu", 1000), GenericKubernetesResource.class);
+    put(queue, ModelJson.shared().convertValue(JOB, GenericKubernetesResource.class));
+
+    assertThat(hold(member("large").cpu("2"))).contains("limit");
+    assertThat(hold(member("small").cpu("1"))).isEqualTo("fits");
+    accounting.remove(queue);
+    assertThat(hold(member("small").cpu("1"))).contains("does not exist");
   }
 }

@@ -64,9 +64,9 @@ final class Leadership {
     election.start();
   }
 
-  /** Returns whether the process is ready without watches, because it opens them only when it is elected. */
-  boolean isColdStandby() {
-    return delayCache && !election.isLeader();
+  /** Returns why the process is not ready. A standby that opens its watches only when it is elected is ready without them. */
+  Optional<String> notReadyReason(Scheduler scheduler) {
+    return delayCache && !election.isLeader() ? Optional.empty() : election.notReadyReason().or(scheduler::notReadyReason);
   }
 
   /** Returns how the Lease was lost, if it was. */

@@ -146,7 +146,7 @@ final class RunningScheduler implements AutoCloseable {
   }
 
   private Optional<String> notReadyReason() {
-    return leadership != null && leadership.isColdStandby() ? Optional.empty() : scheduler.notReadyReason();
+    return leadership == null ? scheduler.notReadyReason() : leadership.notReadyReason(scheduler);
   }
 
   /** Why it cannot do its work, if it cannot. */

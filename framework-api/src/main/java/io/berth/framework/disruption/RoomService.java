@@ -74,6 +74,7 @@ public interface RoomService {
   /**
    * Opens a request, where {@link io.berth.framework.planning.Planning} is available. Evictions start in a later task. A PostFilter plugin
    * that preempts uses a {@link PreemptionExecutor} instead. A preemption that is opened here has the retries and time limits of a reclaim.
+   * It is refused if the {@linkplain #victimRules victim rules} protect a victim from all of its winners.
    *
    * @param listener is called for this request only, after the other listeners
    */

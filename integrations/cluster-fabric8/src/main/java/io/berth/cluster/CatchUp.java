@@ -8,9 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A watch's wait for all that was written before some instant. A list of one object gives the resource version of that instant. A watch of
  * a quiet kind never reaches it, so the watch is reopened briefly: if the server ends it without an event, none was outstanding.
+ * A server that does not end it, such as a mock, is asked for a new list instead.
  */
 final class CatchUp {
   static final Duration BRIEF_WATCH = Duration.ofSeconds(1);
+  static final Duration LIST_AFTER = Duration.ofSeconds(6);
 
   final CompletableFuture<Void> done = new CompletableFuture<>();
   private @Nullable String target;

@@ -18,8 +18,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +31,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,9 +157,9 @@ public final class Fabric8Cluster implements ClusterSession {
     answers.execute(task);
   }
 
-  /** Returns a stage that completes when the open watches have delivered all that was written before this call. */
-  CompletionStage<Void> catchUp() {
-    return CompletableFuture.allOf(reflectors.stream().map(Reflector::catchUp).toArray(CompletableFuture<?>[]::new));
+  /** Returns a future for each kind that completes when its open watches have delivered all that was written before this call. */
+  Map<String, CompletableFuture<Void>> catchUp() {
+    return reflectors.stream().collect(Collectors.toMap(Reflector::plural, Reflector::catchUp, CompletableFuture::allOf, TreeMap::new));
   }
 
   @Override

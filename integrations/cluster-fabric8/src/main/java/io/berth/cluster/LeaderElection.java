@@ -5,6 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.berth.cluster.LeaseLock.Lease;
 import io.berth.framework.cluster.Cluster;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderElection {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
 
   private enum State { NEW, STANDBY, LEADER, LOST, RELEASED }
 
@@ -48,14 +52,17 @@ public final class LeaderElection {
   private final CompletableFuture<Void> elected = new CompletableFuture<>();
   private final CompletableFuture<String> lost = new CompletableFuture<>();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private volatile Map<String, CompletableFuture<Void>> catchingUp = Map.of();
   // All of the following are written under this object's lock.
   private volatile State state = State.NEW;
+  private volatile long leadsSince;
   private volatile long leadsUntil;
   private CompletionStage<?> attempt = completedFuture(null);
   private @Nullable Lease seen;
   private long seenChangeAt;
   private boolean rightsConfirmed;
   private boolean claimed;
+  private boolean warned;
   private String lastProblem = "";
 
   LeaderElection(Fabric8Cluster unfenced, LeaseOptions options, LongSupplier nanoTime) {
@@ -101,6 +108,14 @@ public final class LeaderElection {
    */
   public CompletionStage<Void> elected() {
     return elected.minimalCompletionStage();
+  }
+
+  /** Returns the watches that keep this process from being {@linkplain #elected() elected}, once it has held the Lease for 10 s. */
+  public Optional<String> notReadyReason() {
+    List<String> behind = catchingUp.entrySet().stream().filter(watch -> !watch.getValue().isDone()).map(Map.Entry::getKey).toList();
+    return behind.isEmpty() || !isLeader() || nanoTime.getAsLong() - leadsSince < STALLED_AFTER.toNanos()
+        ? Optional.empty()
+        : Optional.of("this process holds the Lease " + options + ", but its watches of " + String.join(", ", behind) + " have not caught up");
   }
 
   /** Returns a stage that completes with the cause when this process has lost the Lease. Close the scheduler then; it can write no more. */
@@ -223,10 +238,21 @@ public final class LeaderElection {
       deadline.restart(Duration.ofNanos(left).plusMillis(1), this::checkDeadline);
       if (state == State.STANDBY) {
         state = State.LEADER;
-        cluster.post(() -> cluster.catchUp().thenRun(() -> cluster.post(this::announce)));
+        leadsSince = sentAt;
+        cluster.post(this::catchUp);
+      } else if (!warned) {
+        notReadyReason().ifPresent(reason -> {
+          warned = true;
+          LOG.warn("no pod is scheduled yet: {}", reason);
+        });
       }
     }
     return true;
+  }
+
+  private void catchUp() {
+    catchingUp = cluster.catchUp();
+    CompletableFuture.allOf(catchingUp.values().toArray(CompletableFuture<?>[]::new)).thenRun(() -> cluster.post(this::announce));
   }
 
   private void announce() {

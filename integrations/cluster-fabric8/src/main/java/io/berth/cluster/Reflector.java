@@ -153,8 +153,24 @@ final class Reflector<T extends HasMetadata> implements ClusterEvents.Watch {
         caughtUp();
       }
       session = new Session(from, catchUp != null);
+      if (catchUp != null) {
+        Session brief = session;
+        retry.restart(CatchUp.LIST_AFTER, () -> post(() -> listInsteadOf(brief)));
+      }
       session.connection.open(config.isOnlyHttpWatches());
     }
+  }
+
+  private void listInsteadOf(Session brief) {
+    if (brief.equals(session) && catchUp != null) {
+      endSession();
+      version = null;
+      connect();
+    }
+  }
+
+  String plural() {
+    return scope.kind().plural();
   }
 
   private void onLatestVersion(Answer answer, CatchUp pending) {

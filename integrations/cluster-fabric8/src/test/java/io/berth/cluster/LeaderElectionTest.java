@@ -248,6 +248,27 @@ final class LeaderElectionTest {
   }
 
   @Test
+  void aLeaderNamesTheWatchThatItAwaitsAndListsAgainIfTheServerDoesNotEndIt() throws InterruptedException {
+    Replica a = new Replica("a");
+    server.serve(PODS, "5");
+    try (var watch = a.election.cluster().watch(ResourceKind.PODS, new QueuedSink<>())) {
+      server.nextWatch();
+      server.serve(PODS, "7");
+      a.start();
+      server.nextWatch();
+
+      assertThat(a.leadsAfter(5)).isTrue();
+      assertThat(a.election.notReadyReason()).isEmpty();
+      assertThat(a.leadsAfter(5)).isTrue();
+      assertThat(a.election.notReadyReason()).hasValueSatisfying(reason -> assertThat(reason).contains("team/berth", "watches of pods"));
+
+      a.delays.expire(CatchUp.LIST_AFTER);
+      Answers.of(a.election.elected());
+      assertThat(a.election.notReadyReason()).isEmpty();
+    }
+  }
+
+  @Test
   void aLeaseThatIsLostWhileTheWatchesCatchUpEndsBothStages() throws InterruptedException {
     Replica a = new Replica("a");
     server.serve(PODS, "5");

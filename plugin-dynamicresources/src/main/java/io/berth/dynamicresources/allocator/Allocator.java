@@ -15,8 +15,7 @@ import java.util.function.Supplier;
  * Finds devices for claims on a node: one after the other in upstream's order, each with all that it excludes, until all claims
  * have theirs. The first complete solution is taken. Made once per scheduler; thread-safe.
  *
- * <p>One compiler of expressions serves all allocators that share pools: what selectors say of a device is remembered by the
- * compiler's numbers.
+ * <p>Pools remember what selectors say of their devices, so allocators that share pools are fastest with one compiler of expressions.
  *
  * <p>Source: staging/src/k8s.io/dynamic-resource-allocation/structured/internal/experimental/allocator_experimental.go,
  * v1.38.0-rc.0.

@@ -403,7 +403,7 @@ final class Engine {
 
   private void refuseWhileOccupied() {
     if (cycle.isOccupied()) {
-      throw new IllegalStateException("a cycle waits for a PostFilter plugin; ask again when it is over");
+      throw new IllegalStateException("a cycle waits for a PostFilter plugin; ask again when it is over (" + cycle.awaited() + ")");
     }
   }
 

@@ -13,12 +13,18 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -142,6 +148,38 @@ class StrictScenarioTest {
 
     assertThatThrownBy(() -> cachedBy(PodInfo::namespace).strict().run()).isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("plugin Protecting has a wrong victimSignature: for victim default/low on node n1");
+  }
+
+  /** Evicts every running pod for each pending one, without asking the victim rules. */
+  private record Reckless(Handle handle, List<RoomService.Opening> openings) implements PostFilterPlugin {
+    @Override
+    public String name() {
+      return "Reckless";
+    }
+
+    @Override
+    public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
+      handle.schedulingExecutor().execute(() -> {
+        RoomRequest.Builder request = RoomRequest.builder(name(), EvictionCause.PREEMPTION).place(pod, "n1");
+        handle.planning().currentSnapshot().nodes().forEach(node -> node.pods().forEach(victim -> request.evict(victim, "in the way")));
+        openings.add(handle.room().open(request.build(), new RoomListener() {}));
+      });
+      return CompletableFuture.completedStage(PostFilterResult.unschedulable("asked for room"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void roomIsRefusedIfTheRulesProtectAVictim(boolean protects) {
+    List<RoomService.Opening> openings = new ArrayList<>();
+    VictimEligibility rule =
+        (preemptor, victim, node) -> protects ? PreemptionEligibility.notEligible("pods are sacred") : PreemptionEligibility.ELIGIBLE;
+
+    Scenario.withNodes(node("n1").cpu("1")).running(pod("old").cpu("1").on("n1")).using(new Protecting(rule))
+        .using("Reckless", handle -> new Reckless(handle, openings)).arrives(pod("new").cpu("1")).run();
+
+    assertThat(openings.get(0) instanceof RoomService.Opening.Refused refused ? refused.status().message() : "opened")
+        .isEqualTo(protects ? "pod default/old may not be evicted: pods are sacred" : "opened");
   }
 
   @Test

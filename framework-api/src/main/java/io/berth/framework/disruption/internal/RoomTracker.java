@@ -21,6 +21,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The open reservations of one scheduler, indexed by winner and by node. The engine reports changes of pods, and reads the holds. */
 public final class RoomTracker implements RoomService {
@@ -154,7 +156,25 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public Opening open(RoomRequest request, RoomListener listener) {
-    return open(request, listener, true);
+    return request.victims().stream().flatMap(victim -> protection(victim, request).stream()).findFirst()
+        .<Opening>map(why -> new Opening.Refused(Status.unschedulable(why), null))
+        .orElseGet(() -> open(request, listener, true));
+  }
+
+  /** Returns why the rules protect a victim from each of the winners. Which winner needs which victim, only the search knows. */
+  private Optional<String> protection(RoomRequest.Victim victim, RoomRequest request) {
+    NodeInfo node = handle().planning().currentSnapshot().node(victim.pod().nodeName());
+    if (node == null || isLeaving(victim.pod())) {
+      return Optional.empty();
+    }
+    String reason = "";
+    for (RoomRequest.Placement winner : request.placements()) {
+      if (!(victimRules(victim.cause(), winner.pod()).mayEvict(victim.pod(), node) instanceof PreemptionEligibility.NotEligible not)) {
+        return Optional.empty();
+      }
+      reason = not.reason();
+    }
+    return Optional.of("pod " + victim.pod().key() + " may not be evicted: " + reason);
   }
 
   Opening open(RoomRequest request, RoomListener listener, boolean managed) {
@@ -241,7 +261,7 @@ public final class RoomTracker implements RoomService {
         handle.runner().runVictimExtensionsAssumeVictim(pod);
       }
     }
-    LOG.info("{}", reservation.request());
+    DecisionLog.at(Level.INFO, LOG, handle().timers()).log("{}", reservation.request());
     reservation.notify(listener -> listener.opened(reservation));
     reservation.placements().forEach(placement -> reservation.notify(listener -> listener.held(reservation, placement)));
     if (!reservation.run.isOver()) {
@@ -330,7 +350,7 @@ public final class RoomTracker implements RoomService {
     open.remove(reservation);
     victims.ended(reservation);
     if (reservation.state() == Reservation.State.ABANDONED) {
-      LOG.info("abandoned, because {}: {}", reservation.reason(), reservation.request());
+      DecisionLog.at(Level.INFO, LOG, handle().timers()).log("abandoned, because {}: {}", reservation.reason(), reservation.request());
     }
   }
 

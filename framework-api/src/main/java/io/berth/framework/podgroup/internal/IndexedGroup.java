@@ -3,6 +3,7 @@ package io.berth.framework.podgroup.internal;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Status;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.Placement;
@@ -361,6 +362,7 @@ public final class IndexedGroup implements PodGroupState {
     try {
       call.run();
     } catch (RuntimeException e) {
+      PluginExceptions.report(e);
       LoggerFactory.getLogger(IndexedGroup.class).error("plugin {} failed on a change of {}", source.name(), root, e);
     }
   }

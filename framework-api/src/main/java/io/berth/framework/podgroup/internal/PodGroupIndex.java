@@ -48,6 +48,7 @@ public final class PodGroupIndex implements PodGroups {
   private final NodeChanges nodeChanges;
   private final GroupWakeUps wakeUps;
   private final Map<String, List<PodGroupSource>> sourcesByProfile = new HashMap<>();
+  private final Set<String> unknownSources = new HashSet<>();
   private final Set<String> profilesWithPlacementPlugins = new HashSet<>();
   private final Map<String, Member> byUid = new HashMap<>();
   private final Map<String, Member> succeededByKey = new HashMap<>();
@@ -194,6 +195,12 @@ public final class PodGroupIndex implements PodGroups {
 
   @Override
   public void changed(String source, String link) {
+    if (hasSources() && sourcesByProfile.values().stream().flatMap(List::stream).noneMatch(known -> known.name().equals(source))
+        && unknownSources.add(source)) {
+      var mistake = new IllegalArgumentException("podGroups().changed names " + source + ", but no enabled PodGroupSource has this name");
+      PluginExceptions.report(mistake);
+      LoggerFactory.getLogger(PodGroupIndex.class).error("a change of a pod group is lost", mistake);
+    }
     byLink.getOrDefault(new Member.Link(source, link), Set.of()).forEach(this::mark);
   }
 
@@ -402,6 +409,7 @@ public final class PodGroupIndex implements PodGroups {
     try {
       return source.groupKeyOf(pod) == null ? PodGroupSource.Resolution.NONE : requireNonNull(source.resolve(pod), "it returned null");
     } catch (RuntimeException e) {
+      PluginExceptions.report(e);
       return new PodGroupSource.Resolution.Blocked("plugin " + source.name() + " failed: " + Status.error(e).message());
     }
   }

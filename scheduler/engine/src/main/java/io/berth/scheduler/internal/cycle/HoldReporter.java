@@ -2,11 +2,13 @@ package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.PodWait;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.holds.Holds;
 import java.time.temporal.ChronoUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Publishes why a pod is held: in the log, in its condition, and in an event, which is what {@code kubectl describe pod} prints. */
 final class HoldReporter implements Holds.Reporter {
@@ -30,7 +32,7 @@ final class HoldReporter implements Holds.Reporter {
     String cause = wait.message() + " (since ";
     String message = cause + wait.since().truncatedTo(ChronoUnit.SECONDS) + ")";
     if (LOG.isInfoEnabled()) {
-      LOG.info("pod {} is {}", pod.key(), message.replaceAll("[\\p{Cc}\\p{Cf}]", " "));
+      DecisionLog.at(Level.INFO, LOG, context.timers()).log("pod {} is {}", pod.key(), message.replaceAll("[\\p{Cc}\\p{Cf}]", " "));
     }
     // A pod with scheduling gates keeps the reason SchedulingGated, which the API server has set.
     if (pod.schedulingGates().isEmpty() && !statuses.isHeldSinceEarlierRun(pod, cause)) {
