@@ -50,7 +50,8 @@ class DataStaysTest {
 
   @Test
   void aRolloutThatNeedsOneDiskOnTwoNodesIsIncomplete(@TempDir Path folder) throws IOException {
-    Sample cluster = Disks.nodes("n1", "n2").add(Disks.bound("files", ZONE, "a")).workload("Deployment", "app", "", 3, Disks.mount("files"));
+    Sample cluster =
+        Disks.nodes("n1", "n2").add(Disks.bound("files", ZONE, "a")).workload("Deployment", "app", "", 3, Disks.mount("files"));
     String rolling = new Sample().workload("Deployment", "app", "", 2, Disks.mount("files")).writeTo(folder);
     String recreating = new Sample().workload("Deployment", "app", "strategy: {type: Recreate}", 2, Disks.mount("files")).writeTo(folder);
 
@@ -61,7 +62,8 @@ class DataStaysTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"requests.storage: 130Gi", "persistentvolumeclaims: 2", "disk.storageclass.storage.k8s.io/requests.storage: 150Gi"})
+  @ValueSource(
+      strings = {"requests.storage: 130Gi", "persistentvolumeclaims: 2", "disk.storageclass.storage.k8s.io/requests.storage: 150Gi"})
   void aStorageQuotaLimitsTheHeadroom(String limit) {
     Sample cluster = Disks.nodes("n1", "n2").add(Disks.storageClass("rancher.io/local-path"))
         .add("{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {" + limit + "}}}")
@@ -77,7 +79,8 @@ class DataStaysTest {
     String retention = "persistentVolumeClaimRetentionPolicy: {whenScaled: " + policy + "}, ";
     Sample cluster = Disks.withLocalStorage("n1").workload("StatefulSet", "old", retention + Disks.claimTemplate(), 1, "")
         .workload("StatefulSet", "next", "replicas: 0, " + Disks.claimTemplate(), 1, "");
-    String script = new Sample().add("[{at: 1m, scale: statefulset/old, replicas: 0}, {at: 5m, scale: statefulset/next, replicas: 1}]").writeTo(folder);
+    String script =
+        new Sample().add("[{at: 1m, scale: statefulset/old, replicas: 0}, {at: 5m, scale: statefulset/next, replicas: 1}]").writeTo(folder);
 
     assertThat(cluster.simulate("--script", script).out()).contains(outcome);
   }

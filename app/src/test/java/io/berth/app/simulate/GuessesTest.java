@@ -36,7 +36,8 @@ class GuessesTest {
     List<String> lines = text.out().lines().toList();
     assertThat(String.join("\n", lines.subList(lines.indexOf("Guessed or left out"), lines.size())))
         .contains("Deployment default/ledger", "describe its pods with --workload-rules").endsWith("and may be wrong.");
-    Ran json = cluster.run(words[0], Stream.concat(Stream.of(options), Stream.of("-o", "json", "--fail-on=guesses")).toArray(String[]::new));
+    Ran json =
+        cluster.run(words[0], Stream.concat(Stream.of(options), Stream.of("-o", "json", "--fail-on=guesses")).toArray(String[]::new));
     assertThat(JsonMapper.shared().readTree(json.out()).get("guesses").valueStream().map(guess -> "- " + guess.asString()))
         .containsExactlyElementsOf(lines.stream().filter(each -> each.startsWith("- ")).toList());
     assertThat(json.status()).isEqualTo(5);

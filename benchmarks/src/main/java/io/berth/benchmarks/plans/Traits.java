@@ -44,7 +44,8 @@ record Traits(Map<String, Trait> byWorkload, Map<String, Integer> minimums, int 
         minimums.put("w" + index, Math.max(2, size - random.nextInt(4)));
       }
     }
-    return new Traits(traits, minimums, random.nextInt(3) == 0 ? random.nextInt(cluster.nodes().size()) : Cluster.NONE, 2 + random.nextInt(4));
+    return new Traits(traits, minimums, random.nextInt(3) == 0 ? random.nextInt(cluster.nodes().size()) : Cluster.NONE,
+        2 + random.nextInt(4));
   }
 
   boolean has(String workload, Trait trait) {
@@ -68,7 +69,8 @@ record Traits(Map<String, Trait> byWorkload, Map<String, Integer> minimums, int 
         harm.add(evicted + " pods of " + name + " (" + byWorkload.get(name) + ") are evicted");
       }
     }
-    withData.stream().map(node -> "n" + node).filter(removed::contains).forEach(node -> harm.add("node " + node + " is removed with its data"));
+    withData.stream().map(node -> "n" + node).filter(removed::contains)
+        .forEach(node -> harm.add("node " + node + " is removed with its data"));
     return harm;
   }
 }

@@ -49,7 +49,8 @@ class PlanBenchmarksTest {
       String commands = BerthCommand.run(List.of("plan", manifests, "--fewest-nodes=" + frees, "-o", "kubectl"));
       assertThat(ByHandCheck.simulate(cluster, manifests, commands, Map.of())).isEmpty();
       String broken = commands.replaceAll(frees ? "(?m)^kubectl cordon.*" : "(?m)^kubectl uncordon.*", "");
-      assertThat(ByHandCheck.simulate(cluster, manifests, broken, Map.of())).anyMatch(fault -> fault.matches(".*(is not empty|0 pods of w1 run)"));
+      assertThat(ByHandCheck.simulate(cluster, manifests, broken, Map.of()))
+          .anyMatch(fault -> fault.matches(".*(is not empty|0 pods of w1 run)"));
     }
   }
 

@@ -115,7 +115,8 @@ public final class LeaderElection {
     List<String> behind = catchingUp.entrySet().stream().filter(watch -> !watch.getValue().isDone()).map(Map.Entry::getKey).toList();
     return behind.isEmpty() || !isLeader() || nanoTime.getAsLong() - leadsSince < STALLED_AFTER.toNanos()
         ? Optional.empty()
-        : Optional.of("this process holds the Lease " + options + ", but its watches of " + String.join(", ", behind) + " have not caught up");
+        : Optional
+            .of("this process holds the Lease " + options + ", but its watches of " + String.join(", ", behind) + " have not caught up");
   }
 
   /** Returns a stage that completes with the cause when this process has lost the Lease. Close the scheduler then; it can write no more. */
@@ -252,7 +253,8 @@ public final class LeaderElection {
 
   private void catchUp() {
     catchingUp = cluster.catchUp();
-    CompletableFuture.allOf(catchingUp.values().toArray(CompletableFuture<?>[]::new)).thenRun(() -> cluster.post(this::announce));
+    CompletableFuture.allOf(catchingUp.values().toArray(CompletableFuture<?>[]::new)).minimalCompletionStage()
+        .thenRun(() -> cluster.post(this::announce));
   }
 
   private void announce() {

@@ -61,7 +61,8 @@ final class AttachLimits {
     var allocatable = Resources.builder();
     limited.forEach((driver, all) -> {
       Integer limit = storage.driversOf(node.name()).limits().get(driver);
-      long shared = node.pods().stream().flatMap(this::disksOf).filter(disk -> isShared(disk) && disk.driver().equals(driver)).distinct().count();
+      long shared =
+          node.pods().stream().flatMap(this::disksOf).filter(disk -> isShared(disk) && disk.driver().equals(driver)).distinct().count();
       allocatable.add(name(driver), limit == null ? all : Math.max(0, limit - shared));
     });
     return allocatable.build();

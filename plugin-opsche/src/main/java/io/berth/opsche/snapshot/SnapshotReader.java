@@ -138,7 +138,8 @@ public final class SnapshotReader {
     Map<String, List<String>> localVolumes = reading.volumes.localVolumes();
     List<SnapshotNode> nodes = new ArrayList<>();
     for (NodeInfo node : infos) {
-      Resources allocatable = devices.allocatable(node, requested).plus(attachLimits.map(limits -> limits.allocatable(node)).orElse(Resources.EMPTY));
+      Resources allocatable =
+          devices.allocatable(node, requested).plus(attachLimits.map(limits -> limits.allocatable(node)).orElse(Resources.EMPTY));
       nodes.add(new SnapshotNode(node, allocatable, pods.get(nodes.size()), devices.freeShares(node.name()), isUndisrupted(node),
           localVolumes.getOrDefault(node.name(), List.of())));
     }

@@ -120,6 +120,7 @@ final class Unpacker {
     private final List<Postponed> postponed = new ArrayList<>();
     private int postponedBytes;
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Postponed(ArchiveEntry entry, byte[] content) {}
 
     Archive(Source source, InputStream in, int layer) {

@@ -309,7 +309,8 @@ public final class ControlPlane {
   public void warnOfRefusals() {
     shortfalls().stream()
         .filter(Shortfall::isRefusal)
-        .forEach(shortfall -> problems.guess("refused " + shortfall.workload(), new Problem(null, shortfall.workload(), "", shortfall.reason(), "")));
+        .forEach(shortfall -> problems.guess("refused " + shortfall.workload(),
+            new Problem(null, shortfall.workload(), "", shortfall.reason(), "")));
   }
 
   /** Warns of the workloads among these manifests that have had no pod so far. */

@@ -62,7 +62,8 @@ public final class VolumeTies {
   /** Adds the volumes to a scheduler's message that blames their affinity or zone. */
   static String named(String message, Pod pod, InMemoryCluster cluster) {
     if (message.contains("unbound immediate PersistentVolumeClaims")) {
-      return with(message, missingClasses(pod, cluster).entrySet().stream().map(each -> lacksClass(each.getKey(), each.getValue())).toList());
+      return with(message,
+          missingClasses(pod, cluster).entrySet().stream().map(each -> lacksClass(each.getKey(), each.getValue())).toList());
     }
     if (!message.contains("PersistentVolume's node affinity") && !message.contains("no available volume zone")) {
       return message;
@@ -90,7 +91,8 @@ public final class VolumeTies {
   }
 
   static String lacksClass(String claim, String name) {
-    return "claim " + claim + " asks for " + (name.isEmpty() ? "the default StorageClass" : "StorageClass " + name) + ", which the input lacks";
+    return "claim " + claim + " asks for " + (name.isEmpty() ? "the default StorageClass" : "StorageClass " + name)
+        + ", which the input lacks";
   }
 
   /** Returns the bound local volumes on these nodes, whose data is lost if the nodes are removed. */

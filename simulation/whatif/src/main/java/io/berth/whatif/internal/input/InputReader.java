@@ -55,7 +55,8 @@ public final class InputReader {
     List<Manifest> applied = expansion.changes();
     ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), later.stream()).toList());
     given.leftOut.addAll(expansion.leftOut());
-    SimulationInput input = SimulationInput.of(inventory, rules, watched, problems).withChanges(applied, given.leftOut, expansion.workloads());
+    SimulationInput input =
+        SimulationInput.of(inventory, rules, watched, problems).withChanges(applied, given.leftOut, expansion.workloads());
     return problems.hasErrors() ? null : input;
   }
 

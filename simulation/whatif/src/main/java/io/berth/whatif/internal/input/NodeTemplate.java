@@ -58,15 +58,17 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
 
   /** Returns the capacity that the node had before its own volumes were created. */
   private static HasMetadata unused(CSIStorageCapacity capacity, Node node, List<HasMetadata> objects) {
-    ExactQuantity used = objects.stream().filter(PersistentVolume.class::isInstance).map(volume -> new VolumeInfo((PersistentVolume) volume))
-        .filter(volume -> volume.className().equals(capacity.getStorageClassName()) && LocalVolumes.isLocal(volume)
-            && volume.reach().matchesAffinity(node.getMetadata().getLabels()))
-        .map(VolumeInfo::capacity).reduce(ExactQuantity.ZERO, ExactQuantity::plus);
+    ExactQuantity used =
+        objects.stream().filter(PersistentVolume.class::isInstance).map(volume -> new VolumeInfo((PersistentVolume) volume))
+            .filter(volume -> volume.className().equals(capacity.getStorageClassName()) && LocalVolumes.isLocal(volume)
+                && volume.reach().matchesAffinity(node.getMetadata().getLabels()))
+            .map(VolumeInfo::capacity).reduce(ExactQuantity.ZERO, ExactQuantity::plus);
     // A largest volume below the free capacity is a limit of the driver, and not what the volumes have left.
     Quantity largest = capacity.getMaximumVolumeSize();
     boolean fixed = largest != null && capacity.getCapacity() != null
         && ExactQuantity.of(largest).compareTo(ExactQuantity.of(capacity.getCapacity())) < 0;
-    return capacity.edit().withCapacity(plus(capacity.getCapacity(), used)).withMaximumVolumeSize(fixed ? largest : plus(largest, used)).build();
+    return capacity.edit().withCapacity(plus(capacity.getCapacity(), used)).withMaximumVolumeSize(fixed ? largest : plus(largest, used))
+        .build();
   }
 
   private static @Nullable Quantity plus(@Nullable Quantity left, ExactQuantity used) {

@@ -72,7 +72,7 @@ public record PlanAnswer(PlanReport report, Rendering rendering) implements Plan
   public boolean isNo() {
     boolean missed = report.goal().name().equals(Goal.PLACE_PENDING.name()) ? leavesPodsPending()
         : report.goal().nodes().isEmpty() ? report.emptied().isEmpty()
-        : !report.kept().isEmpty();
+            : !report.kept().isEmpty();
     return missed || byHand().verdict() == ByHand.Verdict.FAILS;
   }
 

@@ -187,7 +187,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Set<String> liftable = snapshot.pods().stream().filter(pod -> pod.pin() != null && pod.pin().name().equals(name))
         .map(pod -> "pod " + pod + " " + pod.pin().description()).collect(Collectors.toSet());
     Map<String, List<String>> kept = new LinkedHashMap<>(obstacles.ofNodes(maxMoves));
-    kept.replaceAll((node, reasons) -> reasons.stream().map(why -> liftable.contains(why) ? why + "; see --also-move " + name : why).toList());
+    kept.replaceAll(
+        (node, reasons) -> reasons.stream().map(why -> liftable.contains(why) ? why + "; see --also-move " + name : why).toList());
     return kept;
   }
 

@@ -44,7 +44,8 @@ final class CustomReplicas {
   /** Returns the custom workload for which all of these Deployments stand, or {@code null}. */
   static @Nullable HasMetadata sourceOf(List<HasMetadata> groups, List<HasMetadata> workloads) {
     return workloads.stream()
-        .filter(workload -> !groups.isEmpty() && groups.stream().allMatch(group -> WorkloadNames.standsFor(group, WorkloadNames.of(workload))))
+        .filter(
+            workload -> !groups.isEmpty() && groups.stream().allMatch(group -> WorkloadNames.standsFor(group, WorkloadNames.of(workload))))
         .findFirst().orElse(null);
   }
 
@@ -58,7 +59,8 @@ final class CustomReplicas {
       List<HasMetadata> groups = expanded.stream().map(Manifest::object).filter(Workloads::isWorkload).toList();
       long wanted = groups.stream().mapToLong(Workloads::replicas).sum();
       if (wanted == 0) {
-        throw inquiry.invalid(Workloads.subject(workload), "a copy of it would have no pods", "check its replicas, and that it is not suspended");
+        throw inquiry.invalid(Workloads.subject(workload), "a copy of it would have no pods",
+            "check its replicas, and that it is not suspended");
       }
       simulation.apply(expanded);
       simulation.settle();
