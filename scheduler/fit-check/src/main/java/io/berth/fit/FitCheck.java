@@ -168,6 +168,19 @@ public final class FitCheck implements AutoCloseable {
     return this;
   }
 
+  /** Waits until loaded objects are read, so that reading them does not count against the first question's time limit. */
+  private FitCheck awaitLists() {
+    try {
+      boolean listed = false;
+      while (!listed && scheduler.healthy()) {
+        listed = listedOrClosed.await(1, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // the first question throws it
+    }
+    return this;
+  }
+
   /** A builder of checks. Give it the profiles and gates of the scheduler that will place the pods. Not thread-safe. */
   public static final class Builder {
     private final List<Profile> profiles = new ArrayList<>();
@@ -205,7 +218,7 @@ public final class FitCheck implements AutoCloseable {
     }
 
     /**
-     * Returns a check of a cluster that consists of copies of these objects. Those without a UID get an API server's defaults. No
+     * Reads copies of these objects, and returns a check of that cluster. Objects without a UID get an API server's defaults. No
      * controller runs and no pending pod is scheduled, so only pods with a {@code nodeName} take room.
      *
      * @throws IllegalArgumentException if there is no profile, a profile is invalid, or an API server would refuse an object
@@ -219,7 +232,7 @@ public final class FitCheck implements AutoCloseable {
         check.close();
         throw e;
       }
-      return check.start();
+      return check.start().awaitLists();
     }
   }
 }
