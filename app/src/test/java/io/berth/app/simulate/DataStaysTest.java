@@ -56,7 +56,7 @@ class DataStaysTest {
     String recreating = new Sample().workload("Deployment", "app", "strategy: {type: Recreate}", 2, Disks.mount("files")).writeTo(folder);
 
     Ran ran = cluster.simulate("--apply", rolling, "--fail-on=no");
-    assertThat(ran.out()).contains("Incomplete workloads", "ReadWriteOnce", "files");
+    assertThat(ran.out()).contains("Incomplete workloads", "ReadWriteOnce", "files", "Incomplete, see above");
     assertThat(ran.status()).isEqualTo(5);
     assertThat(cluster.simulate("--apply", recreating, "--fail-on=no,pending").status()).isZero();
   }
@@ -130,5 +130,13 @@ class DataStaysTest {
     } finally {
       System.setErr(original);
     }
+  }
+
+  @Test
+  void onlyReplicasBesideTheirSharedDiskCountAsHeadroom() {
+    Sample cluster =
+        Disks.nodes("n1", "n2").add(Disks.bound("files", ZONE, "a")).workload("Deployment", "app", "", 1, Disks.mount("files"));
+
+    assertThat(cluster.simulate("--headroom", "app").out()).startsWith("There is room for 3 more").contains("only those beside the disk");
   }
 }

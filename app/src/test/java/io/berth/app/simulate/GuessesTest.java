@@ -115,4 +115,40 @@ class GuessesTest {
     assertThat(ran.out()).contains("Incomplete workloads", "LeaderWorkerSet default/llm");
     assertThat(ran.status()).isEqualTo(5);
   }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "autoscaling/v2, kind: HorizontalPodAutoscaler | minReplicas: 10 | true",
+    "autoscaling/v2, kind: HorizontalPodAutoscaler | minReplicas: 1 | false",
+    "keda.sh/v1alpha1, kind: ScaledObject | minReplicaCount: 5 | true", "kafka.strimzi.io/v1, kind: KafkaTopic | replicas: 3 | false",
+    "elasticsearch.k8s.elastic.co/v1, kind: Elasticsearch | nodeSets: [{count: 3}] | true"})
+  void aChangeThatMayBringMorePodsSaysSoBeforeItsSummary(String kind, String spec, boolean guess, @TempDir Path folder) throws IOException {
+    String change = new Sample().workload("Deployment", "api", "", 1, "")
+        .add("{apiVersion: " + kind + ", metadata: {name: x}, spec: {" + spec + "}}").writeTo(folder);
+
+    Ran ran = cluster.simulate("--apply", change, "--fail-on=guesses");
+    assertThat(ran.status()).isEqualTo(guess ? 5 : 0);
+    assertThat(ran.out().contains("and may be wrong.\n\n3 pods to place")).isEqualTo(guess);
+  }
+
+  @Test
+  void aHookRunsAnewInsteadOfChangingItsEarlierJob(@TempDir Path folder) throws IOException {
+    String job = """
+        {apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: "pre-install,pre-upgrade"}},
+         spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: %s}]}}}}""";
+
+    Ran ran = cluster.add(job.formatted("old")).simulate("--apply", new Sample().add(job.formatted("new")).writeTo(folder));
+    assertThat(ran.out()).as(ran.err()).contains("created: Job default/migrate", "Pods: 1 added");
+  }
+
+  @Test
+  void aDrainAndAScriptNameWhatTheyCannotKnow() {
+    cluster.add("""
+        {apiVersion: v1, kind: Pod, metadata: {name: head, labels: {ray.io/node-type: head},
+           ownerReferences: [{apiVersion: ray.io/v1, kind: RayCluster, name: r, uid: r, controller: true}]},
+         spec: {nodeName: n1, containers: [{name: c, image: x}]}}""");
+
+    assertThat(cluster.simulate("--drain=n1").out()).contains("Guessed or left out\n- Pod default/head: is the head of a Ray cluster");
+    assertThat(cluster.run("plan", "--empty=n2", "-o", "kubectl").out()).contains("\n# Guessed or left out: a plan does not run");
+  }
 }

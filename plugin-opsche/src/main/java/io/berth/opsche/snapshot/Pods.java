@@ -92,7 +92,8 @@ public final class Pods {
     return pins;
   }
 
-  private static List<Pin> operatorPins(Map<String, String> labels) {
+  /** Returns the reasons why an operator would not take the move of a pod with these labels well. */
+  public static List<Pin> operatorPins(Map<String, String> labels) {
     if ("head".equals(labels.get("ray.io/node-type"))) {
       return List.of(Pin.RAY_HEAD);
     }

@@ -1,13 +1,18 @@
 package io.berth.app.manifest;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** The little that is read of an object whose kind is left out: its name, and the signs that it would give pods. */
 final class IgnoredObject {
+  private static final Pattern REPLICATES_DATA = Pattern.compile(".*(Topic|Stream|Consumer|KeyValue|Bucket|Store)");
+
   private String namespace = "";
   private String name = "";
   private boolean holdsPodTemplate;
   private boolean hasReplicas;
+  private boolean hasMinimumReplicas;
   private boolean isLive;
 
   /** Reads the value of a top-level field. */
@@ -43,7 +48,9 @@ final class IgnoredObject {
       Token token = tokens.next();
       holdsPodTemplate |= (token == Token.BEGIN_LIST && key.equals("containers"))
           || (token == Token.BEGIN_MAP && key.toLowerCase(Locale.ROOT).contains("podtemplate"));
-      hasReplicas |= token == Token.INTEGER && (key.equals("replicas") || key.equals("instances"));
+      hasReplicas |= token == Token.INTEGER && List.of("replicas", "instances").contains(key);
+      hasReplicas |= token == Token.BEGIN_LIST && key.equals("nodeSets");
+      hasMinimumReplicas |= token == Token.INTEGER && key.startsWith("minReplica") && !tokens.text().matches("[01]");
       key = token == Token.KEY ? tokens.text() : "";
       switch (token) {
         case BEGIN_MAP, BEGIN_LIST -> depth++;
@@ -68,10 +75,12 @@ final class IgnoredObject {
   void report(String apiVersion, String kind, Origin origin, Kinds kinds, Problems problems) {
     String type = apiVersion + " " + kind;
     String why = kinds.whyIgnored(apiVersion, kind);
-    if (why == null && !isLive && (isWorkload(kind) || hasReplicas)) {
+    if (why == null && !isLive && (isWorkload(kind) || (hasReplicas && !REPLICATES_DATA.matcher(kind).matches()))) {
       why = "kind " + type + " is not known, and the object is left out although it "
           + (holdsPodTemplate ? "holds a pod template; describe its pods" : "has replicas; if they are pods, describe them")
           + " with --workload-rules";
+    } else if (why == null && !isLive && hasMinimumReplicas) {
+      why = "kind " + type + " is not simulated, so its minimum does not apply; give its workload that many replicas";
     }
     if (why != null) {
       problems.guess("kind " + type, new Problem(origin, "", "", why, ""));

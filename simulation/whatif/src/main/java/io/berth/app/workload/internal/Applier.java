@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -73,7 +74,7 @@ public final class Applier {
   }
 
   public Result apply(Manifest given, Mode mode) {
-    Manifest manifest = named(given);
+    Manifest manifest = named(mode == Mode.APPLY ? asNewRun(given) : given);
     HasMetadata live = cluster.get(manifest.object());
     if (live != null && mode == Mode.CREATE) {
       problems.error(new Problem(manifest.origin(), "", "", manifest.subject() + " is there already", "use apply, or another name"));
@@ -123,7 +124,7 @@ public final class Applier {
       warnOfNamesake(manifest);
     } else if (namespacesDumped && !namespace.isEmpty() && knownNamespace(namespace) == null) {
       String what = "the dump has no namespace " + namespace + ", so kubectl apply would fail";
-      problems.warning("no namespace", problem(manifest, "", what, "correct the name, or apply the Namespace first"));
+      problems.guess("no namespace", problem(manifest, "", what, "correct the name, or apply the Namespace first"));
     }
   }
 
@@ -131,12 +132,26 @@ public final class Applier {
     String namespace = loadedNamespaces.get(kindAndName(manifest.object()));
     if (namespace != null) {
       String what = "is created beside the one in namespace " + namespace;
-      problems.warning("namesake", problem(manifest, "", what, "to change that one, use --apply with --namespace " + namespace));
+      problems.guess("namesake", problem(manifest, "", what, "to change that one, use --apply with --namespace " + namespace));
     }
   }
 
   private static String kindAndName(HasMetadata object) {
     return object.getKind() + " " + object.getMetadata().getName();
+  }
+
+  /** Helm runs a hook anew in each upgrade, and does not change its earlier Job or pod. Here the new run gets a name of its own. */
+  private Manifest asNewRun(Manifest manifest) {
+    HasMetadata object = manifest.object();
+    String hook =
+        Objects.requireNonNullElse(object.getMetadata().getAnnotations(), Map.<String, String>of()).getOrDefault("helm.sh/hook", "");
+    if (!hook.contains("upgrade") || !(object instanceof Job || object instanceof Pod) || object.getMetadata().getName() == null
+        || cluster.get(object) == null) {
+      return manifest;
+    }
+    HasMetadata unnamed =
+        Fields.with(Fields.with(object, "metadata.generateName", object.getMetadata().getName() + "-"), "metadata.name", "");
+    return new Manifest(unnamed, manifest.origin());
   }
 
   private Manifest named(Manifest manifest) {

@@ -65,7 +65,7 @@ final class KubectlScript {
   }
 
   /** Every call of kubectl gets the options, which choose the cluster. */
-  static String of(PlanReport report, List<String> options) {
+  static String of(PlanReport report, List<String> guesses, List<String> options) {
     var script = new KubectlScript(report);
     report.snapshot().pods().stream()
         .filter(pod -> !pod.info().terminating() && pod.info().pod().getSpec().getNodeName() != null && !pod.isPending())
@@ -75,6 +75,7 @@ final class KubectlScript {
     comment(report.headline(), text);
     report.scriptNotes().forEach(note -> comment(note, text));
     report.costs().forEach(cost -> comment("Cost: " + cost.subject() + " " + cost.description(), text));
+    guesses.forEach(guess -> comment("Guessed or left out: " + guess, text));
     if (!script.commands.isEmpty()) {
       boolean certain = report.byHand().verdict() == ByHand.Verdict.COMES_TRUE;
       text.append(PRELUDE);

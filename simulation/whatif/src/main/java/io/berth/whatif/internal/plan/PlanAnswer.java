@@ -38,7 +38,7 @@ public record PlanAnswer(PlanReport report, Rendering rendering) implements Plan
 
   /** Returns the script, in which every call of kubectl has these options. */
   public String toKubectl(List<String> options) {
-    return KubectlScript.of(report, options);
+    return KubectlScript.of(report, guesses(), options);
   }
 
   @Override

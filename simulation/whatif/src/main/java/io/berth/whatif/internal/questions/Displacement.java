@@ -11,6 +11,7 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.opsche.snapshot.Pods;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.NodeTemplate;
 import io.berth.whatif.internal.report.TableReport;
@@ -55,6 +56,10 @@ final class Displacement {
       Pod pod = replica.pod();
       if (!replica.isGone() && PodStates.isBound(pod) && PodStates.isActive(pod) && !NodeTemplate.isNodeAgent(pod)) {
         running.put(replica, pod);
+        if (isOnNodes(pod)) {
+          Pods.operatorPins(pod.getMetadata().getLabels()).forEach(pin -> problems.guess(pin.description(),
+              new Problem(null, "Pod " + Workloads.key(pod), "", pin.description(), "it is replaced here like any other pod")));
+        }
         if (isOnNodes(pod) && PodStates.condition(pod, "Ready").equals("False") && Owner.of(pod).isPresent()) {
           problems.guess("not ready", new Problem(null, "Pod " + Workloads.key(pod), "", "is not ready",
               "its replacement is assumed to become ready, which may let a rollout go on or a budget allow more"));

@@ -6,6 +6,7 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
@@ -106,7 +107,13 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
     List<Pod> pending = results.stream().filter(pod -> !PodStates.isBound(pod)).toList();
     Optional<String> limit = pending.stream().findFirst().map(pod -> inquiry.reasons(simulation, List.of(pod)).get(0).message());
     simulation.warnOfGaps(false, inquiry.problems());
-    List<String> nodes = results.stream().filter(PodStates::isBound).map(PodStates::node).toList();
+    Map<String, String> blocked =
+        simulation.controlPlane().blocked().stream().collect(Collectors.toMap(Shortfall::workload, Shortfall::reason));
+    results.stream().flatMap(pod -> Stream.ofNullable(blocked.get(Workloads.subject(pod)))).findFirst()
+        .ifPresent(reason -> inquiry.problems()
+            .guess("blocked copies", new Problem(null, "A replica on another node", "", reason, "only those beside the disk are counted")));
+    List<String> nodes = results.stream().filter(pod -> PodStates.isBound(pod) && !blocked.containsKey(Workloads.subject(pod)))
+        .map(PodStates::node).toList();
     return describe(inquiry, Workloads.subject(subject), nodes, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
   }
 

@@ -45,13 +45,18 @@ public final class Renderer {
 
   /** Returns the forms of the answer to a capacity question or of a plan, whose text ends with the guesses. */
   public Rendering answer(Supplier<String> text, Supplier<Map<String, Object>> tree) {
+    String end = guessed();
+    return render(() -> text.get() + end, tree);
+  }
+
+  /** Returns the section with the guesses so far, which begins with an empty line; empty if there are none. */
+  String guessed() {
     List<String> guesses = problems.guesses();
     String points = guesses.size() == 1 ? "this point" : "these " + guesses.size() + " points";
     String closing = "The answer rests on " + points + ", and may be wrong.";
-    String end = guesses.isEmpty()
+    return guesses.isEmpty()
         ? ""
         : guesses.stream().map(guess -> "- " + guess + "\n").collect(Collectors.joining("", "\nGuessed or left out\n", closing + "\n"));
-    return render(() -> text.get() + end, tree);
   }
 
   private Rendering render(Supplier<String> text, Supplier<Map<String, Object>> tree) {

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.report;
 
+import io.berth.app.manifest.Printable;
 import io.berth.app.workload.internal.Drain;
 import io.berth.whatif.result.NodeUsage;
 import io.berth.whatif.result.PendingPod;
@@ -14,9 +15,23 @@ import java.util.Map;
 public record RunReport(Report report, Rendering rendering) implements SimulationResult, Rendering.Rendered {
   /** Returns the result whose sections follow those on pods. */
   public static RunReport of(Report report, Section sections, Renderer renderer) {
+    String doubts = report.controllers().differences() == null ? "" : doubts(report, renderer);
     return new RunReport(report, renderer.report(
-        () -> TableReport.of(report, sections.text()),
+        () -> beforeLastLine(TableReport.of(report, sections.text()), doubts),
         () -> new Section("", ReportTree.of(report)).and(sections).fields()));
+  }
+
+  /** Returns what a reader of a change's summary must know, since "0 pending" alone would look like a yes. */
+  private static String doubts(Report report, Renderer renderer) {
+    List<String> incomplete = List.copyOf(report.controllers().incomplete().keySet());
+    String text = renderer.guessed()
+        + (incomplete.isEmpty() ? "" : "\nIncomplete, see above: " + Printable.line(TableReport.names(incomplete)) + "\n");
+    return text.isEmpty() ? "" : text.substring(1) + "\n";
+  }
+
+  private static String beforeLastLine(String text, String section) {
+    int start = text.stripTrailing().lastIndexOf('\n') + 1;
+    return text.substring(0, start) + section + text.substring(start);
   }
 
   @Override
