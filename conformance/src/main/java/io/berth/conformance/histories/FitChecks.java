@@ -148,6 +148,7 @@ final class FitChecks implements ThemeRun {
     }
     Set<String> others = placedPods(world);
     world.cluster().createAll(pods);
+    world.advance(STEP.multipliedBy(MOST_STEPS)); // a rest begins by deleting the pending pods whose claims may fail for ever
     rest(history);
     if (!placedPods(world).equals(others)) {
       count("questions cut short by a change of the cluster");
