@@ -94,9 +94,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
-          <usedDependencies>
+          <ignoredDependencies>
             <dependency>io.berth:berth-plugin-queues</dependency>
-          </usedDependencies>
+          </ignoredDependencies>
         </configuration>
       </plugin>
     </plugins>

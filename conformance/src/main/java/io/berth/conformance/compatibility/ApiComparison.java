@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Finds the changes between two versions that break the source or the byte code of a program. */
@@ -37,6 +38,9 @@ final class ApiComparison {
     options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
     options.setOldClassPath(released.classPath());
     options.setNewClassPath(current.classPath());
+    // KAI's types have an annotation of Jackson 2, which only fabric8 7 brings.
+    options.getIgnoreMissingClasses()
+        .setIgnoreMissingClassRegularExpression(List.of(Pattern.compile("com\\.fasterxml\\.jackson\\.databind\\.annotation\\..*")));
     Map<String, List<String>> before = recordComponents(released);
     Map<String, List<String>> after = recordComponents(current);
 

@@ -53,7 +53,7 @@ class EventLogTest {
   void objectsThatAreNoPodsHaveEventsToo() {
     ObjectRef<Node> node = new ObjectRef<>(ResourceKind.NODES, "", "n", "u");
     cluster.event(node, EventNote.warning("Odd", "Looking", "it is odd", "default-scheduler"));
-    cluster.event(node, EventNote.warning("Odd", "Looking", "it is still odd", "default-scheduler"));
+    cluster.event(node, EventNote.warning("Odd", "Looking", "it is odd", "default-scheduler"));
     assertThat(cluster.events())
         .singleElement()
         .satisfies(
@@ -63,5 +63,13 @@ class EventLogTest {
               assertThat(event.note()).isEqualTo("it is odd");
               assertThat(event.count()).isEqualTo(2);
             });
+  }
+
+  @Test
+  void anotherNoteAboutSuchAnObjectIsAnotherEventAsOnACluster() {
+    ObjectRef<Node> node = new ObjectRef<>(ResourceKind.NODES, "", "n", "u");
+    cluster.event(node, EventNote.warning("Odd", "Looking", "a", "default-scheduler"));
+    cluster.event(node, EventNote.warning("Odd", "Looking", "b", "default-scheduler"));
+    assertThat(cluster.events()).extracting(RecordedEvent::note).containsExactly("a", "b");
   }
 }
