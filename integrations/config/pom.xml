@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-plugin-dynamicresources</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-plugin-opsche</artifactId>
     </dependency>
     <dependency>

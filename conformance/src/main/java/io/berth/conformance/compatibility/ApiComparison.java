@@ -75,7 +75,14 @@ final class ApiComparison {
     element.getCompatibilityChanges().stream()
         .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
         .filter(change -> change.getType() != JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT || mayBeLambda(element))
+        .filter(change -> change.getType() != JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE
+            || !isConcrete(element))
         .forEach(change -> breaks.add(name + ": " + change.getType()));
+  }
+
+  /** The compiler has seen to it that such a class has every method of its interfaces, if only as a default that japicmp overlooks. */
+  private static boolean isConcrete(JApiCompatibility element) {
+    return element instanceof JApiClass type && type.getAbstractModifier().getNewModifier().orElse(null) == AbstractModifier.NON_ABSTRACT;
   }
 
   /** An existing class overrides a new default, but a lambda needs its interface's only abstract method to stay abstract. */

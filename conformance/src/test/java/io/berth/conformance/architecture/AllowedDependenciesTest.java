@@ -40,7 +40,8 @@ class AllowedDependenciesTest {
       solver-cpsat              plugin-opsche com.google.ortools:ortools-java
       manifests                 resize-accounting plugin-queues plugin-dynamicresources tools.jackson.core:*
                                 org.apache.commons:commons-compress org.snakeyaml:snakeyaml-engine io.fabric8:kubernetes-client-api:test
-      config                    manifests plugins-default default-profile plugin-opsche plugin-queues info.picocli:picocli
+      config                    manifests plugins-default default-profile plugin-dynamicresources plugin-opsche plugin-queues
+                                info.picocli:picocli
       simulator                 api-defaults de.siegmar:fastcsv tools.jackson.core:*
       whatif                    manifests config scheduler simulator plugins-default plugin-* resize-accounting
                                 tools.jackson.core:jackson-databind dev.cel:cel
