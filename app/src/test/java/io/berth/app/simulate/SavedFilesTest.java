@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as people save them, and options as they type them from habit. */
 class SavedFilesTest {
+  private static final int BLOCK = 512;
   private static final String CONFIG = """
       apiVersion: kubescheduler.config.k8s.io/v1
       kind: KubeSchedulerConfiguration
@@ -111,20 +113,28 @@ class SavedFilesTest {
   }
 
   private static byte[] archive(List<List<String>> files, String format) throws IOException {
-    var bytes = new ByteArrayOutputStream();
-    try (var tar = new TarArchiveOutputStream(format.equals("tar") ? bytes : OutputStream.nullOutputStream());
-        var zip = new ZipOutputStream(format.equals("zip") ? bytes : OutputStream.nullOutputStream())) {
+    var tar = new ByteArrayOutputStream();
+    var zipped = new ByteArrayOutputStream();
+    try (var zip = new ZipOutputStream(zipped)) {
       for (List<String> file : files) {
         byte[] content = file.get(1).getBytes(StandardCharsets.UTF_8);
-        var entry = new TarArchiveEntry(file.get(0));
-        entry.setSize(content.length);
-        tar.putArchiveEntry(entry);
-        tar.write(content);
-        tar.closeArchiveEntry();
+        tar.write(tarHeader(file.get(0), content.length));
+        tar.write(Arrays.copyOf(content, Math.floorDiv(content.length + BLOCK - 1, BLOCK) * BLOCK));
         zip.putNextEntry(new ZipEntry(file.get(0)));
         zip.write(content);
       }
     }
-    return bytes.toByteArray();
+    tar.write(new byte[2 * BLOCK]);
+    return (format.equals("tar") ? tar : zipped).toByteArray();
+  }
+
+  /** Returns a ustar header. Its checksum is the sum of its bytes while the checksum's own field is blank. */
+  private static byte[] tarHeader(String name, int size) {
+    byte[] header = new byte[BLOCK];
+    BiConsumer<Integer, String> put =
+        (at, text) -> System.arraycopy(text.getBytes(StandardCharsets.US_ASCII), 0, header, at, text.length());
+    Map.of(0, name, 100, "0000644", 124, "%011o".formatted(size), 148, " ".repeat(8), 156, "0", 257, "ustar", 263, "00").forEach(put);
+    put.accept(148, "%06o\0".formatted(IntStream.range(0, BLOCK).map(at -> header[at]).sum()));
+    return header;
   }
 }

@@ -80,7 +80,7 @@ final class ApiComparison {
         .forEach(change -> breaks.add(name + ": " + change.getType()));
   }
 
-  /** The compiler has seen to it that such a class has every method of its interfaces, if only as a default that japicmp overlooks. */
+  /** The compiler has seen to it that such a class has every method of its interfaces, so a further interface breaks nothing. */
   private static boolean isConcrete(JApiCompatibility element) {
     return element instanceof JApiClass type && type.getAbstractModifier().getNewModifier().orElse(null) == AbstractModifier.NON_ABSTRACT;
   }
