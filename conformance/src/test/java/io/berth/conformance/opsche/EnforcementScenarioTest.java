@@ -237,7 +237,9 @@ class EnforcementScenarioTest {
 
   @Test
   void aPlanFailsIfAReplacementIsNeverCreated() {
-    w.start(node("n1").cpu("4"), node("n2").cpu("7")).create(pod("v").cpu("4").ownerReference("x/v1", "Gone", "g").on("n2")).create(four());
+    PodFixture movable = pod("v").cpu("4").ownerReference("x/v1", "Gone", "g")
+        .annotation("cluster-autoscaler.kubernetes.io/safe-to-evict", "true");
+    w.start(node("n1").cpu("4"), node("n2").cpu("7")).create(movable.on("n2")).create(four());
     assertThat(w.after(14).plugin.state()).isEqualTo(REALISING);
     assertThat(w.after(2).firstEnd()).isEqualTo("failed: no replacement was created for: move default/v from n2 to n1");
   }
