@@ -15,7 +15,7 @@ public final class TerminalProgress implements Progress {
 
   private final Console console;
   private ProgressLine line;
-  /** Whether a timer has the line. */
+  /** True while a timer writes the line. */
   private boolean timed;
 
   /** Creates a display on the console's standard error. */

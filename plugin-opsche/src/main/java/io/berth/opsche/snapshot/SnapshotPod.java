@@ -23,7 +23,7 @@ public final class SnapshotPod {
   private final PodDevices devices;
   private final boolean uncheckedVolumes;
   private @Nullable PodGroupInfo gang;
-  /** What the pod takes beside its requests: one of the node's pods, and attachments of disks. */
+  /** The pod's needs beside its requests: one of the node's pods, and attachments of disks. */
   private Resources slots = ONE_POD;
 
   /** Creates a pod that is pending, or pinned for the given reason. */

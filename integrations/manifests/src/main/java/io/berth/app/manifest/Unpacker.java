@@ -233,7 +233,7 @@ final class Unpacker {
   }
 
   private static final class Tar extends TarArchiveInputStream {
-    /** Whether the block of zeros that ends an archive has been read. */
+    /** True once the block of zeros that ends an archive has been read. */
     boolean complete;
 
     Tar(InputStream in) {

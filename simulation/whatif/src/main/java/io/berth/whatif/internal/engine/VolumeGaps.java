@@ -35,7 +35,7 @@ final class VolumeGaps {
   private final Set<String> limitedDrivers = new HashSet<>();
   /** The nodes that got a volume of a driver that their CSINode lacks, by driver. */
   private final Map<String, Set<String>> withoutLimit = new TreeMap<>();
-  /** Where the first new volume of each class was guessed to be reachable from. */
+  /** The guessed reach of the first new volume of each class. */
   private final Map<String, String> guessedPlaces = new TreeMap<>();
 
   private VolumeGaps(SimulationInput input, InMemoryCluster cluster, Problems problems) {
