@@ -16,6 +16,7 @@ import io.berth.framework.VictimOrder;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
@@ -24,8 +25,8 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.podgroup.internal.AllOrNothing;
 import io.berth.preemption.Attempt.Unit;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -52,6 +53,7 @@ import java.util.stream.Stream;
  */
 final class GangPreemption {
   private static final String PREFIX = "pod group preemption: ";
+  private static final Duration RETRY = Duration.ofSeconds(5);
   private static final Set<String> RELEASED_LATE = Set.of("NodeVolumeLimits", "DynamicResources");
 
   /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
@@ -72,8 +74,7 @@ final class GangPreemption {
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
-    if (earlier.stream()
-        .anyMatch(it -> it.state() != Reservation.State.FREE || !it.request().cause().isPreemption() || awaitsRelease(it))) {
+    if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsRelease(it))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes", Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
@@ -291,7 +292,7 @@ final class GangPreemption {
     }
 
     private PostFilterResult open(List<PodInfo> gone) {
-      RoomRequest.Builder builder = RoomRequest.builder(ownRules.name(), EvictionCause.PREEMPTION);
+      RoomRequest.Builder builder = RoomRequest.builder(ownRules.name(), EvictionCause.PREEMPTION).allOrNothing(true);
       placed.forEach(pod -> builder.place(pod.withNodeName(""), pod.nodeName()));
       for (PodInfo pod : gone) {
         if (leaving.contains(pod.uid())) {
@@ -301,13 +302,12 @@ final class GangPreemption {
         }
       }
       RoomRequest request = builder.build();
-      var listener = new AllOrNothing(handle);
-      if (handle.room().open(request, listener) instanceof RoomService.Opening.Refused refused) {
+      if (handle.room().open(request, new RoomListener() {}) instanceof RoomService.Opening.Refused refused) {
         return result(Code.UNSCHEDULABLE, refused.status().message(), Set.of());
       }
       handle.metrics().preemptionVictims(request.victims().size());
       if (gone.isEmpty()) { // this search has found room that the cycle missed, so no deletion will wake the members
-        listener.retryLater(members);
+        handle.timers().schedule(RETRY, () -> handle.schedulingExecutor().execute(() -> handle.activator().activate(members)));
       }
       return result(Code.SUCCESS, "found a placement for podgroup, preempting " + request.victims().size() + " victims", Set.of());
     }

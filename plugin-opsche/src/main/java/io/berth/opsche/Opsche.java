@@ -194,7 +194,7 @@ public final class Opsche
   private void withdrawStaleNomination(PodInfo pod) {
     String name = handle.nominator().nominatedNode(pod.uid());
     Reservation held = handle.room().reservationOf(pod);
-    if (name == null || (held != null && (held.expires() || !held.request().isResumed()))) {
+    if (name == null || (held != null && (held.expires() || !held.isReplaceable()))) {
       return;
     }
     NodeInfo node = handle.snapshot().node(name);

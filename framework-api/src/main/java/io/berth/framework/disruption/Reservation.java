@@ -45,6 +45,14 @@ public interface Reservation {
   /** Returns the state now. */
   State state();
 
+  /**
+   * Returns whether a winner that still finds no node may ask for other room. This holds for a preemption whose room is free: waiting cannot
+   * help, because a higher priority may have taken that room. The winners of a reclaim or plan wait until their request ends.
+   */
+  default boolean isReplaceable() {
+    return request().cause().isPreemption() && state() == State.FREE;
+  }
+
   /** Returns why the reservation was abandoned; empty in the other states. */
   String reason();
 

@@ -15,6 +15,7 @@ public final class RoomRequest {
   private final EvictionLimits limits;
   private final boolean respectsBudgets;
   private final boolean resumed;
+  private final boolean allOrNothing;
 
   /**
    * Room for one pod on one node.
@@ -46,6 +47,7 @@ public final class RoomRequest {
     limits = builder.limits;
     respectsBudgets = builder.respectsBudgets || cause.isPlan();
     resumed = builder.resumed;
+    allOrNothing = builder.allOrNothing;
   }
 
   /** Starts a request in the name of a plugin. A plan that evicts any pod without a new node has the cause {@code PLAN_EVICTION}. */
@@ -93,13 +95,31 @@ public final class RoomRequest {
     return resumed;
   }
 
+  /**
+   * Returns whether the winners need each other, as the members of a gang do. If one loses its room, the others lose theirs and no further
+   * pod is evicted. All are tried again after five seconds.
+   */
+  public boolean isAllOrNothing() {
+    return allOrNothing;
+  }
+
   /** Returns cause, winners and victims by name, such as {@code reclaim for a/job on n1, victims b/web-1, b/web-2}. */
   @Override
   public String toString() {
-    String names = victims.stream().map(victim -> victim.pod().key()).collect(Collectors.joining(", "));
     return (resumed ? "resumed " : "") + (cause.isPlan() ? "plan" : cause) + " for "
         + placements.stream().map(Placement::toString).collect(Collectors.joining(", "))
-        + (victims.isEmpty() ? ", no victims" : (victims.size() == 1 ? ", victim " : ", victims ") + names);
+        + victimsInWords();
+  }
+
+  private String victimsInWords() {
+    if (!victims.isEmpty()) {
+      return (victims.size() == 1 ? ", victim " : ", victims ")
+          + victims.stream().map(victim -> victim.pod().key()).collect(Collectors.joining(", "));
+    }
+    // A resumed request does not know which of the leaving pods were evicted for it.
+    return resumed && !awaited.isEmpty()
+        ? ", waiting for " + awaited.stream().map(PodInfo::key).distinct().collect(Collectors.joining(", "))
+        : ", no victims";
   }
 
   /** A builder of requests. */
@@ -112,6 +132,7 @@ public final class RoomRequest {
     private EvictionLimits limits = EvictionLimits.NONE;
     private boolean respectsBudgets;
     private boolean resumed;
+    private boolean allOrNothing;
 
     private Builder(String plugin, EvictionCause cause) {
       this.plugin = plugin;
@@ -162,6 +183,12 @@ public final class RoomRequest {
     /** Marks the request as {@linkplain RoomRequest#isResumed resumed}. */
     public Builder resumed() {
       resumed = true;
+      return this;
+    }
+
+    /** Sets whether the request is {@linkplain RoomRequest#isAllOrNothing all or nothing}. */
+    public Builder allOrNothing(boolean value) {
+      allOrNothing = value;
       return this;
     }
 

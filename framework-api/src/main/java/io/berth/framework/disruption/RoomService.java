@@ -35,12 +35,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <table>
  *   <caption>What the cause decides</caption>
- *   <tr><th></th><th>preemption, resize</th><th>reclaim</th><th>plan</th></tr>
- *   <tr><th>victims leave</th><td>together, the last one last</td><td>together</td><td>one by one</td></tr>
- *   <tr><th>after a failure</th><td>the pod searches again</td><td>five attempts</td><td>repeated only if throttled</td></tr>
- *   <tr><th>node and devices are held against</th><td>equal and lower priorities</td><td colspan="2">all but system-critical pods</td></tr>
- *   <tr><th>topology domains are held</th><td>no</td><td colspan="2">yes</td></tr>
- *   <tr><th>time limits</th><td>none</td><td>as drawn</td><td>the plan's own</td></tr>
+ *   <tr><th></th><th>preemption or resize in PostFilter</th><th>preemption by {@link #open}</th><th>reclaim</th><th>plan</th></tr>
+ *   <tr><th>unused room is given up by</th><td>the pod's cycles</td><td colspan="2">the service, as drawn</td><td>the plugin</td></tr>
+ *   <tr><th>victims leave</th><td>together, the last one last</td><td colspan="2">together</td><td>one by one</td></tr>
+ *   <tr><th>after a failure</th><td>the pod searches again</td><td colspan="2">five attempts</td><td>repeated only if throttled</td></tr>
+ *   <tr><th>node and devices are held against</th><td colspan="2">equal and lower priorities</td>
+ *     <td colspan="2">all but system-critical pods</td></tr>
+ *   <tr><th>topology domains are held</th><td colspan="2">no</td><td colspan="2">yes</td></tr>
+ *   <tr><th>limits and the brake apply</th><td colspan="2">no</td><td colspan="2">yes</td></tr>
  * </table>
  *
  * <p>A preemptor's room is also held against the priorities of its victims, if those are higher than its own.
@@ -73,7 +75,7 @@ public interface RoomService {
 
   /**
    * Opens a request, where {@link io.berth.framework.planning.Planning} is available. Evictions start in a later task. A PostFilter plugin
-   * that preempts uses a {@link PreemptionExecutor} instead. A preemption that is opened here has the retries and time limits of a reclaim.
+   * that preempts uses a {@link PreemptionExecutor} instead.
    * It is refused if the {@linkplain #victimRules victim rules} protect a victim from all of its winners.
    *
    * @param listener is called for this request only, after the other listeners

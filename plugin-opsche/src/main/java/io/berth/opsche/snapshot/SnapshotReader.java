@@ -112,7 +112,7 @@ public final class SnapshotReader {
     }
     PodWait wait = handle.podWait(pod.uid());
     boolean rejected = wait != null && (wait.stage() == PodWait.Stage.UNSCHEDULABLE || wait.stage() == PodWait.Stage.SCHEDULING);
-    return !(rejected && reservation.state() == Reservation.State.FREE && reservation.request().cause().isPreemption());
+    return !(rejected && reservation.isReplaceable());
   }
 
   /** Takes a snapshot of the cluster as it is now. */

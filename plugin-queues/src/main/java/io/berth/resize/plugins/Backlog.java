@@ -130,7 +130,7 @@ final class Backlog {
   /** Returns whether the pod has a request for room that is still under way. A preemptor whose victims are gone may ask again. */
   boolean awaitsRoom(PodInfo pod) {
     Reservation reservation = handle.room().reservationOf(pod);
-    return reservation != null && (!reservation.request().cause().isPreemption() || reservation.state() != Reservation.State.FREE);
+    return reservation != null && !reservation.isReplaceable();
   }
 
   private void retryIfDue(Entry entry, Instant now) {

@@ -13,7 +13,6 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.podgroup.internal.AllOrNothing;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
@@ -177,8 +176,8 @@ final class LimitPreemption {
     found.placed().forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
     found.victims().forEach(victim -> request.evict(victim, message));
     found.leaving().forEach(request::await);
-    RoomListener listener = found.placed().size() > 1 ? new AllOrNothing(handle) : new RoomListener() {};
-    if (handle.room().open(request.build(), listener) instanceof RoomService.Opening.Opened && !found.victims().isEmpty()) {
+    request.allOrNothing(found.placed().size() > 1);
+    if (handle.room().open(request.build(), new RoomListener() {}) instanceof RoomService.Opening.Opened && !found.victims().isEmpty()) {
       handle.metrics().preemptionVictims(found.victims().size());
     }
   }

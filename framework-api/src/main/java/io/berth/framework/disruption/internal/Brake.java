@@ -68,12 +68,10 @@ final class Brake implements RoomListener {
     return !braked.isEmpty() && braked.contains(RoomService.workloadOf(pod)) ? BRAKED : PreemptionEligibility.ELIGIBLE;
   }
 
-  @Override
-  public void opened(Reservation reservation) {
-    if (!reservation.request().cause().isPreemption()) {
-      counter();
-      open.put(reservation, new Attempt(reservation.since()));
-    }
+  /** Counts a reservation that has just been opened. */
+  void watch(Reservation reservation) {
+    counter();
+    open.put(reservation, new Attempt(reservation.since()));
   }
 
   private Counter counter() {

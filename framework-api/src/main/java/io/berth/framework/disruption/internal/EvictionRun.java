@@ -2,6 +2,9 @@ package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.Policy.Owner;
+import io.berth.framework.disruption.internal.Policy.Pace;
+import io.berth.framework.disruption.internal.Policy.Retries;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -31,6 +34,7 @@ final class EvictionRun {
   private final OpenReservation reservation;
   private final Handle handle;
   private final RoomRequest request;
+  private final Policy policy;
   private final Evictor evictor;
   private final Deque<List<Entry>> waves = new ArrayDeque<>();
   private final List<Entry> entries = new ArrayList<>();
@@ -61,12 +65,13 @@ final class EvictionRun {
     this.reservation = reservation;
     this.handle = handle;
     this.request = reservation.request();
+    this.policy = reservation.policy;
     this.evictor = new Evictor(handle, request.plugin());
     for (int i = 0; i < units.size(); i++) {
       List<Entry> unit = new ArrayList<>();
       units.get(i).forEach(victim -> unit.add(new Entry(victim, unit)));
       entries.addAll(unit);
-      if (i == 0 || request.cause().isPlan() || (!reservation.managed && i == units.size() - 1)) {
+      if (i == 0 || policy.pace() == Pace.ONE_BY_ONE || (policy.pace() == Pace.LAST_ONE_LAST && i == units.size() - 1)) {
         waves.add(new ArrayList<>());
       }
       waves.getLast().addAll(unit);
@@ -95,7 +100,7 @@ final class EvictionRun {
   private void attempt(List<Entry> wave) {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     for (Entry entry : wave) {
-      if (reservation.managed && isGoing(entry.victim.pod())) {
+      if (!policy.isOwnedBy(Owner.POD) && isGoing(entry.victim.pod())) {
         answered(entry, new Eviction.AlreadyGone());
       } else if (isWanted(entry)) {
         entry.attempts++;
@@ -114,7 +119,7 @@ final class EvictionRun {
 
   /** A preemption's victims are all evicted, as upstream, even if the preemptor has gone meanwhile. */
   private boolean isWanted(Entry entry) {
-    if ((reservation.managed || entry.attempts > 0) && handle.planning().isClosed()) {
+    if ((!policy.isOwnedBy(Owner.POD) || entry.attempts > 0) && handle.planning().isClosed()) {
       return false;
     }
     if (entry.completesGroup()) {
@@ -123,12 +128,12 @@ final class EvictionRun {
     if (reservation.isOpen()) {
       reservation.notify(listener -> listener.evicting(reservation, entry.victim));
     }
-    return !reservation.managed || reservation.needsRoom();
+    return policy.isOwnedBy(Owner.POD) || reservation.needsRoom();
   }
 
   private void answered(Entry entry, Eviction answer) {
     PodInfo pod = entry.victim.pod();
-    boolean leavesAnyway = answer instanceof Eviction.Refused && reservation.managed && isGoing(pod);
+    boolean leavesAnyway = answer instanceof Eviction.Refused && !policy.isOwnedBy(Owner.POD) && isGoing(pod);
     Eviction outcome = leavesAnyway ? new Eviction.AlreadyGone() : answer;
     entry.outcome = outcome;
     if (outcome instanceof Eviction.Refused refused) {
@@ -159,14 +164,14 @@ final class EvictionRun {
     if (!(entry.outcome instanceof Eviction.Refused refused)) {
       return false;
     }
-    if (request.cause().isPlan() && refused.throttled() && reservation.isOpen()) {
+    if (policy.retries() == Retries.WHILE_THROTTLED && refused.throttled() && reservation.isOpen()) {
       return true;
     }
-    return entry.attempts < ATTEMPTS && (reservation.expires() || entry.completesGroup());
+    return entry.attempts < ATTEMPTS && (policy.retries() == Retries.FIVE_ATTEMPTS || entry.completesGroup());
   }
 
   private Duration pause(Entry entry) {
-    Duration own = request.cause().isPlan() && !entry.completesGroup()
+    Duration own = policy.retries() == Retries.WHILE_THROTTLED && !entry.completesGroup()
         ? SHORTEST_PAUSE
         : Duration.ofSeconds(1L << (Math.min(entry.attempts, ATTEMPTS) - 1));
     return Collections.max(List.of(own, retryAfter(entry)));

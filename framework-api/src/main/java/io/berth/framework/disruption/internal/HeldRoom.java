@@ -21,6 +21,21 @@ import java.util.stream.Stream;
 /**
  * The room that Filter must keep beyond what nominations hold. A reclaim or plan holds its nodes against all priorities, and also the
  * topology domains in which another pod could keep a winner off its node, by a hard spread constraint or a required anti-affinity.
+ *
+ * <p>As upstream, a pod always leaves the room of a nominated pod of equal or higher priority alone. Beyond that, {@link #excludes} is the
+ * one order of precedence between a pod and held room. The first rule that applies decides:
+ *
+ * <ol>
+ *   <li>No room is held against a system-critical pod, or against a winner of the same request. A resize holds none: its node counts it.
+ *   <li>A search for a reclaim or plan leaves all held room alone.
+ *   <li>A preemptor ignores later requests on its node, and the winner of a later reclaim or plan leaves the preemptor's room alone.
+ *   <li>A reclaim or plan holds its room against every other pod.
+ *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
+ * </ol>
+ *
+ * <p>For example, preemptor P evicts A from a node, and then a reclaim for R evicts B there. The reclaim's search has counted P (rule 2).
+ * When A is gone, P takes its room although B is still there (rule 3): if it waited for B, it would preempt again. A new pod of any priority
+ * gets neither room; see {@link #on}.
  */
 public final class HeldRoom {
   private final RoomTracker room;
@@ -80,28 +95,38 @@ public final class HeldRoom {
     return exclusive.isEmpty() && raised.isEmpty();
   }
 
-  /** A search for a reclaim or plan, and its winner later, also leave the room of earlier preemptors of any priority alone. */
+  /**
+   * Returns whether the pod must leave the room of a winner alone.
+   *
+   * @param searching whether the pod is in the trial of a search for victims
+   */
   boolean excludes(OpenReservation.Slot slot, PodInfo pod, boolean searching) {
     OpenReservation.Slot own = room.slotOf(pod);
-    if (pod.isSystemCritical() || slot.isResize() || slot.pod().uid().equals(pod.uid())) {
+    if (pod.isSystemCritical() || slot.isResize() || (own != null && own.reservation.equals(slot.reservation))) {
       return false;
     }
-    if (own != null && (own.reservation.equals(slot.reservation) || (!searching && cameFirst(own, slot)))) {
+    if (searching) {
+      return true;
+    }
+    if (own != null && goesFirst(own, slot) && own.placement.node().equals(slot.placement.node())) {
       return false;
     }
-    return slot.reservation.isExclusive() || searching
-        || (own != null && own.reservation.isExclusive() && slot.reservation.number < own.reservation.number)
-        || (raised.contains(slot) && pod.priority() <= slot.reservation.heldUpTo);
+    if (own != null && goesFirst(slot, own) && own.reservation.isExclusive()) {
+      return true;
+    }
+    return slot.reservation.isExclusive() || (raised.contains(slot) && pod.priority() <= slot.reservation.heldUpTo);
   }
 
-  /** A later request has left a preemptor's room alone. If the preemptor waited for that request's victims, it would preempt again. */
-  private static boolean cameFirst(OpenReservation.Slot preemptor, OpenReservation.Slot other) {
-    return !preemptor.reservation.isExclusive() && preemptor.reservation.number < other.reservation.number
-        && preemptor.placement.node().equals(other.placement.node());
+  /** Returns whether the first slot is that of a preemptor which asked before the other's request. */
+  private static boolean goesFirst(OpenReservation.Slot preemptor, OpenReservation.Slot other) {
+    return !preemptor.reservation.isExclusive() && preemptor.reservation.number < other.reservation.number;
   }
 
   /**
    * Returns the holds on a node that apply to the pod, for winners that have no node yet and are no victims themselves.
+   *
+   * <p>A pod that a reclaim or plan excludes is also kept from the room of earlier preemptors on that node, even if it outranks them. In the
+   * class's example, a pod that took the room of P would leave P to take that of R, because P ignores the later request.
    *
    * @param searching whether the pod is in a trial
    */
@@ -113,10 +138,8 @@ public final class HeldRoom {
     List<OpenReservation.Slot> waiting = slots.stream().filter(slot -> !slot.isResize() && !slot.pod().uid().equals(pod.uid()))
         .filter(slot -> !room.isPlaced(slot.pod()) && !room.isVictim(slot.pod())).toList();
     List<OpenReservation.Slot> direct = waiting.stream().filter(slot -> excludes(slot, pod, searching)).toList();
-    // An earlier preemptor ignores a later hold. Whoever took its room would thus take the room of that hold.
-    return waiting.stream()
-        .filter(
-            slot -> direct.contains(slot) || direct.stream().anyMatch(later -> later.reservation.isExclusive() && cameFirst(slot, later)))
+    List<OpenReservation.Slot> firm = direct.stream().filter(slot -> slot.reservation.isExclusive()).toList();
+    return waiting.stream().filter(slot -> direct.contains(slot) || firm.stream().anyMatch(later -> goesFirst(slot, later)))
         .map(Hold::new).toList();
   }
 

@@ -8,6 +8,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.Policy.Owner;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import java.time.Duration;
@@ -30,6 +31,8 @@ final class OpenReservation implements Reservation {
   static final Duration PATIENCE = Duration.ofSeconds(30);
   /** How long a reclaim waits for the claims of victims that are gone. */
   private static final Duration CLAIM_PATIENCE = Duration.ofMinutes(4);
+  /** How long after losing their room the winners of an all-or-nothing request search again. */
+  private static final Duration GANG_RETRY = Duration.ofSeconds(5);
 
   private final RoomTracker room;
   private final RoomRequest request;
@@ -42,8 +45,7 @@ final class OpenReservation implements Reservation {
   private final Set<String> ownVictims;
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
   final EvictionRun run;
-  /** True if the service keeps the nominations and retries evictions. Otherwise the preemptor's cycles decide, as upstream. */
-  final boolean managed;
+  final Policy policy;
   /** The highest priority against which a preemptor's room is held. */
   final int heldUpTo;
   /** The position in the order of opening. */
@@ -83,8 +85,8 @@ final class OpenReservation implements Reservation {
     }
   }
 
-  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, boolean managed) {
-    this.managed = managed;
+  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, Policy policy) {
+    this.policy = policy;
     this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
     this.room = room;
     this.request = request;
@@ -101,13 +103,12 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether the room is held against all priorities. */
   boolean isExclusive() {
-    return !request.cause().isPreemption();
+    return policy.reach() == Policy.Reach.ALL_PRIORITIES;
   }
 
-  /** A plan has its own time limits, and upstream's preemption has none. */
   @Override
   public boolean expires() {
-    return managed && !request.cause().isPlan();
+    return policy.isOwnedBy(Owner.SERVICE);
   }
 
   Collection<Slot> slots() {
@@ -159,7 +160,7 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether further evictions serve a winner. A plan goes on for the sake of its order. */
   boolean needsRoom() {
-    return isOpen() && (request.cause().isPlan() || slots.values().stream().anyMatch(this::isWaiting));
+    return isOpen() && (policy.isOwnedBy(Owner.PLUGIN) || slots.values().stream().anyMatch(this::isWaiting));
   }
 
   private boolean isWaiting(Slot slot) {
@@ -197,7 +198,7 @@ final class OpenReservation implements Reservation {
   private Stream<PodInfo> present() {
     Instant now = handle.timers().now();
     return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
-        .filter(pod -> room.isVictim(pod) && (request.cause().isPlan() || overdueAt(pod).isAfter(now)));
+        .filter(pod -> room.isVictim(pod) && (policy.isOwnedBy(Owner.PLUGIN) || overdueAt(pod).isAfter(now)));
   }
 
   static Instant overdueAt(PodInfo pod) {
@@ -230,7 +231,7 @@ final class OpenReservation implements Reservation {
     }
     slot.pinned = false;
     Status status = handle.planning().nominate(pod, slot.placement.node(), leavingFrom(slot));
-    slot.pinned = managed && status.isSuccess();
+    slot.pinned = !policy.isOwnedBy(Owner.POD) && status.isSuccess();
     slot.wasAssumed = false;
     return status;
   }
@@ -249,7 +250,7 @@ final class OpenReservation implements Reservation {
 
   private void withdraw(Slot slot) {
     slot.pinned = false;
-    if (managed && !slot.placement.standIn() && !slot.isResize()) {
+    if (!policy.isOwnedBy(Owner.POD) && !slot.placement.standIn() && !slot.isResize()) {
       List<PodInfo> staying = leavingFrom(slot).stream().filter(pod -> !room.hasLeft(pod)).toList();
       handle.planning().withdraw(slot.pod(), slot.placement.node(), staying);
     }
@@ -262,6 +263,9 @@ final class OpenReservation implements Reservation {
       reason = why;
       remove(slot, "");
       endIfEmpty();
+      if (request.isAllOrNothing()) { // in a later task, because the caller may be going through the other winners
+        handle.schedulingExecutor().execute(() -> abandon(why));
+      }
     }
   }
 
@@ -300,6 +304,10 @@ final class OpenReservation implements Reservation {
     setAlarm(Instant.MAX);
     room.ended(this);
     notify(each -> each.ended(this));
+    if (end == State.ABANDONED && request.isAllOrNothing()) {
+      List<PodInfo> winners = request.placements().stream().map(RoomRequest.Placement::pod).toList();
+      handle.timers().schedule(GANG_RETRY, () -> handle.schedulingExecutor().execute(() -> handle.activator().activate(winners)));
+    }
   }
 
   /** Records an eviction that succeeded. A bound victim of a reclaim must show as terminating in time. */
@@ -329,13 +337,13 @@ final class OpenReservation implements Reservation {
 
   private void spare(Map<RoomRequest.Victim, String> failures) {
     failures.forEach((victim, failure) -> room.victims.remove(victim.pod(), this));
-    if (managed) {
+    if (!policy.isOwnedBy(Owner.POD)) {
       failures.entrySet().stream().filter(failure -> !failure.getValue().isEmpty()).findFirst()
           .ifPresent(failure -> abandon("pod " + failure.getKey().pod().key() + " could not be evicted: " + failure.getValue()));
     }
     List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
     for (RoomRequest.Placement placement : request.placements()) {
-      if (!pods.isEmpty() && (isOpen() || !managed) && placement.pod().nodeName().isEmpty() && !placement.standIn()) {
+      if (!pods.isEmpty() && (isOpen() || policy.isOwnedBy(Owner.POD)) && placement.pod().nodeName().isEmpty() && !placement.standIn()) {
         handle.runner().runNominationExtensionsVictimsSpared(placement.pod(), placement.node(), pods);
       }
     }
@@ -365,11 +373,10 @@ final class OpenReservation implements Reservation {
   }
 
   private void review(Slot slot, @Nullable PodInfo pod) {
-    String node = slot.placement.node();
     if (pod != null && (slot.isResize() ? !pod.terminating() && !ResizeEvaluation.isPending(pod) : !pod.nodeName().isEmpty())) {
       remove(slot, pod.nodeName());
     } else if (pod == null || pod.terminating()) {
-      if (!request.cause().isPlan()) { // a plan may give the room to another replacement
+      if (!policy.isOwnedBy(Owner.PLUGIN)) { // a plan may give the room to another replacement
         room.brake.excuse(this);
         release(slot.pod(), "pod " + slot.pod().key() + " was deleted");
       }
@@ -377,10 +384,15 @@ final class OpenReservation implements Reservation {
       slot.attempted = false;
       if (slot.pinned && slot.wasAssumed && !handle.planning().isClosed()) {
         nominate(pod);
-      } else if (!managed && (slot.isResize() ? state() == State.FREE : !node.equals(handle.nominator().nominatedNode(pod.uid())))) {
+      } else if (policy.isOwnedBy(Owner.POD) && hasLostRoom(slot)) {
         abandon("pod " + pod.key() + (slot.isResize() ? " still has no room" : " has lost its nomination"));
       }
     }
+  }
+
+  /** Returns whether a preemptor's failed cycle has ended its claim on the room. A resize has no nomination that could show it. */
+  private boolean hasLostRoom(Slot slot) {
+    return slot.isResize() ? state() == State.FREE : !slot.placement.node().equals(handle.nominator().nominatedNode(slot.pod().uid()));
   }
 
   /** A winner must also wait for the victims of other reservations on its node, because their winners are counted beside it. */

@@ -21,6 +21,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.Policy.Owner;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -158,7 +159,7 @@ public final class RoomTracker implements RoomService {
   public Opening open(RoomRequest request, RoomListener listener) {
     return request.victims().stream().flatMap(victim -> protection(victim, request).stream()).findFirst()
         .<Opening>map(why -> new Opening.Refused(Status.unschedulable(why), null))
-        .orElseGet(() -> open(request, listener, true));
+        .orElseGet(() -> open(request, listener, Policy.of(request)));
   }
 
   /** Returns why the rules protect a victim from each of the winners. Which winner needs which victim, only the search knows. */
@@ -177,13 +178,13 @@ public final class RoomTracker implements RoomService {
     return Optional.of("pod " + victim.pod().key() + " may not be evicted: " + reason);
   }
 
-  Opening open(RoomRequest request, RoomListener listener, boolean managed) {
+  Opening open(RoomRequest request, RoomListener listener, Policy policy) {
     for (RoomRequest.Placement placement : request.placements()) {
       if (isManaged(placement.pod())) {
         return new Opening.Refused(Status.unschedulable("room is already held for pod " + placement.pod().key()), null);
       }
     }
-    Opening.Refused refused = request.cause().isPreemption() ? null : limits.refusal(request);
+    Opening.Refused refused = policy.limited() ? limits.refusal(request) : null;
     if (refused != null) {
       return refused;
     }
@@ -192,9 +193,9 @@ public final class RoomTracker implements RoomService {
       return new Opening.Refused(ONLY_REHEARSED, null);
     }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
-    var reservation = new OpenReservation(this, request, listener, handle, managed);
+    var reservation = new OpenReservation(this, request, listener, handle, policy);
     Snapshot snapshot = handle.planning().currentSnapshot();
-    if (managed && !request.cause().isPlan()) {
+    if (policy.isOwnedBy(Owner.SERVICE)) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(pod -> pod.terminating() || isVictim(pod)).forEach(reservation::alsoAwait);
     }
@@ -207,8 +208,9 @@ public final class RoomTracker implements RoomService {
       reservation.slots().forEach(slot -> reservation.withdrawNomination(slot.pod()));
       return new Opening.Refused(nominated, null);
     }
-    if (reservation.isExclusive()) {
+    if (policy.limited()) {
       limits.opened(reservation);
+      brake.watch(reservation);
     }
     start(handle, reservation, () -> {});
     return new Opening.Opened(reservation);
@@ -244,7 +246,7 @@ public final class RoomTracker implements RoomService {
       handle.metrics().preemptionVictims(pods.size());
     }
     supersede(pod);
-    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, false);
+    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Policy.PREEMPTION);
     reservation.slots().forEach(this::index);
     if (!reservation.run.isOver()) {
       preemptors.begin(handle, reservation);
@@ -269,7 +271,7 @@ public final class RoomTracker implements RoomService {
         beforeEvictions.run();
         reservation.run.nextWave();
       });
-    } else if (reservation.managed) {
+    } else if (!reservation.policy.isOwnedBy(Owner.POD)) {
       reservation.reviewLater();
     }
   }
@@ -371,7 +373,7 @@ public final class RoomTracker implements RoomService {
   /** Returns whether the pod has room that no other search may replace. */
   boolean isManaged(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
-    return slot != null && slot.reservation.managed;
+    return slot != null && !slot.reservation.policy.isOwnedBy(Owner.POD);
   }
 
   OpenReservation.@Nullable Slot slotOf(PodInfo pod) {

@@ -97,7 +97,8 @@ public final class Takeover {
     RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().place(pod, nominee.node.name());
     (preempts ? preempted : victims).forEach(victim -> request.evict(victim, "")); // room is held up to the victims' priorities
     nominee.leaving().forEach(request::await);
-    room.open(request.build(), RoomTracker.NO_LISTENER, fits && !preempts && !victims.isEmpty());
+    boolean kept = fits && !preempts && !victims.isEmpty();
+    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Policy.OPENED_PREEMPTION : Policy.PREEMPTION);
   }
 
   private List<Nominee> nominees(Collection<PodInfo> pods) {

@@ -326,12 +326,10 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     return new CycleFailure(true, message, new Rejection(rejectors, failure.rejection().pendingPlugins()), null);
   }
 
-  /** After a restart only its nomination holds a member's room, so it stays while the earlier scheduler's victims leave. */
+  /** A member keeps its nomination while its victims leave. After a restart, that may be all that holds its room. */
   private NominatingInfo nominationAfterFailure(PodInfo member) {
     Reservation held = context.room().reservationOf(member);
-    return (held != null && held.request().isResumed() && held.state() != Reservation.State.FREE)
-        ? NominatingInfo.NOOP
-        : NominatingInfo.CLEAR;
+    return held != null && !held.isReplaceable() ? NominatingInfo.NOOP : NominatingInfo.CLEAR;
   }
 
   /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */
