@@ -166,7 +166,27 @@ final class KubeletSession {
     if (PodRules.isTerminating(pod)) {
       return terminate(pod, run);
     }
+    Duration toFailure = untilStoppedByDeadline(pod, run);
+    if (toFailure != null && !isPositive(toFailure)) {
+      return write(pod, KubeletStatus.pastDeadline(pod, timers.now()));
+    }
     return running ? letRun(pod, run, ledger) : begin(pod, run);
+  }
+
+  /** Returns the time until the pod's {@code activeDeadlineSeconds} are over and its containers have stopped. */
+  private @Nullable Duration untilStoppedByDeadline(Pod pod, PodRun run) {
+    Long seconds = pod.getSpec().getActiveDeadlineSeconds();
+    if (seconds == null) {
+      return null;
+    }
+    String start = pod.getStatus().getStartTime();
+    Instant deadline = (start == null ? run.admitted : Instant.parse(start)).plusSeconds(Math.min(seconds, Integer.MAX_VALUE));
+    return until(deadline.plus(timeToStop(pod.getSpec().getTerminationGracePeriodSeconds())));
+  }
+
+  private Duration timeToStop(@Nullable Long graceSeconds) {
+    Duration delay = options.terminationDelay();
+    return graceSeconds == null || delay.compareTo(Duration.ofSeconds(graceSeconds)) < 0 ? delay : Duration.ofSeconds(graceSeconds);
   }
 
   private NodeLedger.@Nullable Rejection take(Pod pod, NodeLedger ledger) {
@@ -240,7 +260,7 @@ final class KubeletSession {
       return write(pod, resized);
     }
     Duration toActuation = run.actuatedAt == null ? null : until(run.actuatedAt);
-    return soonest(left, toReady, toActuation).<Next>map(Next.After::new).orElse(Next.DONE);
+    return soonest(left, toReady, toActuation, untilStoppedByDeadline(pod, run)).<Next>map(Next.After::new).orElse(Next.DONE);
   }
 
   /** Allocates, actuates, or says what is in the way; {@code null} when the status says it all already. */
@@ -324,10 +344,7 @@ final class KubeletSession {
 
   private Next terminate(Pod pod, PodRun run) {
     if (run.endsAt == null) {
-      Long grace = pod.getMetadata().getDeletionGracePeriodSeconds();
-      Duration delay = options.terminationDelay();
-      Duration most = grace == null ? delay : Duration.ofSeconds(grace);
-      run.endsAt = timers.now().plus(delay.compareTo(most) < 0 ? delay : most);
+      run.endsAt = timers.now().plus(timeToStop(pod.getMetadata().getDeletionGracePeriodSeconds()));
     }
     Duration left = until(run.endsAt);
     if (isPositive(left)) {

@@ -100,6 +100,14 @@ final class KubeletStatus {
     return status;
   }
 
+  /** Returns the status of a pod that was stopped for its {@code activeDeadlineSeconds}. */
+  static PodStatus pastDeadline(Pod pod, Instant now) {
+    PodStatus status = ended(pod, true, now);
+    status.setReason("DeadlineExceeded");
+    status.setMessage("Pod was active on the node longer than the specified deadline");
+    return status;
+  }
+
   private static List<PodCondition> readiness(List<PodCondition> before, boolean ready, Instant now) {
     List<PodCondition> conditions = before;
     for (String type : List.of("ContainersReady", "Ready")) {

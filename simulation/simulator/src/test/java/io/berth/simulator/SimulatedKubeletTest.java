@@ -283,4 +283,16 @@ class SimulatedKubeletTest {
     seconds(10);
     assertThat(phase("p")).isEqualTo("Running");
   }
+
+  @Test
+  void aPodFailsWhenItsDeadlineIsOverAndItsContainersHaveStopped() {
+    cluster.create(node("n").cpu("4").obj());
+    kubelet.start();
+    cluster.create(pod("p").cpu("1").on("n").obj().edit().editSpec().withActiveDeadlineSeconds(60L).endSpec().build());
+    seconds(64);
+    assertThat(phase("p")).isEqualTo("Running");
+    seconds(1);
+    assertThat(phase("p")).isEqualTo("Failed");
+    assertThat(cluster.pod("p").getStatus().getReason()).isEqualTo("DeadlineExceeded");
+  }
 }

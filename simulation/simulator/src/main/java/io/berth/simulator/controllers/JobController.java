@@ -11,14 +11,15 @@ import java.util.concurrent.Executor;
 /**
  * Runs the pods of Jobs: as many at once as {@code parallelism} says, until {@code completions} of them have succeeded, or more than
  * {@code backoffLimit} have failed. A pod that is deleted before it has succeeded counts as failed. After a failure the next pod waits,
- * 10 s at first and twice as long each time, up to 10 min.
+ * 10 s at first and twice as long each time, up to 10 min. A Job fails {@code activeDeadlineSeconds} after it was started or resumed.
  *
- * <p>Left out: limits per index, failure rules other than {@code Ignore} on pod conditions, success policies, deadlines, and the
+ * <p>Left out: limits per index, failure rules other than {@code Ignore} on pod conditions, success policies, and the
  * finalizers by which upstream counts deleted pods: a pod that ends and is deleted while this controller is stopped runs again.
  *
  * <p>Source: pkg/controller/job/job_controller.go, v1.38.0-rc.0.
  */
 public final class JobController extends Restartable<JobSession> {
+  private final Timers deadlines;
   /**
    * Makes the controller; it does nothing until it is started.
    *
@@ -26,7 +27,13 @@ public final class JobController extends Restartable<JobSession> {
    * @param delay from when something has changed to when it is looked at
    */
   public JobController(Cluster cluster, Timers timers, Executor executor, Duration delay) {
+    this(cluster, timers, executor, delay, timers);
+  }
+
+  /** As above, with other timers of the same clock for the Jobs' deadlines, for a caller that waits until {@code timers} are idle. */
+  public JobController(Cluster cluster, Timers timers, Executor executor, Duration delay, Timers deadlines) {
     super(cluster, timers, executor, delay);
+    this.deadlines = deadlines;
   }
 
   /** A controller on simulated time, without delay. */
@@ -36,6 +43,6 @@ public final class JobController extends Restartable<JobSession> {
 
   @Override
   protected JobSession begin(Session next) {
-    return new JobSession(next);
+    return new JobSession(next, deadlines);
   }
 }

@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.framework.Timers;
 import io.berth.framework.internal.Beans;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The Job controller from one start to the next stop. Lives on its executor. */
@@ -32,8 +34,11 @@ final class JobSession {
   private final Mirror<Job> jobs;
   private final OwnedPods pods;
   private final Map<String, JobTally> tallies = new HashMap<>();
+  private final Timers deadlines;
+  private final Map<ObjectKey, Timers.Timer> alarms = new HashMap<>();
 
-  JobSession(Session session) {
+  JobSession(Session session, Timers deadlines) {
+    this.deadlines = deadlines;
     this.session = session;
     this.queue = session.queue(this::reconcile);
     this.jobs = session.mirror(ClusterKinds.JOBS, this::jobChanged);
@@ -58,6 +63,7 @@ final class JobSession {
 
   private Next reconcile(ObjectKey key) {
     Job job = jobs.get(key);
+    Optional.ofNullable(alarms.remove(key)).ifPresent(Timers.Timer::cancel);
     if (job == null || job.getSpec() == null || job.getMetadata().getDeletionTimestamp() != null || isFinished(job)) {
       return Next.DONE;
     }
@@ -69,18 +75,36 @@ final class JobSession {
     var sync = new Sync(session);
     boolean suspended = Boolean.TRUE.equals(job.getSpec().getSuspend());
     boolean failed = tally.failed() > backoffLimit(job.getSpec());
-    int wanted = suspended || failed ? 0 : wanted(job, tally, active.size());
+    boolean overdue = !suspended && !(active.isEmpty() && isComplete(job, tally)) && watchDeadline(key, job);
+    int wanted = suspended || failed || overdue ? 0 : wanted(job, tally, active.size());
     if (pods.mayManage(job, sync)) {
       manage(job, tally, all, wanted, sync);
     }
     JobStatus status = status(job, tally, active, suspended);
     if (failed && active.isEmpty()) {
       finish(status, "FailureTarget", "Failed", "BackoffLimitExceeded", "Job has reached the specified backoff limit");
+    } else if (overdue && active.isEmpty()) {
+      finish(status, "FailureTarget", "Failed", "DeadlineExceeded", "Job was active longer than specified deadline");
     } else if (!failed && active.isEmpty() && isComplete(job, tally)) {
       finish(status, "SuccessCriteriaMet", "Complete", "CompletionsReached", "Reached expected number of succeeded pods");
       status.setCompletionTime(now());
     }
     return sync.finish(ClusterKinds.JOBS, job, status);
+  }
+
+  /** Returns whether the Job's deadline has passed. If it lies ahead, the Job is reconciled again then. */
+  private boolean watchDeadline(ObjectKey key, Job job) {
+    Long seconds = job.getSpec().getActiveDeadlineSeconds();
+    String start = job.getStatus() == null ? null : job.getStatus().getStartTime();
+    if (seconds == null || start == null) {
+      return false;
+    }
+    Duration left = Duration.between(deadlines.now(), Instant.parse(start).plusSeconds(Math.min(seconds, Integer.MAX_VALUE)));
+    if (left.isNegative() || left.isZero()) {
+      return true;
+    }
+    alarms.put(key, deadlines.schedule(left, () -> session.executor().execute(() -> queue.add(key))));
+    return false;
   }
 
   private void manage(Job job, JobTally tally, List<Pod> all, int wanted, Sync sync) {
@@ -134,7 +158,9 @@ final class JobSession {
 
   private JobStatus status(Job job, JobTally tally, List<Pod> active, boolean suspended) {
     JobStatus status = job.getStatus() == null ? new JobStatus() : Beans.shallow(job.getStatus());
-    if (status.getStartTime() == null && !suspended) {
+    if (suspended) {
+      status.setStartTime(null);
+    } else if (status.getStartTime() == null) {
       status.setStartTime(now());
     }
     status.setActive(active.isEmpty() ? null : Integer.valueOf(active.size()));

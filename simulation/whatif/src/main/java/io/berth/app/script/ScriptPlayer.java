@@ -13,6 +13,7 @@ import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.DetachedControlPlane;
 import io.berth.app.workload.internal.Fields;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.RunTimes;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
@@ -114,7 +115,8 @@ public final class ScriptPlayer {
     } else if (action instanceof Action.Delete delete) {
       targets.find(delete.target(), origin).forEach(object -> delete(object, delete.target()));
     } else if (action instanceof Action.Finish finish) {
-      pods(finish.target(), origin).filter(pod -> !PodStates.isFinished(pod)).forEach(pod -> finish(pod, finish.phase()));
+      pods(finish.target(), origin).filter(pod -> !PodStates.isFinished(pod))
+          .forEach(pod -> cluster.update(PodStates.finished(pod, finish.phase())));
     } else if (action instanceof Action.Patch patch) {
       patch(patch, origin);
     } else if (action instanceof Action.OnNode on) {
@@ -136,12 +138,6 @@ public final class ScriptPlayer {
     }
   }
 
-  private void finish(Pod pod, String phase) {
-    Pod ended = Fields.with(pod, "status.phase", phase);
-    ended.getStatus().setConditions(pod.getStatus().getConditions().stream().filter(each -> !"Ready".equals(each.getType())).toList());
-    cluster.update(ended);
-  }
-
   private void resize(Pod pod, ResizeRequest request, Origin origin) {
     try {
       if (resizes == null) {
@@ -160,6 +156,7 @@ public final class ScriptPlayer {
       if (patched == null) {
         return;
       }
+      RunTimes.check(patched, origin, problems);
       cluster.update(patched);
     }
   }

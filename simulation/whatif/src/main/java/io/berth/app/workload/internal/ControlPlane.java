@@ -29,6 +29,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -99,7 +100,8 @@ public final class ControlPlane {
   public void load(List<Manifest> input, List<Manifest> omitted) {
     ownership.learn(Stream.concat(input.stream(), omitted.stream()).map(Manifest::object).toList());
     long errors = problems.errorCount();
-    input.forEach(applier::load);
+    input.forEach(manifest -> applier
+        .load(manifest.object() instanceof Job job ? new Manifest(PodEnds.withinDeadline(job, time.now()), manifest.origin()) : manifest));
     if (problems.errorCount() == errors) {
       start(input, omitted);
     }
@@ -121,7 +123,7 @@ public final class ControlPlane {
     Controller volumes = new VolumeController(client, loop, loop, Duration.ZERO);
     VolumeKinds.ALL.forEach(kind -> startFor(kind, volumes));
     startFor(Workloads.DAEMON_SETS, new DaemonSetController(client, loop, loop, Duration.ZERO));
-    startFor(Workloads.JOBS, new JobController(client, loop, loop, Duration.ZERO));
+    startFor(Workloads.JOBS, new JobController(client, loop, loop, Duration.ZERO, time));
     runDue();
     startFor(ResourceKind.POD_DISRUPTION_BUDGETS, DisruptionController.forSnapshot(client, loop, loop));
     runDue();
@@ -241,6 +243,11 @@ public final class ControlPlane {
   /** As above, but counts only timers that were set by the given {@link VirtualTime#nanoTime}. */
   public boolean isWaitingSince(long nanoTime) {
     return loop.isWaitingSince(nanoTime);
+  }
+
+  /** Returns whether a pod will reach its run time that has started by the given {@link VirtualTime#nanoTime}. */
+  public boolean hasRunTimesSince(long nanoTime) {
+    return kubelets.ends().isAwaitedSince(nanoTime);
   }
 
   /** Stops the controllers for a while. */

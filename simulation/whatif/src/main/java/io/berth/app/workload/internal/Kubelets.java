@@ -28,6 +28,7 @@ final class Kubelets {
   /** The pods that have not started for lack of a volume, by UID. */
   private final Map<String, Pod> withoutVolume = new LinkedHashMap<>();
   private final ExclusiveDisks disks;
+  private final PodEnds ends;
   private boolean started;
   private @Nullable SimulatedKubelet delegate;
 
@@ -36,6 +37,7 @@ final class Kubelets {
     this.timers = timers;
     this.departures = departures;
     disks = new ExclusiveDisks(cluster);
+    ends = new PodEnds(cluster, timers);
   }
 
   static boolean isUnreachable(@Nullable Node node) {
@@ -65,6 +67,10 @@ final class Kubelets {
     cluster.list(ResourceKind.NODES).forEach(this::connect);
   }
 
+  PodEnds ends() {
+    return ends;
+  }
+
   List<Pod> podsOn(String node) {
     return podsByNode.getOrDefault(node, Map.of()).values().stream().flatMap(pod -> Stream.ofNullable(cluster.get(pod))).toList();
   }
@@ -77,6 +83,7 @@ final class Kubelets {
   private void podChanged(@Nullable Pod before, Pod pod) {
     if (PodStates.isBound(pod)) {
       podsByNode.computeIfAbsent(PodStates.node(pod), node -> new LinkedHashMap<>()).put(pod.getMetadata().getUid(), pod);
+      ends.changed(pod);
       if (started && (before == null ? PodStates.condition(pod, "Ready").isEmpty() : !PodStates.isBound(before))) {
         run(cluster.get(pod));
       } else if (PodStates.isFinished(pod)) {
@@ -104,6 +111,7 @@ final class Kubelets {
     if (pods != null) {
       pods.remove(pod.getMetadata().getUid());
     }
+    ends.forget(pod);
     release(pod);
   }
 
@@ -112,6 +120,7 @@ final class Kubelets {
       connect(node);
       finishTerminations(node.getMetadata().getName());
       podsOn(node.getMetadata().getName()).forEach(this::run);
+      podsOn(node.getMetadata().getName()).forEach(ends::changed);
       claimChanged();
     }
   }

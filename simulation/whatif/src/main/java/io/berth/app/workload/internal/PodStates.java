@@ -66,6 +66,9 @@ public final class PodStates {
   /** Returns the pod as running and ready, since the given time or since ever. */
   public static Pod running(Pod pod, @Nullable String since) {
     Pod next = Fields.with(pod, "status.phase", "Running");
+    if (next.getStatus().getStartTime() == null) {
+      next.getStatus().setStartTime(since);
+    }
     var ready = new PodCondition();
     ready.setType("Ready");
     ready.setStatus("True");
@@ -73,6 +76,13 @@ public final class PodStates {
     Stream<PodCondition> others = next.getStatus().getConditions().stream().filter(condition -> !"Ready".equals(condition.getType()));
     next.getStatus().setConditions(Stream.concat(others, Stream.of(ready)).toList());
     return next;
+  }
+
+  /** Returns the pod in a final phase, and no longer ready. */
+  public static Pod finished(Pod pod, String phase) {
+    Pod ended = Fields.with(pod, "status.phase", phase);
+    ended.getStatus().setConditions(pod.getStatus().getConditions().stream().filter(each -> !"Ready".equals(each.getType())).toList());
+    return ended;
   }
 
   /** Returns a pod of the input with the status that a manifest lacks: a bound pod is running and ready unless its status denies it. */

@@ -64,7 +64,9 @@ public record Shortfall(String workload, String reason) {
       boolean paused = Objects.requireNonNullElse(deployment.getSpec().getPaused(), false);
       return rollout(paused ? "paused" : "incomplete", updated, wanted, Fields.number(workload, "status.availableReplicas", 0));
     } else if (workload instanceof Job job && hasFailed(job)) {
-      return "has failed: more pods failed or were evicted than its backoffLimit allows";
+      return job.getStatus().getConditions().stream().anyMatch(each -> "DeadlineExceeded".equals(each.getReason()))
+          ? "has failed: it was active for longer than its activeDeadlineSeconds"
+          : "has failed: more pods failed or were evicted than its backoffLimit allows";
     } else if (workload instanceof StatefulSet set) {
       return ofStatefulSet(set, cluster, wanted, existing, updated);
     }

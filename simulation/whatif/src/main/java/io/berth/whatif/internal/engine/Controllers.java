@@ -33,6 +33,7 @@ final class Controllers implements SimulationFeature {
 
   /** Absent in replays of traces and recordings, which create their pods themselves. */
   private @Nullable ControlPlane plane;
+  private boolean awaitsRunTimes;
 
   Controllers(Assembly assembly, Loops loops, EvictionLoops evictionLoops) {
     this.assembly = assembly;
@@ -96,6 +97,11 @@ final class Controllers implements SimulationFeature {
     }
   }
 
+  /** From now on, the run also waits for the pods that have a run time. */
+  void awaitRunTimes() {
+    awaitsRunTimes = true;
+  }
+
   /** Returns whether controllers replace evicted pods. */
   boolean replacePods() {
     return plane != null;
@@ -108,7 +114,8 @@ final class Controllers implements SimulationFeature {
 
   @Override
   public boolean isAwaited() {
+    long since = loops.isActive() ? loops.lastChange() : Long.MAX_VALUE;
     return departures.isUnderWayExcept(evictionLoops::contains)
-        || (plane != null && plane.isWaitingSince(loops.isActive() ? loops.lastChange() : Long.MAX_VALUE));
+        || (plane != null && (plane.isWaitingSince(since) || (awaitsRunTimes && plane.hasRunTimesSince(since))));
   }
 }

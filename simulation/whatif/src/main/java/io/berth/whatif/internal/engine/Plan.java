@@ -43,7 +43,7 @@ public record Plan(Script script, @Nullable Duration until, Consumer<String> ste
       player.play(step);
     }
     if (until == null) {
-      world.settle(look);
+      world.runToEnd(look);
     } else {
       world.goTo(start.plus(until));
     }

@@ -77,6 +77,7 @@ public final class World implements AutoCloseable {
   private final SimulatedPlans plans;
   private final ResizeSimulation resizes;
   private final SimulatedGangs gangs;
+  private final JobWaits waits;
 
   private Runnable beforeStart = () -> {};
 
@@ -111,6 +112,7 @@ public final class World implements AutoCloseable {
     }
     gangs = assembly.join(new SimulatedGangs(assembly));
     assembly.join(new SimulatedTenants(resizes, configuration.profiles(), this::kinds));
+    waits = assembly.join(new JobWaits(time, gangs, requests));
   }
 
   private static World create(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start) {
@@ -262,7 +264,9 @@ public final class World implements AutoCloseable {
 
   /** Stores the input and starts the controllers of its workloads. */
   public ControlPlane load(SimulationInput input, Problems problems) {
-    return controllers.load(input, kinds(), problems);
+    ControlPlane plane = controllers.load(input, kinds(), problems);
+    waits.follow(plane.events());
+    return plane;
   }
 
   /** Starts the scheduler on what is there; nothing runs yet. */
@@ -304,6 +308,16 @@ public final class World implements AutoCloseable {
         quietSince = time.now();
       }
     }
+  }
+
+  /** Settles, and also waits for the pods that have a run time. Questions do not: they are about pods that run side by side. */
+  void runToEnd(Runnable look) {
+    controllers.awaitRunTimes();
+    settle(look);
+  }
+
+  JobWaits waits() {
+    return waits;
   }
 
   /** Runs what is due now, and calls {@code look} now and then. */

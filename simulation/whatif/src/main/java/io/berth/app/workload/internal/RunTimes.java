@@ -1,0 +1,55 @@
+package io.berth.app.workload.internal;
+
+import io.berth.app.manifest.Origin;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.timeline.TimeText;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The annotation {@value #ANNOTATION}, which ends a pod of a simulation that long after its start. No scheduler reads it. */
+public final class RunTimes {
+  static final String ANNOTATION = "berth.io/simulated-run-time";
+
+  private static final String TEMPLATE = "spec.template.metadata.annotations";
+  private static final Duration SHORTEST = Duration.ofSeconds(1);
+
+  private RunTimes() {}
+
+  /** Returns whether the pod has the annotation. */
+  public static boolean isGiven(Pod pod) {
+    return pod.getMetadata().getAnnotations().containsKey(ANNOTATION);
+  }
+
+  /** Returns the pod's run time, or {@code null} if it has none or an invalid one. */
+  static @Nullable Duration of(Pod pod) {
+    String text = pod.getMetadata().getAnnotations().get(ANNOTATION);
+    return text == null ? null : parse(text);
+  }
+
+  /** With this start, every instant is refused. */
+  private static @Nullable Duration parse(String text) {
+    return TimeText.parse(text, Instant.MAX).filter(time -> time.compareTo(SHORTEST) >= 0).orElse(null);
+  }
+
+  /** Reports an invalid value on a pod or a workload's template, and an annotation on the workload itself. */
+  public static void check(HasMetadata object, @Nullable Origin origin, Problems problems) {
+    boolean workload = Workloads.isWorkload(object);
+    if (!workload && !(object instanceof Pod)) {
+      return;
+    }
+    String path = workload ? TEMPLATE : "metadata.annotations";
+    Object value = Fields.get(object, path) instanceof Map<?, ?> annotations ? annotations.get(ANNOTATION) : null;
+    if (value != null && parse(value.toString()) == null) {
+      problems.error(new Problem(origin, Workloads.subject(object), path + "[" + ANNOTATION + "]",
+          "invalid run time \"" + value + "\"", "write at least a second, like 30s, 19m, 1h30m or 2d"));
+    } else if (value == null && object.getMetadata().getAnnotations().containsKey(ANNOTATION)) {
+      problems.guess("misplaced run time", new Problem(origin, Workloads.subject(object), "metadata.annotations[" + ANNOTATION + "]",
+          "has no effect here", "move it to " + TEMPLATE));
+    }
+  }
+}
