@@ -10,6 +10,7 @@ profiles:
           - name: QueueCapacity # quotas and limits
           - name: FairShare # lends unused GPUs, and reclaims them
           - name: KaiPodGroups # gangs
+          - name: Backfill # keeps room for the first waiting job, and for the lost member of a gang
           - name: GpuPacking
         disabled:
           - name: PrioritySort # FairShare orders the pods

@@ -51,7 +51,7 @@
 - for: [VolumeBinding]
   rules:
     - {apiGroups: [""], resources: [persistentvolumeclaims, persistentvolumes], verbs: [update]}
-- for: [QueueCapacity, OPSche.movable, GenericWorkload, AllBeta, VolcanoPodGroups, SchedulerPluginsPodGroups]
+- for: [QueueCapacity, Backfill, OPSche.movable, GenericWorkload, AllBeta, VolcanoPodGroups, SchedulerPluginsPodGroups]
   rules:
     - {apiGroups: [batch], resources: [jobs], verbs: [list, watch]}
 - for: [QueueCapacity]

@@ -64,7 +64,9 @@ final class ClaimFilter {
     if (state.search() != null) {
       DeviceSearch.Result result = preemption.allocate(cycle, state.demand(), pod, node, wanting(state, special));
       if (!(result.outcome() instanceof Allocated)) {
-        return failure(result, node, unavailable == null && preemption.mightHelp(state.demand(), pod, node));
+        Status failure = failure(result, node, unavailable == null && preemption.mightHelp(state.demand(), pod, node));
+        String job = failure.isRejected() && unavailable == null ? jobInTheWay(cycle, state, node, wanting(state, special)) : null;
+        return job == null ? failure : Status.of(failure.code(), "node(s) had their devices held for " + job).withPlugin(DynamicResources.NAME);
       }
       allocated = result;
     }
@@ -76,6 +78,12 @@ final class ClaimFilter {
       state.found(node.name(), new NodeAllocation(allocated, special));
     }
     return Status.SUCCESS;
+  }
+
+  private @Nullable String jobInTheWay(CycleState cycle, ClaimsState state, NodeInfo node, List<ClaimToAllocate> claims) {
+    DeviceSearch search = state.search();
+    return state.kept().jobInTheWay(node.name(), others -> search != null && search.on(node, others, claims).outcome() instanceof Allocated,
+        preemption.allocated(cycle, state.demand()));
   }
 
   /** Returns why {@link #filter} rejects the node. */

@@ -8,6 +8,7 @@ import io.berth.dynamicresources.internal.PodDemand;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.JobHolds;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
@@ -32,6 +33,7 @@ final class ClaimPreFilter {
   private final PackingLink link;
   private final Timers timers;
   private final PodGroups groups;
+  private final JobHolds jobHolds;
   private final Options options;
 
   /**
@@ -58,6 +60,7 @@ final class ClaimPreFilter {
     this.link = manager.linkOf(handle.profileName());
     this.timers = handle.timers();
     this.groups = handle.podGroups();
+    this.jobHolds = JobHolds.of(handle);
     this.options = options;
   }
 
@@ -92,7 +95,9 @@ final class ClaimPreFilter {
     DeviceSearch search = wanting.isEmpty() && !specialWants
         ? null
         : new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit(), link.orderFor(pod));
-    return new Outcome(new ClaimsState(new PodDemand(claims, special, wanting, search, trial.allocated(), trial.booked()), blocked), null);
+    KeptDevices kept = search == null ? KeptDevices.NONE : KeptDevices.from(pod, jobHolds);
+    var demand = new PodDemand(claims, special, wanting, search, kept.addTo(trial.allocated()), trial.booked());
+    return new Outcome(new ClaimsState(demand, blocked, kept), null);
   }
 
   /** The members of a pod group are reserved together, so they share an allocation that is not written yet. */

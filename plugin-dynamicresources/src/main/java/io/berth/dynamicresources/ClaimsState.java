@@ -28,12 +28,13 @@ final class ClaimsState implements StateData<ClaimsState> {
   static final StateKey<ClaimsState> KEY = StateKey.of("DynamicResources");
 
   /** Of a pod without claims. */
-  static final ClaimsState EMPTY = new ClaimsState(PodDemand.NONE, new BitSet());
+  static final ClaimsState EMPTY = new ClaimsState(PodDemand.NONE, new BitSet(), KeptDevices.NONE);
 
   private final PodDemand demand;
   private final ClaimInfo[] claims;
   private final @Nullable ClaimAllocation[] chosen;
   private final BitSet blocked;
+  private final KeptDevices kept;
   /** Shared with copies, and guarded by itself. */
   private final BitSet unavailable;
   private final Map<String, NodeAllocation> onNodes;
@@ -45,7 +46,7 @@ final class ClaimsState implements StateData<ClaimsState> {
    *
    * @param blocked the allocated claims that are available on no node, since their devices failed or took too long
    */
-  ClaimsState(PodDemand demand, BitSet blocked) {
+  ClaimsState(PodDemand demand, BitSet blocked, KeptDevices kept) {
     List<ClaimInfo> all = new ArrayList<>(demand.claims());
     if (demand.extendedResourceClaim() != null) {
       all.add(demand.extendedResourceClaim());
@@ -54,6 +55,7 @@ final class ClaimsState implements StateData<ClaimsState> {
     this.claims = all.toArray(ClaimInfo[]::new);
     this.chosen = new ClaimAllocation[claims.length];
     this.blocked = blocked;
+    this.kept = kept;
     this.unavailable = new BitSet();
     this.onNodes = new ConcurrentHashMap<>(MANY_NODES);
   }
@@ -64,8 +66,14 @@ final class ClaimsState implements StateData<ClaimsState> {
     this.claims = other.claims;
     this.chosen = other.chosen;
     this.blocked = other.blocked;
+    this.kept = other.kept;
     this.unavailable = other.unavailable;
     this.onNodes = new HashMap<>(2);
+  }
+
+  /** Returns the devices that the demand counts as allocated only because they are kept for other jobs. */
+  KeptDevices kept() {
+    return kept;
   }
 
   PodDemand demand() {

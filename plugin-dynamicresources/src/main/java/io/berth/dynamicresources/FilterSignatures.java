@@ -41,6 +41,7 @@ final class FilterSignatures {
     List<Object> parts = new ArrayList<>();
     parts.add(manager.release().takesPart(pod));
     parts.add(search.pools().version());
+    parts.add(state.kept());
     if (state.specialIndex() >= 0) {
       Object special = extendedResources.signature(state.claim(state.specialIndex()));
       if (special == null) {
@@ -67,7 +68,8 @@ final class FilterSignatures {
 
   private boolean isUpToDate(CycleState cycle, ClaimsState state, DeviceSearch search) {
     return search.pools() == manager.pools()
-        && manager.preemption().allocated(cycle, state.demand()) == manager.allocated()
+        && manager.preemption().allocated(cycle, state.demand()) == state.demand().allocated()
+        && (state.demand().allocated() == manager.allocated() || !state.kept().equals(KeptDevices.NONE))
         && state.demand().booked() == manager.claims().booked();
   }
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,13 @@ final class TrialClaims {
         change(claim, null);
       }
     }
+  }
+
+  /** Returns the allocations of a pod that the trial or the cluster has placed. */
+  List<AllocationResult> devicesOf(PodInfo pod) {
+    List<ClaimInfo> claims = claimsOfPlacedPods.get(pod.uid());
+    return (claims == null ? heldInCluster(pod) : claims).stream().flatMap(claim -> Stream.ofNullable(booked().get(claim.uid())))
+        .map(ClaimAllocation::result).toList();
   }
 
   private List<ClaimInfo> heldInCluster(PodInfo pod) {

@@ -190,6 +190,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     if (known != null && question.surely()) {
       reserved.addAll(requireNonNull(world).nominations()); // their room in the queue may be held
       reserved.addAll(plannedBeside(question.pod()));
+      others.forEach(theme -> reserved.addAll(theme.heldAgainst(question.pod())));
       reserved.addAll(question.seen().isSchedulers() ? known.leaving() : List.of()); // the scheduler may still count them
     }
     return new NaiveQueues(question.seen(), reserved, requireNonNull(reader));
@@ -203,7 +204,8 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   }
 
   private boolean isRoomHeld(Pod pod) {
-    return EvictionChecks.among(others).held().stream().anyMatch(promise -> !promise.room.isFor(pod.getMetadata().getUid()));
+    return EvictionChecks.among(others).held().stream().anyMatch(promise -> !promise.room.isFor(pod.getMetadata().getUid()))
+        || others.stream().anyMatch(theme -> !theme.heldAgainst(pod).isEmpty());
   }
 
   /** Fair share retries a pod whenever its answer from reclaim changes. */

@@ -98,7 +98,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     boolean resumed = evictions.held().stream()
         .anyMatch(promise -> promise.room.request().isResumed() && promise.room.isFor(reclaim.pod().uid()));
     judged = NaiveReclaim.uids(victims);
-    if (!resumed && isCertain(known)) { // an earlier scheduler has decided, on other facts
+    if (!resumed && isCertain(known) && others.stream().noneMatch(ThemeRun::keepsRoom)) { // an earlier scheduler has decided, on other facts
       count("reclaims compared with the rules");
       checkRules(known, reclaim, victims);
     }

@@ -154,6 +154,21 @@ public interface ThemeRun {
     return false;
   }
 
+  /** Returns the pods, with their nodes, for which the theme's plugins may keep room from this pod without a nomination. */
+  default List<PodInfo> heldAgainst(Pod pod) {
+    return List.of();
+  }
+
+  /** Returns whether the theme's plugins keep room for any job just now. Other queues count that room as used. */
+  default boolean keepsRoom() {
+    return false;
+  }
+
+  /** Returns whether the theme leaves the pod's job the priority that the pod has. */
+  default boolean hasOwnPriority(Pod pod) {
+    return true;
+  }
+
   /** Returns whether the winner needs something of the theme's that the scheduler is documented not to hold. */
   default boolean mayLoseHold(World world, PodInfo winner) {
     return false;

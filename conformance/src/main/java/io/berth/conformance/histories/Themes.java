@@ -16,6 +16,7 @@ final class Themes {
       new TreeMap<>(Map.of("dra", () -> new DraTheme(false), "dra-alpha", () -> new DraTheme(true)));
 
   static {
+    ALL.put(BackfillTheme.NAME, BackfillTheme::new);
     ALL.put(FailoverTheme.NAME, FailoverTheme::new);
     ALL.put(FitTheme.NAME, FitTheme::new);
     ALL.put(GroupsTheme.NAME, GroupsTheme::new);

@@ -48,4 +48,10 @@ public interface RoomListener {
 
   /** Called when a workload's pods may be evicted again. */
   default void brakeReleased(String workload) {}
+
+  /** Called when room begins to be kept for a job without evictions, and whenever that room is chosen anew. */
+  default void holdChosen(JobHold hold) {}
+
+  /** Called when no room is kept for the job any more, with the reason in words. */
+  default void holdEnded(JobHold hold, String reason) {}
 }

@@ -24,11 +24,11 @@ record FairShareArgs(
     ArgsReader reader = ArgsReader.of(FairShare.NAME + "Args", values);
     var args = new FairShareArgs(
         reader.bool("reclaim", true),
-        duration(reader, "defaultReclaimMinRuntime"),
-        duration(reader, "defaultPreemptMinRuntime"),
+        duration(reader, "defaultReclaimMinRuntime", Duration.ZERO),
+        duration(reader, "defaultPreemptMinRuntime", Duration.ZERO),
         reader.bool("queuePriorityInQuotaReclaim", false),
         factor(reader, "reclaimerSaturationMultiplier", 1),
-        duration(reader, "usageWindow"),
+        duration(reader, "usageWindow", Duration.ZERO),
         factor(reader, "kValue", 0),
         reader.bool("reclaimForResizes", false),
         reader.bool("respectBudgets", false),
@@ -40,12 +40,12 @@ record FairShareArgs(
     return args;
   }
 
-  private static Duration duration(ArgsReader reader, String field) {
+  static Duration duration(ArgsReader reader, String field, Duration otherwise) {
     String text = reader.string(field);
-    Duration duration = text == null ? Duration.ZERO : GoDurations.parse(text);
+    Duration duration = text == null ? otherwise : GoDurations.parse(text);
     if (duration == null || duration.isNegative()) {
       reader.problems().add(reader.path(field), "is \"" + text + "\"; use a duration such as 90s or 24h");
-      return Duration.ZERO;
+      return otherwise;
     }
     return duration;
   }

@@ -114,6 +114,12 @@ final class Gangs {
     return quota != null && amount.compareTo(quota) > 0;
   }
 
+  /** Returns the part of the {@link MinResources} of a group's first pod that no existing pod asks for. */
+  QueueAmounts toCome(PodInfo pod) {
+    MinResources.Start start = minResources.startOf(pod);
+    return start == null ? QueueAmounts.ZERO : QueueAmounts.of(start.toCome());
+  }
+
   /** Returns the demand of the missing core of the pod's gang, or {@code null} if the pod is placed alone. */
   @Nullable QueueAmounts demand(PodInfo pod) {
     Answer gang = answer(pod);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
@@ -19,6 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlannedUsage {
   private final QueueAccounting accounting;
+  private final QueueHolds holds;
   // By UID.
   private final Map<String, PodInfo> inactive = new LinkedHashMap<>();
   private final Map<String, PodInfo> victims = new LinkedHashMap<>();
@@ -44,7 +48,8 @@ final class PlannedUsage {
 
   private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, boolean reservesClaims) {}
 
-  PlannedUsage(QueueAccounting accounting) {
+  PlannedUsage(QueueAccounting accounting, QueueHolds holds) {
+    this.holds = holds;
     this.accounting = accounting;
   }
 
@@ -58,9 +63,21 @@ final class PlannedUsage {
     return correction == null ? usage : usage.plus(correction);
   }
 
+  /** Returns the usage with the room that is kept for waiting jobs. Other queues see that room as used, since they cannot have it. */
+  QueueUsage withKeptRoom(String queue) {
+    return of(queue).plus(holds.keptIn(queue));
+  }
+
+  /** Returns the usage of queues as a job of this queue sees it when it reclaims: with the room that is kept in the other branches. */
+  Function<String, QueueUsage> seenFrom(QueueShare own) {
+    Set<String> path = own.path().stream().map(QueueShare::name).collect(Collectors.toSet());
+    return queue -> path.contains(queue) ? of(queue) : withKeptRoom(queue);
+  }
+
   /** Returns a check of the actual usage plus reservations; for a winner, plus earlier ones. Victims count until they are gone. */
   CapacityCheck newCapacityCheck() {
-    return new CapacityCheck(accounting, (pod, queue) -> reservedBefore(pod, queue).minus(sharedWithEarlierWinners(pod, "")));
+    return new CapacityCheck(accounting,
+        (pod, queue) -> reservedBefore(pod, queue).minus(sharedWithEarlierWinners(pod, "")).plus(holds.keptFrom(pod, queue)));
   }
 
   private QueueUsage reservedBefore(QueuePod pod, String queue) {

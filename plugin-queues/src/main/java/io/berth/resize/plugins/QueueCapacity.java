@@ -79,6 +79,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   private final QueueAccounting accounting;
   private final CapacityCheck capacity;
   private final HeldPods held;
+  private final QueueHolds holds;
   private final Lister<KaiPodGroup> podGroups;
   private final SharedGpus sharedGpus;
   private boolean preEnqueueEnabled;
@@ -109,6 +110,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     this.accounting = queues.accounting();
     this.capacity = queues.planned().newCapacityCheck();
     this.held = queues.held();
+    this.holds = QueueHolds.of(handle);
     this.podGroups = handle.lister(KaiPodGroup.KIND);
     this.sharedGpus = new SharedGpus(accounting);
   }
@@ -186,7 +188,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     } else if (pending != null && !accounting.placesGangsWhole()) {
       warnOfGang(pod, accounting.job(pending));
     }
-    return status(hold);
+    return status(pod, hold);
   }
 
   /** The pods of an owner arrive together, so the first of each burst gets the event. A PodGroup has a finding instead. */
@@ -218,7 +220,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
       }
     }
     if (hold != null) {
-      return PreFilterDecision.reject(status(hold));
+      return PreFilterDecision.reject(status(pod, hold));
     }
     return accounting.demandDependsOnNode(pending) ? PreFilterDecision.ALL_NODES : otherwise;
   }
@@ -238,7 +240,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
     QueuePod pending = pending(pod);
     Hold hold = pending == null || queues.isSuspended() ? null : capacity.hold(pending, node.name());
-    return hold == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node) ? NO_GPU_LEFT : status(hold);
+    return hold == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node) ? NO_GPU_LEFT : status(pod, hold);
   }
 
   /** Returns the pod to check, or {@code null} if it does not use queues or is charged already. */
@@ -250,8 +252,8 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     return accounting.rules().reads(pod.pod()) && queues.job(pod).usesQueues() ? QueuePod.of(pod) : null;
   }
 
-  private static Status status(@Nullable Hold hold) {
-    return hold == null ? Status.SUCCESS : Status.unresolvable(hold.message());
+  private Status status(PodInfo pod, @Nullable Hold hold) {
+    return hold == null ? Status.SUCCESS : Status.unresolvable(hold.message() + holds.noteFor(pod, hold));
   }
 
   @Override

@@ -311,7 +311,7 @@ final class ReclaimRound {
   }
 
   ReclaimCheck check(Asker asker, QueueAmounts demand) {
-    return ReclaimCheck.of(asker.queue(), ShareAmounts.of(demand), asker.preemptible(), shared.queues.planned()::of)
+    return ReclaimCheck.of(asker.queue(), ShareAmounts.of(demand), asker.preemptible(), shared.queues.planned().seenFrom(asker.queue()))
         .withPriorityWithinQuota(shared.args.queuePriorityInQuotaReclaim())
         .withSaturationMultiplier(shared.args.reclaimerSaturationMultiplier());
   }

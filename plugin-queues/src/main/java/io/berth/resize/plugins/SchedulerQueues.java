@@ -48,7 +48,8 @@ final class SchedulerQueues implements QueueListener {
 
   private final Handle handle;
   private final QueueAccounting accounting = new QueueAccounting(this);
-  private final PlannedUsage planned = new PlannedUsage(accounting);
+  private final QueueHolds holds;
+  private final PlannedUsage planned;
   private final Set<String> checkedProfiles = new HashSet<>();
   private final Usage<QueuePod> books;
   private final Informer<KaiQueue> queues;
@@ -70,6 +71,9 @@ final class SchedulerQueues implements QueueListener {
 
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
+    holds = QueueHolds.of(handle);
+    holds.use(this);
+    planned = new PlannedUsage(accounting, holds);
     queues = handle.informer(KaiQueue.KIND);
     gangs = new Gangs(handle, this);
     held = new HeldPods(handle, accounting, planned, gangs, this::priority);
@@ -230,6 +234,13 @@ final class SchedulerQueues implements QueueListener {
     return limitPreemption != null && limitPreemption.hasVictims(pod);
   }
 
+  /** Reports that a hold keeps another amount of a queue's room. */
+  void keptRoomChanged(String queue) {
+    listener.usageChanged(queue, true);
+    held.roomReleased(queue);
+    retryAtLimit();
+  }
+
   private void retryAtLimit() {
     if (limitPreemption != null) {
       limitPreemption.changed();
@@ -291,6 +302,7 @@ final class SchedulerQueues implements QueueListener {
   public void specChanged(String queue) {
     gangs.invalidate();
     planned.queuesEdited();
+    holds.queuesEdited();
     listener.specChanged(queue);
     held.queuesEdited();
     unpublished.add(queue);
@@ -314,6 +326,7 @@ final class SchedulerQueues implements QueueListener {
     gangs.invalidate();
     listener.podChanged(pod);
     planned.podChanged(pod);
+    holds.podChanged(pod);
     held.podChanged(pod);
     unqueued.podChanged(pod);
     if (limitPreemption != null) {

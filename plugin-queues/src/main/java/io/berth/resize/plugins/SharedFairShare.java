@@ -79,6 +79,7 @@ final class SharedFairShare implements QueueListener {
     backlog = new Backlog(this, queues, handle);
     budgets = DisruptionBudgets.of(handle);
     queues.forwardTo(this);
+    QueueHolds.of(handle).use(this);
     queues.held().rationPerLeaf();
     queues.planned().onChange(this::rankAgain);
     follow(ResourceKind.NODES, NodeUpdates::affectsScheduling, total::nodeChanged);

@@ -7,6 +7,7 @@ import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
 import java.math.BigDecimal;
@@ -78,6 +79,12 @@ final class Shares {
     return byName;
   }
 
+  /** Returns the part of the cluster that is not the fair share of another branch than this queue's. */
+  BigDecimal leftByOthers(QueueShare own, QueueResource resource) {
+    return byName.values().stream().filter(other -> !other.equals(own) && tree.children(other.name()).isEmpty())
+        .map(other -> other.fairShare().get(resource)).reduce(total.get(resource), BigDecimal::subtract);
+  }
+
   Map<String, ShareAmounts> pastUsage() {
     return pastUsage;
   }
@@ -94,7 +101,7 @@ final class Shares {
       QueueInfo info = tree.queue(queue);
       share = new QueueShare(info == null ? QueueInfo.of(KaiQueue.of(queue, "")) : info, null, ShareAmounts.ZERO);
     }
-    return new QueueRank(share, ShareAmounts.of(planned.of(queue).allocated()), job, total);
+    return new QueueRank(share, ShareAmounts.of(planned.withKeptRoom(queue).allocated()), job, total);
   }
 
   /** Returns the ranks from the root down to a leaf, for {@link #comparePaths}. */

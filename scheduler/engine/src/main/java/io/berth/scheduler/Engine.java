@@ -211,6 +211,7 @@ final class Engine {
     if (!tookOver && isRunning()) {
       tookOver = true;
       new Takeover(parts.room(), (profile, nodes) -> profiles.get(profile).nominations().departedPods(nodes)).resume(parts.pods().all());
+      parts.room().held().jobs().takeOver();
     }
   }
 

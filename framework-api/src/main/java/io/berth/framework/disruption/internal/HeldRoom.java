@@ -39,6 +39,7 @@ import java.util.stream.Stream;
  */
 public final class HeldRoom {
   private final RoomTracker room;
+  private final JobHolds jobs;
   /** The slots of reclaims and plans, oldest first. */
   private final Set<OpenReservation.Slot> exclusive = new LinkedHashSet<>();
   private final Set<OpenReservation.Slot> withRules = new LinkedHashSet<>();
@@ -71,6 +72,12 @@ public final class HeldRoom {
 
   HeldRoom(RoomTracker room) {
     this.room = room;
+    this.jobs = new JobHolds(room);
+  }
+
+  /** Returns the room that is kept for jobs without evictions. */
+  public JobHolds jobs() {
+    return jobs;
   }
 
   void add(OpenReservation.Slot slot) {
@@ -168,6 +175,11 @@ public final class HeldRoom {
           .forEach(key -> domains.computeIfAbsent(key, unused -> new HashMap<>()).putIfAbsent(node.labels().get(key), new Hold(slot)));
     }
     return domains;
+  }
+
+  /** Returns the topology keys in whose domains another pod could keep a winner off its node. */
+  static Stream<String> conflictingKeys(PodInfo winner, PodInfo other) {
+    return Stream.of(spreadKeys(winner, other), antiAffinityKeys(winner, other), antiAffinityKeys(other, winner)).flatMap(keys -> keys);
   }
 
   private static boolean hasSameSpread(PodInfo a, PodInfo b) {

@@ -18,6 +18,7 @@ import io.berth.framework.podgroup.Placement;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -58,6 +60,7 @@ public final class PodGroupIndex implements PodGroups {
   private final Map<String, Set<Member>> byRun = new HashMap<>();
   private final Map<String, Integer> succeededByController = new HashMap<>();
   private final Map<ObjectRef<?>, Integer> placedByLooseGroup = new HashMap<>();
+  private BiConsumer<PodGroupState, PodInfo> onMemberLost = (group, pod) -> {};
   private Runnable onJobMember = () -> {};
   private @Nullable Searcher searcher;
   private Predicate<PodInfo> isVictim = pod -> false;
@@ -119,6 +122,11 @@ public final class PodGroupIndex implements PodGroups {
   /** Sets a callback for each time that the pod of a Job joins a group. */
   public void onJobMember(Runnable callback) {
     onJobMember = callback;
+  }
+
+  /** Sets a callback for a bound member that begins to leave its group. It is called while the index changes, and may read only the group. */
+  public void onMemberLost(BiConsumer<PodGroupState, PodInfo> callback) {
+    onMemberLost = callback;
   }
 
   /** Reports the number of succeeded pods in the status of a controller, 0 if it is deleted. */
@@ -308,6 +316,9 @@ public final class PodGroupIndex implements PodGroups {
     if (group != null && (member.phase == Member.Phase.BOUND || member.succeeded)
         && (moved || oldPhase == Member.Phase.PENDING || oldPhase == Member.Phase.LEAVING)) {
       wakeUps.memberChanged(group);
+    }
+    if (oldGroup != null && oldPhase == Member.Phase.BOUND && member.phase == Member.Phase.LEAVING) {
+      onMemberLost.accept(oldGroup, member.pod);
     }
     if (oldGroup != null && oldGroup.isEmpty()) {
       groups.remove(oldGroup.id);

@@ -8,6 +8,7 @@ import io.berth.framework.config.InvalidArgsException;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.profile.DefaultProfile;
+import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
@@ -44,6 +45,7 @@ public final class PluginRegistry {
     registry = registry.with(KaiPodGroups.NAME, KaiPodGroups::factory).offByDefault(KaiPodGroups.NAME)
         .with(VolcanoPodGroups.NAME, VolcanoPodGroups::factory).offByDefault(VolcanoPodGroups.NAME)
         .withoutArgs(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
+    registry = registry.with(Backfill.NAME, Backfill::factory).offByDefault(Backfill.NAME);
     registry = registry.with(GpuPacking.NAME, GpuPacking::factory).offByDefault(GpuPacking.NAME);
     return registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);
   }

@@ -26,6 +26,7 @@ final class FilterRunner {
   private final PreFilterExtensionsRunner extensions;
   private final PodNominator nominator;
   private final RoomFilter room;
+  private final JobHoldFilter jobHolds;
   private final Meter meter;
   private final long[] evaluations;
 
@@ -35,6 +36,7 @@ final class FilterRunner {
     this.active = new Active<>(plugins.toArray(FilterPlugin[]::new), names);
     this.extensions = extensions;
     this.nominator = nominator;
+    this.jobHolds = new JobHoldFilter(room, extensions, nominator);
     this.meter = meter;
     this.evaluations = new long[names.length];
   }
@@ -142,6 +144,22 @@ final class FilterRunner {
     return domain == null ? status : room.domainRejection(domain, pod);
   }
 
+  /** Returns whether room is kept for a job against the pod. */
+  boolean hasJobHoldsAgainst(PodInfo pod) {
+    return !jobHolds.signature(pod).isEmpty();
+  }
+
+  /** Completes a node's result from {@link #runWithNominatedPods} or from a cache with the room that is kept for jobs. */
+  Status besideJobHolds(Status now, Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node) {
+    return now.isSuccess() ? jobHolds.test(state, pod, node, (then, changed) -> run(selection, then, pod, changed)) : now;
+  }
+
+  /** Runs all of Filter on a node, without a cache. */
+  Status runBesideHeldRoom(CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
+    Active.Selection<FilterPlugin> selection = select(state);
+    return besideJobHolds(runWithNominatedPods(selection, state, pod, node, measured), selection, state, pod, node);
+  }
+
   /** Returns the other pods of equal or higher priority that are nominated to the node. */
   static List<PodInfo> nominatedBeside(PodNominator nominator, PodInfo pod, NodeInfo node) {
     List<PodInfo> nominated = nominator.isEmpty() ? List.of() : nominator.nominatedPodsForNode(node.name());
@@ -176,7 +194,9 @@ final class FilterRunner {
   @Nullable Object signature(CycleState state, PodInfo pod) {
     Active.Selection<FilterPlugin> selection = select(state);
     var signatures = new CycleSignatures(selection, state, pod);
-    return signatures.firstUnsigned() < selection.plugins().length ? null : leadingSignature(signatures, state);
+    Object plugins = signatures.firstUnsigned() < selection.plugins().length ? null : leadingSignature(signatures, state);
+    List<Object> holds = jobHolds.signature(pod);
+    return plugins == null || holds.isEmpty() ? plugins : List.of(plugins, holds);
   }
 
   /** Returns the same for the plugins before the first without a signature; {@code null} if others have a part in their answers. */

@@ -25,6 +25,7 @@ public final class NodeFilter {
   private final NodePrefetch prefetch;
   private final int count;
   private final boolean anyHeld;
+  private final boolean jobHolds;
   private final int nominatedNode;
   /**
    * The results on nodes without nominated pods. The score is a position before which all pure plugins accept the node. The status is
@@ -52,6 +53,7 @@ public final class NodeFilter {
     this.prefetch = new NodePrefetch(cache.nodes());
     this.count = selection.plugins().length;
     this.anyHeld = runner.isAnyRoomHeld();
+    this.jobHolds = runner.hasJobHoldsAgainst(pod);
     this.nominatedNode = cache.indexOf(runner.nominatedNode(pod));
     Object key = signatures.ofPure();
     this.pure = key == null ? null : cache.table(owner, key);
@@ -60,6 +62,11 @@ public final class NodeFilter {
 
   /** Returns whether the node can take the pod, with and without the pods that are nominated to it. */
   public Status test(int index, NodeInfo node) {
+    Status now = testNow(index, node);
+    return jobHolds ? runner.besideJobHolds(now, selection, state, pod, node) : now;
+  }
+
+  private Status testNow(int index, NodeInfo node) {
     if (anyHeld && runner.isHeld(state, pod, node)) {
       return runner.runWithNominatedPods(selection, state, pod, node, measured-- > 0);
     }
@@ -92,7 +99,7 @@ public final class NodeFilter {
    * when the list is full, and returns the index of the next node. The statuses of the rejected nodes are not reported.
    */
   public int passCached(int from, int end, FeasibleNodes feasible) {
-    if (pure == null || anyHeld || signatures.firstImpure() < count) {
+    if (pure == null || anyHeld || jobHolds || signatures.firstImpure() < count) {
       return from;
     }
     int next = pure.addAccepted(from, end, feasible);

@@ -8,6 +8,7 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.JobHolds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -79,6 +80,14 @@ public final class PluginByPlugin {
     if (domain != null) {
       verdicts.put(domain.request().plugin(), room.domainRejection(domain, pod));
     }
+    if (verdicts.values().stream().allMatch(status -> status.isSuccess() || status.isSkip())) {
+      Status held = new JobHoldFilter(room, extensions, nominator).test(state, pod, node,
+          (then, changed) -> plugins.filter.stream().filter(plugin -> verdicts.getOrDefault(plugin.name(), Status.SKIP).isSuccess())
+              .map(plugin -> ask(plugin, then, pod, changed)).filter(status -> !status.isSuccess()).findFirst().orElse(Status.SUCCESS));
+      if (held.plugin() != null && !held.isSuccess()) {
+        verdicts.put(held.plugin(), held);
+      }
+    }
     return verdicts;
   }
 
@@ -101,6 +110,10 @@ public final class PluginByPlugin {
       return List.of("the domain is held by the " + domain.request());
     }
     if (ask(plugin, state, pod, node).isSuccess()) {
+      List<JobHolds.Entry> holds = room.jobs().on(node.name(), pod);
+      if (!holds.isEmpty()) {
+        return holds.stream().map(entry -> "room is held for " + entry.hold().job()).toList();
+      }
       return List.of("the pod would fit without the nominated pods " + nominated(pod, node).stream().map(PodInfo::key).toList());
     }
     try {

@@ -117,7 +117,7 @@ public final class ProfileRunner implements PluginsRunner {
 
   /** Runs Filter on a node of a cycle's search, without the cache. */
   public Status filterNode(CycleState state, PodInfo pod, NodeInfo node) {
-    return filter.runWithNominatedPods(filter.select(state), state, pod, node, state.recordPluginMetrics());
+    return filter.runBesideHeldRoom(state, pod, node, state.recordPluginMetrics());
   }
 
   @Override
@@ -127,7 +127,7 @@ public final class ProfileRunner implements PluginsRunner {
 
   @Override
   public Status runFilterPluginsWithNominatedPods(CycleState state, PodInfo pod, NodeInfo node) {
-    return filter.runWithNominatedPods(filter.select(state), state, pod, node, false);
+    return filter.runBesideHeldRoom(state, pod, node, false);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.JobHolds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -75,7 +76,15 @@ public final class RoomFilter {
         .toList();
   }
 
-  private boolean isIgnored(String uid) {
+  JobHolds jobs() {
+    return held.jobs();
+  }
+
+  Snapshot snapshot() {
+    return snapshot.get();
+  }
+
+  boolean isIgnored(String uid) {
     return changedInTrial != null && changedInTrial.contains(uid);
   }
 

@@ -1,0 +1,346 @@
+package io.berth.conformance.histories;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.JobHold;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.Backfill;
+import io.berth.scenario.KnownCluster;
+import io.berth.scenario.WorldObserver;
+import io.berth.scheduler.Scheduler;
+import io.berth.scenario.World;
+import io.berth.whatif.internal.plan.Question;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of held room. They follow the holds that the scheduler announces, and judge them by the independent evaluation: a hold awaits
+ * only pods that end, no pod that it applies to takes its room, and its job starts when the awaited pods have ended.
+ */
+final class BackfillRun implements ThemeRun, WorldObserver {
+  private static final Map<String, String> ARGS = Map.of("holdAfter", "2s", "progressDeadline", "40s", "lostMemberHold", "8s");
+  /** A hold is chosen anew at most this long after a change. */
+  private static final Duration REVIEW = Duration.ofSeconds(11);
+  /** The time for a review, the release of devices and a backoff. */
+  private static final Duration START = Duration.ofSeconds(55);
+
+  private final Map<String, Long> counts = new TreeMap<>();
+  private final NaiveFit reader = new NaiveFit(List.of());
+  private final Map<String, JobHold> holds = new LinkedHashMap<>();
+  /** The holds that were replaced or have ended at {@link #changedAt}. The pods that they kept out are woken in a later task. */
+  private final List<JobHold> fading = new ArrayList<>();
+  /** By job, since when all awaited pods are gone. */
+  private final Map<String, Instant> freeSince = new HashMap<>();
+  private final List<Runnable> due = new ArrayList<>();
+  private final Set<String> unchecked = new HashSet<>();
+  private List<ThemeRun> others = List.of();
+  private @Nullable World world;
+  private boolean enabled;
+  private Instant changedAt = Instant.MIN;
+  private Instant unreviewedUntil = Instant.MIN;
+  private Set<String> winners = Set.of();
+
+  @Override
+  public void meet(List<ThemeRun> themes) {
+    others = themes;
+  }
+
+  @Override
+  public void configure(long seed) {
+    enabled = BackfillTheme.isEnabled(seed);
+  }
+
+  @Override
+  public void complete(Profile.Builder profile) {
+    if (enabled) {
+      profile.enable(Backfill.NAME, Backfill.factory(ARGS));
+    }
+  }
+
+  @Override
+  public void begin(World begun) {
+    world = begun;
+    if (enabled) {
+      begun.observe(this);
+      Optional.ofNullable(begun.scheduler()).ifPresent(scheduler -> schedulerStarted(begun, scheduler));
+    }
+  }
+
+  @Override
+  public void schedulerStarted(World here, Scheduler scheduler) {
+    holds.clear();
+    freeSince.clear();
+    scheduler.room().addListener(new RoomListener() {
+      @Override
+      public void holdChosen(JobHold hold) {
+        if (scheduler.equals(here.scheduler())) {
+          chosen(here, hold);
+        }
+      }
+
+      @Override
+      public void holdEnded(JobHold hold, String reason) {
+        if (scheduler.equals(here.scheduler())) {
+          here.story().tell("no room is held for " + hold.job() + " any more: " + reason);
+          count("holds that ended because " + reason.replaceFirst("^(pod|gang) \\S+", "another job"));
+          fade(holds.remove(hold.job()));
+          freeSince.remove(hold.job());
+        }
+      }
+    });
+  }
+
+  private void chosen(World here, JobHold hold) {
+    here.story().tell("room is held for " + hold.placements() + " after " + hold.awaited() + ", by " + hold.start());
+    count(isForLostMember(hold) ? "holds for lost members" : "choices of held room");
+    fade(holds.put(hold.job(), hold));
+    for (PodInfo pod : isForLostMember(hold) ? List.<PodInfo>of() : hold.awaited()) {
+      if (!pod.terminating() && !"Never".equals(pod.pod().getSpec().getRestartPolicy())) {
+        here.violated("hopeless hold", hold.job() + " waits for pod " + pod.key() + ", which does not end");
+      }
+    }
+  }
+
+  private void fade(@Nullable JobHold hold) {
+    if (!now().equals(changedAt)) {
+      fading.clear();
+    }
+    changedAt = now();
+    Optional.ofNullable(hold).ifPresent(fading::add);
+  }
+
+  private Instant now() {
+    return requireNonNull(world).time().now();
+  }
+
+  private static boolean isForLostMember(JobHold hold) {
+    return hold.placements().get(0).standIn();
+  }
+
+  /** Returns the holds that may apply to the pod. */
+  private Stream<JobHold> against(Pod pod) {
+    return Stream.concat(holds.values().stream(), now().equals(changedAt) ? fading.stream() : Stream.empty())
+        .filter(hold -> !PodStates.isSystemCritical(pod) && !isMember(pod, hold) && !endsBefore(pod, hold.start())
+            && !(hasOwnPriority(pod, hold) && outranks(pod, hold)));
+  }
+
+  private static boolean isMember(Pod pod, JobHold hold) {
+    return hold.placements().stream().anyMatch(member -> member.pod().uid().equals(pod.getMetadata().getUid()));
+  }
+
+  private boolean endsBefore(Pod pending, @Nullable Instant start) {
+    Long deadline = pending.getSpec().getActiveDeadlineSeconds();
+    return start != null && deadline != null
+        && now().plusSeconds(deadline + pending.getSpec().getTerminationGracePeriodSeconds()).isBefore(start);
+  }
+
+  private static boolean outranks(Pod pod, JobHold hold) {
+    return hold.placements().stream().allMatch(member -> PodStates.priority(pod) > member.pod().priority());
+  }
+
+  /** The job of a pod in a queue may have another priority than the pod. */
+  private boolean hasOwnPriority(Pod pod, JobHold hold) {
+    return Stream.concat(Stream.of(pod), hold.placements().stream().map(member -> member.pod().pod()))
+        .allMatch(each -> others.stream().allMatch(theme -> theme.hasOwnPriority(each)));
+  }
+
+  @Override
+  public List<PodInfo> heldAgainst(Pod pod) {
+    return against(pod).flatMap(hold -> membersOf(hold).stream()).toList();
+  }
+
+  @Override
+  public boolean keepsRoom() {
+    return !holds.isEmpty();
+  }
+
+  private static List<PodInfo> membersOf(JobHold hold) {
+    return hold.placements().stream().map(member -> member.pod().withNodeName(member.node())).toList();
+  }
+
+  /** A pod is sure to fit only if it does beside the held jobs and all pods that are there now. */
+  @Override
+  public @Nullable String objection(Question question) {
+    List<PodInfo> members = question.surely() ? heldAgainst(question.pod()) : List.of();
+    if (members.isEmpty()) {
+      return null;
+    }
+    Pod pod = question.pod();
+    String node = question.node().getMetadata().getName();
+    List<Pod> there = members.stream().filter(member -> member.nodeName().equals(node)).map(PodInfo::pod).toList();
+    if (members.stream().anyMatch(member -> (usesDevices(member.pod()) && usesDevices(pod))
+        || PodRules.dependOnOthers(member.pod()) || PodRules.dependOnOthers(pod))) {
+      return "devices or a topology domain may be held";
+    }
+    if (there.isEmpty()) {
+      return null;
+    }
+    if (!pod.getSpec().getVolumes().isEmpty() && there.stream().anyMatch(member -> !member.getSpec().getVolumes().isEmpty())) {
+      return "attachments may be held";
+    }
+    Stream<Pod> placed =
+        Stream.concat(question.seen().all(ResourceKind.PODS).stream().filter(it -> node.equals(it.getSpec().getNodeName())),
+            Stream.of(question.seen().chosen(), question.beside(), question.seen().isSchedulers() ? known().leaving() : List.<PodInfo>of())
+                .flatMap(Collection::stream).filter(it -> it.nodeName().equals(node)).map(PodInfo::pod));
+    List<NaivePod> crowd = Stream.concat(placed.filter(it -> !question.gone().contains(it.getMetadata().getUid())), there.stream())
+        .map(reader::read).toList();
+    NaiveNode read = reader.read(question.node());
+    NaivePod asking = new NaiveFit(others).asking(question.seen(), reader.read(pod), question.node());
+    return new NaiveWorld(List.of(read), Map.of(node, crowd), Map.of(), true).objectionOfNode(asking, read) == null ? null : "room is held";
+  }
+
+  private static boolean usesDevices(Pod pod) {
+    return !pod.getSpec().getResourceClaims().isEmpty() || NaivePod.of(pod).wants().containsKey(NodeSpec.GPU);
+  }
+
+  private KnownCluster known() {
+    return requireNonNull(requireNonNull(world).known());
+  }
+
+  @Override
+  public boolean mayHoldBack(Pod pod, String node) {
+    return against(pod).findAny().isPresent();
+  }
+
+  /** A hold wakes its job and the pods that it has kept out whenever it changes. */
+  @Override
+  public boolean mayWake(String plugin, PodInfo pod, KnownCluster.@Nullable Told told) {
+    return (told == null && now().equals(changedAt)) || plugin.equals(Backfill.NAME);
+  }
+
+  @Override
+  public void placed(World here, PodInfo pod, String node, KnownCluster known) {
+    if (!known.equals(here.known())) {
+      return;
+    }
+    if (holds.values().stream().anyMatch(hold -> endsBefore(pod.pod(), hold.start()) && !isMember(pod.pod(), hold))) {
+      count("pods placed that end before a held job's start");
+    }
+    List<JobHold> applying = holds.values().stream().filter(hold -> surelyApplies(hold, pod)).toList();
+    if (applying.size() < holds.size()) {
+      unreviewedUntil = now().plus(REVIEW); // a pod that passes a hold may take its room
+    }
+    unchecked.add(pod.uid());
+    applying.forEach(hold -> due.add(() -> checkRoom(here, hold, pod, node)));
+    due.add(() -> unchecked.remove(pod.uid()));
+  }
+
+  private boolean surelyApplies(JobHold hold, PodInfo pod) {
+    boolean mayBeOfHeldGang = ThemeRun.gangOf(others, pod.pod()) != null && (holds.values().stream().anyMatch(BackfillRun::isForLostMember)
+        || hold.placements().stream().anyMatch(member -> ThemeRun.areSiblings(others, pod.pod(), member.pod().pod())));
+    return against(pod.pod()).anyMatch(hold::equals) && hasOwnPriority(pod.pod(), hold) && !mayBeOfHeldGang && !winners.contains(pod.uid())
+        && hold.placements().stream().allMatch(member -> PodStates.priority(pod.pod()) <= member.pod().priority());
+  }
+
+  @Override
+  public void afterEvent(World here) {
+    KnownCluster known = here.known();
+    Scheduler scheduler = here.scheduler();
+    if (known != null && scheduler != null) {
+      due.forEach(Runnable::run);
+      noteChange(known.told());
+      winners = Stream.concat(here.nominations().stream(), scheduler.room().reservations().stream()
+          .flatMap(request -> request.placements().stream()).map(RoomRequest.Placement::pod)).map(PodInfo::uid).collect(Collectors.toSet());
+      holds.values().stream().filter(hold -> !isForLostMember(hold)).forEach(hold -> checkStart(here, known, hold));
+    }
+    due.clear();
+    unchecked.clear();
+  }
+
+  /** Until the next review, the held room is that of before the change. */
+  private void noteChange(KnownCluster.@Nullable Told told) {
+    boolean ordinary = told == null || told.object() instanceof ResourceClaim || (told.object() instanceof Pod
+        && (!(told.before() instanceof Pod before) || !(told.after() instanceof Pod after)
+            || (NaivePod.of(before).takes().equals(NaivePod.of(after).takes())
+                && before.getMetadata().getLabels().equals(after.getMetadata().getLabels()))));
+    unreviewedUntil = ordinary ? unreviewedUntil : now().plus(REVIEW);
+  }
+
+  /** A placement takes held room if a member would fit without the placed pod but not with it, once the pods that end have ended. */
+  private void checkRoom(World here, JobHold hold, PodInfo pod, String node) {
+    Set<String> gone = new HashSet<>(unchecked);
+    hold.awaited().forEach(awaited -> gone.add(awaited.uid()));
+    known().pods().stream()
+        .filter(it -> it.isMarkedForDeletion() || (hold.start() != null && it.getSpec().getActiveDeadlineSeconds() != null))
+        .forEach(it -> gone.add(it.getMetadata().getUid()));
+    Set<String> withoutPod = new HashSet<>(gone);
+    withoutPod.add(pod.uid());
+    gone.remove(pod.uid());
+    count("placements compared with held room");
+    for (PodInfo member : membersOf(hold)) {
+      String lack = lack(hold, member, gone);
+      if (lack != null && lack(hold, member, withoutPod) == null) {
+        here.violated("turn taken", "room is held for " + hold.job() + ", but after pod " + pod.key() + " is placed on node " + node
+            + " there is none for " + member.key() + " on " + member.nodeName() + ": " + lack);
+      }
+    }
+  }
+
+  private @Nullable String lack(JobHold hold, PodInfo member, Set<String> gone) {
+    Node node = known().node(member.nodeName());
+    if (node == null) {
+      return "its node is gone";
+    }
+    NaiveWorld seen = reader.see(known());
+    for (String uid : gone) {
+      seen = seen.without(uid);
+    }
+    var fit = new NaiveFit(others);
+    Seen told = Seen.by(known());
+    List<PodInfo> siblings = membersOf(hold).stream().filter(other -> !other.uid().equals(member.uid())).toList();
+    String lack = seen.with(member.nodeName(), siblings.stream().filter(other -> other.nodeName().equals(member.nodeName()))
+        .map(other -> fit.asking(told, reader.read(other.pod()), node)).toList())
+        .lacks(fit.asking(told, reader.read(member.pod()), node), reader.read(node));
+    if (lack != null || isForLostMember(hold) || now().isBefore(unreviewedUntil)
+        || others.stream().anyMatch(theme -> theme.mayLoseHold(requireNonNull(world), member))) {
+      return lack;
+    }
+    var question = new Question(told, member.pod(), node, siblings, gone, false);
+    return others.stream().flatMap(theme -> Stream.ofNullable(theme.lack(question))).findFirst().orElse(null);
+  }
+
+  private void checkStart(World here, KnownCluster known, JobHold hold) {
+    boolean awaits = hold.awaited().stream().flatMap(pod -> Stream.ofNullable(known.pod(pod.key())))
+        .anyMatch(pod -> hold.awaited().stream().anyMatch(awaited -> awaited.uid().equals(pod.getMetadata().getUid())));
+    if (awaits || now().isBefore(unreviewedUntil)) {
+      freeSince.remove(hold.job());
+    } else if (freeSince.computeIfAbsent(hold.job(), job -> now()).plus(START).isBefore(now())) {
+      here.violated("turn missed",
+          "the pods that " + hold.job() + " has waited for are gone, but it does not start on " + hold.placements());
+    }
+  }
+
+  @Override
+  public void atRest(World here) {
+    afterEvent(here);
+  }
+
+  private void count(String name) {
+    counts.merge(name, 1L, Long::sum);
+  }
+
+  @Override
+  public Map<String, Long> counts() {
+    return counts;
+  }
+}

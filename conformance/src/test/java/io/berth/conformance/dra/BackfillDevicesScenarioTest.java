@@ -1,0 +1,61 @@
+package io.berth.conformance.dra;
+
+import static io.berth.conformance.dra.DeviceObjects.claims;
+import static io.berth.conformance.dra.DeviceObjects.slice;
+import static io.berth.conformance.dra.DevicePreemptions.SETTLED;
+import static io.berth.conformance.dra.DevicePreemptions.user;
+import static io.berth.conformance.gangs.Gangs.group;
+import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.Fixtures.node;
+
+import io.berth.framework.FeatureGates;
+import io.berth.resize.plugins.Backfill;
+import io.berth.scenario.Scenario;
+import io.berth.scenario.Stage;
+import io.berth.testkit.PodFixture;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Devices are held with and without claim nomination. */
+class BackfillDevicesScenarioTest {
+  private static final Duration DUE = Duration.ofMinutes(6);
+
+  private static Scenario cluster(boolean nomination, String... devices) {
+    return DevicePreemptions.withNodes(node("n0")).gate(FeatureGates.DRA_PREEMPTION, nomination).gate(FeatureGates.GENERIC_WORKLOAD, true)
+        .using(Backfill.NAME, Backfill.factory()).with(slice("n0", devices)).with(claims("a1", "a2", "a3", "l1", "l2", "l3", "s", "t"));
+  }
+
+  private static PodFixture job(String name, String... claims) {
+    return user(name, 0, claims).restartPolicy("Never");
+  }
+
+  /** Ends a pod, and releases its claims five seconds later. */
+  private static void end(Stage stage, String pod, String... claims) {
+    stage.changePod(pod, ended -> ended.editStatus().withPhase("Failed").endStatus());
+    stage.world().advance(Duration.ofSeconds(5));
+    Stream.of(claims).forEach(claim -> DevicePreemptions.release(stage, claim));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPodGetsOnlyTheDevicesThatTheWaitingJobDoesNotNeed(boolean nomination) {
+    cluster(nomination, "d0", "d1", "d2", "d3").arrives(job("a", "a1", "a2")).after(SETTLED).arrives(job("large", "l1", "l2", "l3"))
+        .after(DUE)
+        .arrives(job("first", "s"), job("second", "t")).after(SETTLED).then(stage -> assertThat(stage.pod("first")).isScheduled())
+        .then(stage -> assertThat(stage.pod("second")).isPendingBecause("had their devices held for pod default/large"))
+        .when("the running job ends", stage -> end(stage, "a", "a1", "a2")).after(DUE)
+        .then(stage -> assertThat(stage.pod("large")).isScheduled())
+        .then(stage -> assertThat(stage.pod("second")).isPending()).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangKeepsTheDeviceOfALostMember(boolean nomination) {
+    cluster(nomination, "d0", "d1").with(group("g", 2)).arrives(job("g0", "a1").podGroupName("g"), job("g1", "a2").podGroupName("g"))
+        .after(SETTLED).arrives(job("small", "s")).when("a member is lost", stage -> end(stage, "g1", "a2")).after(Duration.ofMinutes(1))
+        .then(stage -> assertThat(stage.pod("small")).isPendingBecause("had their devices held for a lost member of gang default/g"))
+        .arrives(job("g2", "a3").podGroupName("g")).after(SETTLED).then(stage -> assertThat(stage.pod("g2")).isScheduled()).run();
+  }
+}

@@ -1,0 +1,74 @@
+package io.berth.resize.plugins;
+
+import io.berth.framework.Cancellation;
+import io.berth.framework.CycleState;
+import io.berth.framework.Handle;
+import io.berth.framework.NodeToStatus;
+import io.berth.framework.PluginFactory;
+import io.berth.framework.PostFilterPlugin;
+import io.berth.framework.PostFilterResult;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
+import io.berth.framework.podgroup.PodGroupState;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Gives large jobs their turn. The first job in order that has waited for a while keeps the room that comes free for it: on nodes, in
+ * devices and under the bounds of its queues. Pods that end before that job can start fill the room meanwhile. A running gang also keeps
+ * the room of a lost member for a short time. The plugin evicts no pod, and nominates none.
+ *
+ * <p>It works with and without {@link QueueCapacity} and {@link FairShare}. Give it the same arguments in every profile; its holds apply to
+ * the pods of all profiles.
+ */
+public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugin {
+  /** The plugin's name in a profile. */
+  public static final String NAME = "Backfill";
+
+  private final Turns turns;
+
+  private Backfill(Handle handle, BackfillArgs args) {
+    turns = handle.shared(Turns.class, () -> new Turns(handle, args));
+    turns.addProfile(handle.profileName(), args);
+  }
+
+  /** Returns the plugin's factory with default arguments. */
+  public static PluginFactory factory() {
+    return factory(Map.of());
+  }
+
+  /**
+   * Returns the plugin's factory. The arguments are the durations {@code holdAfter} (5m), {@code progressDeadline} (4h) and
+   * {@code lostMemberHold} (2m).
+   *
+   * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
+   */
+  public static PluginFactory factory(Map<String, ?> args) {
+    BackfillArgs read = BackfillArgs.read(args);
+    return handle -> new Backfill(handle, read);
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  /** Tells a pod where room is held for it. */
+  @Override
+  public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
+    return CompletableFuture.completedStage(answer(pod));
+  }
+
+  /** Tells a gang where room is held for it. */
+  @Override
+  public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    return answer(members.get(0));
+  }
+
+  private PostFilterResult answer(PodInfo pod) {
+    String note = turns.noteFor(pod);
+    return note.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("backfill: " + note);
+  }
+}

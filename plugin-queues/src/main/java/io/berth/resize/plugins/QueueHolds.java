@@ -1,0 +1,299 @@
+package io.berth.resize.plugins;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.JobHolds;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.queues.CapacityCheck;
+import io.berth.resize.queues.Hold;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.QueueUsage;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queues' part in the holds of {@link Backfill}. Without {@link QueueCapacity} it has nothing to say.
+ *
+ * <p>A hold keeps the job's demand in its queue and all ancestors, less what the pods use that must leave its nodes anyway. For example, a
+ * queue is at its limit of 16 GPUs. A gang needs 8, and waits for a node on which the queue uses 6. Two GPUs are kept at first, and all
+ * eight once that node is empty. Room that other pods of the queue release thus goes to the gang first.
+ */
+final class QueueHolds {
+  private final Handle handle;
+  private final Map<JobHolds.Entry, Claim> claims = new LinkedHashMap<>();
+  private @Nullable SchedulerQueues queues;
+  private @Nullable SharedFairShare fairShare;
+  private Runnable onBoundsChange = () -> {};
+
+  /** What one hold keeps, by queue. */
+  private static final class Claim {
+    final Map<String, QueueUsage> demand = new HashMap<>();
+    final Map<String, PodInfo> credited = new HashMap<>();
+    @Nullable Map<String, QueueUsage> kept;
+  }
+
+  /**
+   * The room under the bounds of the job's queues.
+   *
+   * @param credited the pods that are gone when the job's nodes are free
+   * @param awaited the pods that must end before the bounds admit the job
+   */
+  record Room(List<PodInfo> credited, List<PodInfo> awaited) {}
+
+  private QueueHolds(Handle handle) {
+    this.handle = handle;
+  }
+
+  static QueueHolds of(Handle handle) {
+    return handle.shared(QueueHolds.class, () -> new QueueHolds(handle));
+  }
+
+  void use(SchedulerQueues all) {
+    queues = all;
+  }
+
+  void use(SharedFairShare shares) {
+    fairShare = shares;
+  }
+
+  /** Adds a callback for pods whose queue or priority changes because of another object. Call it once all plugins exist. */
+  void onJobChange(Consumer<PodInfo> callback) {
+    if (queues != null) {
+      queues.onJobChange(callback);
+    }
+  }
+
+  void onBoundsChange(Runnable callback) {
+    onBoundsChange = callback;
+  }
+
+  /** Must be called when the spec of a queue changes. */
+  void queuesEdited() {
+    onBoundsChange.run();
+  }
+
+  int priority(PodInfo pod) {
+    return queues == null ? pod.priority() : queues.priority(pod);
+  }
+
+  <T> T nodeTrial(Function<Trial, T> steps) {
+    return queues == null ? handle.planning().trial(steps) : queues.nodeTrial(steps);
+  }
+
+  /** Returns the pod's queue if fair share orders the queues, or the empty string. */
+  String rankedQueueOf(PodInfo pod) {
+    return fairShare == null || !fairShare.queues.usesQueues(pod) ? "" : fairShare.queues.job(pod).membership().queue();
+  }
+
+  /** Compares the queues of two pods as fair share does. Pods without a queue go first. */
+  int compareQueues(PodInfo a, PodInfo b) {
+    QueueShare first = shareOf(a);
+    QueueShare second = shareOf(b);
+    if (fairShare == null || first == null || second == null) {
+      return Boolean.compare(first != null, second != null);
+    }
+    return first.equals(second) ? 0
+        : Shares.comparePaths(fairShare.shares.rankPath(first, fairShare.demandOf(a)),
+            fairShare.shares.rankPath(second, fairShare.demandOf(b)));
+  }
+
+  private @Nullable QueueShare shareOf(PodInfo pod) {
+    if (fairShare == null) {
+      return null;
+    }
+    fairShare.ensureDivided();
+    return fairShare.shares.byName().get(rankedQueueOf(pod));
+  }
+
+  /** Returns whether the job fits beside the fair shares of all other queues. Otherwise they would reclaim its room once it runs. */
+  boolean leavesOthersTheirShares(WaitingJob job) {
+    QueueShare own = shareOf(job.head());
+    if (fairShare == null || own == null) {
+      return true;
+    }
+    ShareAmounts demand = fairShare.demandOf(job.head());
+    Shares shares = fairShare.shares;
+    return Stream.of(QueueResource.values()).allMatch(resource -> demand.get(resource).compareTo(own.fairShare().get(resource)) <= 0
+        || demand.get(resource).compareTo(shares.leftByOthers(own, resource)) <= 0);
+  }
+
+  /**
+   * Returns the room under the bounds, or {@code null} if the job's queues would not admit it whichever pods end.
+   *
+   * @param credited the pods that are gone when the job's nodes are free
+   * @param order all pods that end, in the order in which the job counts on them
+   */
+  @Nullable Room find(WaitingJob job, Supplier<List<PodInfo>> credited, Supplier<List<PodInfo>> order) {
+    SchedulerQueues all = queues;
+    List<QueuePod> core = all == null ? List.of() : job.core().stream().flatMap(pod -> Stream.ofNullable(all.counted(pod))).toList();
+    if (all == null || core.isEmpty()) {
+      return new Room(List.of(), List.of());
+    }
+    Map<String, QueueUsage> freed = new HashMap<>();
+    var check = new CapacityCheck(all.accounting(),
+        (pod, queue) -> all.planned().reserved(queue).plus(keptFrom(job.head(), queue)).minus(freed.getOrDefault(queue, QueueUsage.ZERO)));
+    if (core.stream().map(check::hold).anyMatch(hold -> hold != null && !hold.isOverBound())) {
+      return null;
+    }
+    QueueAmounts toCome = all.gangs().toCome(job.head());
+    List<PodInfo> anyway = credited.get();
+    Set<PodInfo> awaited = new LinkedHashSet<>();
+    for (Hold hold = check.holdTogether(core, toCome); hold != null; hold = check.holdTogether(core, toCome)) {
+      String full = hold.queue();
+      Iterator<PodInfo> candidates = Stream.concat(anyway.stream(), order.get().stream())
+          .filter(pod -> !awaited.contains(pod) && usageOf(pod, all).containsKey(full)).iterator();
+      while (hold != null && hold.queue().equals(full)) {
+        if (!candidates.hasNext()) {
+          return null;
+        }
+        PodInfo next = candidates.next();
+        awaited.add(next);
+        addTo(freed, usageOf(next, all));
+        hold = check.holdTogether(core, toCome);
+      }
+    }
+    return new Room(anyway, List.copyOf(awaited));
+  }
+
+  /** Returns what a placed pod uses now, by queue; nothing if it is gone or has no queue. */
+  private static Map<String, QueueUsage> usageOf(PodInfo pod, SchedulerQueues all) {
+    QueuePod counted = all.counted(pod);
+    return counted == null || !counted.placed() ? Map.of() : demandOf(counted, counted.node(), all.accounting());
+  }
+
+  private static Map<String, QueueUsage> demandOf(QueuePod pod, String node, QueueAccounting accounting) {
+    return byQueue(accounting.demand(pod, node), accounting.membership(pod), accounting);
+  }
+
+  private static Map<String, QueueUsage> byQueue(QueueAmounts amounts, Membership member, QueueAccounting accounting) {
+    var usage = new QueueUsage(amounts, member.preemptible() ? QueueAmounts.ZERO : amounts, QueueAmounts.ZERO);
+    return accounting.tree().path(member.queue()).stream().collect(Collectors.toMap(QueueInfo::name, queue -> usage));
+  }
+
+  private static void addTo(Map<String, QueueUsage> sums, Map<String, QueueUsage> more) {
+    more.forEach((queue, usage) -> sums.merge(queue, usage, QueueUsage::plus));
+  }
+
+  /** Keeps the room of a hold in its queues, in the place of the job's earlier hold if there is any. */
+  void put(JobHolds.@Nullable Entry earlier, JobHolds.Entry entry, List<PodInfo> credited) {
+    SchedulerQueues all = queues;
+    if (all == null) {
+      return;
+    }
+    var claim = new Claim();
+    for (RoomRequest.Placement member : entry.hold().placements()) {
+      if (all.accounting().rules().reads(member.pod().pod())) {
+        addTo(claim.demand, demandOf(QueuePod.of(member.pod()), member.node(), all.accounting()));
+      }
+    }
+    RoomRequest.Placement head = entry.hold().placements().get(0);
+    if (!head.standIn()) {
+      addTo(claim.demand, byQueue(all.gangs().toCome(head.pod()), all.job(head.pod()).membership(), all.accounting()));
+    }
+    credited.forEach(pod -> claim.credited.put(pod.key(), pod));
+    claims.put(entry, claim);
+    if (earlier != null) {
+      remove(earlier);
+    }
+    changed(claim, all);
+  }
+
+  void remove(JobHolds.Entry entry) {
+    Claim claim = claims.remove(entry);
+    if (queues != null && claim != null) {
+      changed(claim, queues);
+    }
+  }
+
+  private void changed(Claim claim, SchedulerQueues all) {
+    all.gangs().invalidate();
+    claim.demand.keySet().stream().sorted().forEach(queue -> all.keptRoomChanged(queue));
+  }
+
+  /** Must be called when a pod changes in the accounting. */
+  void podChanged(String key) {
+    claims.values().stream().filter(claim -> claim.credited.containsKey(key)).forEach(claim -> claim.kept = null);
+  }
+
+  /** Returns the room that holds keep from a pod in a queue. A pod that has won room by another request passes them. */
+  QueueUsage keptFrom(PodInfo pod, String queue) {
+    return holdsAgainst(pod, queue).map(entry -> kept(requireNonNull(claims.get(entry)), queue)).reduce(QueueUsage.ZERO, QueueUsage::plus);
+  }
+
+  /** As {@link #keptFrom(PodInfo, String)}, for a pod of the accounting. */
+  QueueUsage keptFrom(QueuePod counted, String queue) {
+    PodInfo pod = claims.isEmpty() ? null : handle.pod(counted.key());
+    return pod == null ? QueueUsage.ZERO : keptFrom(pod, queue);
+  }
+
+  /** Returns all room that holds keep in a queue. */
+  QueueUsage keptIn(String queue) {
+    QueueUsage sum = QueueUsage.ZERO;
+    for (Claim claim : claims.values()) {
+      sum = sum.plus(kept(claim, queue));
+    }
+    return sum;
+  }
+
+  private Stream<JobHolds.Entry> holdsAgainst(PodInfo pod, String queue) {
+    return claims.entrySet().stream().filter(claim -> claim.getValue().demand.containsKey(queue)).map(Map.Entry::getKey)
+        .filter(entry -> entry.isAgainst(pod) && handle.room().reservationOf(pod) == null);
+  }
+
+  private QueueUsage kept(Claim claim, String queue) {
+    if (claim.kept == null) {
+      Map<String, QueueUsage> leaving = new HashMap<>();
+      claim.credited.values().forEach(pod -> addTo(leaving, usageOf(pod, requireNonNull(queues))));
+      Map<String, QueueUsage> kept = new HashMap<>();
+      claim.demand.forEach((name, demand) -> {
+        QueueUsage rest = demand.minus(leaving.getOrDefault(name, QueueUsage.ZERO));
+        kept.put(name, new QueueUsage(positivePart(rest.allocated()), positivePart(rest.allocatedNonPreemptible()), QueueAmounts.ZERO));
+      });
+      claim.kept = kept;
+    }
+    return claim.kept.getOrDefault(queue, QueueUsage.ZERO);
+  }
+
+  private static QueueAmounts positivePart(QueueAmounts amounts) {
+    Function<QueueResource, BigDecimal> part = resource -> amounts.get(resource).max(BigDecimal.ZERO);
+    return QueueAmounts.of(part.apply(QueueResource.CPU).longValue(), part.apply(QueueResource.MEMORY).longValue())
+        .plusGpus(part.apply(QueueResource.GPU));
+  }
+
+  /** Returns what a pod that a bound holds is told about held room, beginning with a semicolon; or the empty string. */
+  String noteFor(PodInfo pod, Hold hold) {
+    if (claims.isEmpty() || !hold.isOverBound()) {
+      return "";
+    }
+    Optional<JobHolds.Entry> own = claims.keySet().stream()
+        .filter(entry -> entry.hold().placements().stream().anyMatch(member -> member.pod().uid().equals(pod.uid()))).findFirst();
+    if (own.isPresent()) {
+      return "; " + Turns.describe(own.get().hold());
+    }
+    return holdsAgainst(pod, hold.queue()).filter(entry -> !kept(requireNonNull(claims.get(entry)), hold.queue()).equals(QueueUsage.ZERO))
+        .findFirst().map(entry -> "; room in the queue is held for " + entry.hold().job()).orElse("");
+  }
+}

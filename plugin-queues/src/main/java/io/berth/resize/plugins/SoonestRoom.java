@@ -1,0 +1,182 @@
+package io.berth.resize.plugins;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Snapshot;
+import io.berth.framework.disruption.internal.JobHolds;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.Resources;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The search for the nodes that come free soonest for one job.
+ *
+ * <ol>
+ *   <li>Put the pods that end in order: those with a known end by that time, and then the others node by node, beginning with the node
+ *       that lacks least.
+ *   <li>Find the shortest beginning of that list without which the job fits. Each probe is a trial, so devices, volumes, affinities and
+ *       the gang's topology all count.
+ *   <li>The job waits for those of these pods that are on its nodes. If their ends are unknown, it waits only for the ones that it needs.
+ * </ol>
+ *
+ * <p>For example, pods on the full nodes a, b, b and c end after 10, 20, 30 and 40 minutes. A gang that needs two whole nodes fits without
+ * the first three, so it gets a and b, and starts in 30 minutes. The bounds of queues play no part here; see {@link QueueHolds}.
+ */
+final class SoonestRoom {
+  private final Handle handle;
+  private final PodEnds ends;
+  private final QueueHolds queues;
+  private final WaitingJob job;
+  private final Snapshot snapshot;
+  private @Nullable List<PodInfo> order;
+
+  /**
+   * The room on nodes.
+   *
+   * @param placed the job's pods with their nodes
+   */
+  record Room(List<PodInfo> placed, JobHolds.Picture picture) {}
+
+  SoonestRoom(Handle handle, PodEnds ends, QueueHolds queues, WaitingJob job) {
+    this.handle = handle;
+    this.ends = ends;
+    this.queues = queues;
+    this.job = job;
+    this.snapshot = handle.planning().currentSnapshot();
+  }
+
+  /** Returns the room, or {@code null} if the job needs that of pods which do not end. */
+  @Nullable Room find() {
+    Probe enough = queues.nodeTrial(trial -> new Probe(0, search(trial, List.of())));
+    int tooFew = -1;
+    for (int count = 1; enough.placed.isEmpty(); count *= 2) {
+      tooFew = enough.count;
+      if (tooFew == order().size()) {
+        return null;
+      }
+      enough = probe(Math.min(count, order().size()));
+    }
+    while (enough.count - tooFew > 1) {
+      Probe middle = probe((tooFew + enough.count) / 2);
+      if (middle.placed.isEmpty()) {
+        tooFew = middle.count;
+      } else {
+        enough = middle;
+      }
+    }
+    List<PodInfo> gone = enough.count == 0 ? List.of() : order().subList(0, enough.count);
+    Room room = confirm(enough.placed, neededOnNodes(enough.placed, gone));
+    return room != null ? room : confirm(enough.placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
+  }
+
+  /** The job's pods with their nodes once a number of pods have ended; empty if it does not fit. */
+  private record Probe(int count, List<PodInfo> placed) {}
+
+  private Probe probe(int count) {
+    return queues.nodeTrial(trial -> new Probe(count, search(trial, order().subList(0, count))));
+  }
+
+  /** A node costs as much as the place in the order of its last pod that is gone. */
+  private List<PodInfo> search(Trial trial, List<PodInfo> gone) {
+    Map<String, Long> costs = new HashMap<>();
+    for (int i = 0; i < gone.size(); i++) {
+      trial.remove(gone.get(i));
+      costs.put(gone.get(i).nodeName(), i + 1L);
+    }
+    PodGroupState gang = job.gang();
+    if (gang != null) {
+      PodGroupFit fit = gang.search(trial, job.pods(), node -> costs.getOrDefault(node, 0L));
+      return fit.status().isSuccess() ? fit.placed() : List.of();
+    }
+    return trial.fits(job.head(), snapshot.nodes().stream().map(NodeInfo::name).toList()).entrySet().stream()
+        .filter(node -> node.getValue().isSuccess()).map(Map.Entry::getKey)
+        .min(Comparator.comparingLong((String node) -> costs.getOrDefault(node, 0L)).thenComparing(Comparator.naturalOrder()))
+        .map(job.head()::withNodeName).stream().toList();
+  }
+
+  /** Returns the placed pods that end, in the order in which the job counts on them. */
+  List<PodInfo> order() {
+    if (order == null) {
+      order = sortEndingPods();
+    }
+    return order;
+  }
+
+  private List<PodInfo> sortEndingPods() {
+    record Ending(PodInfo pod, Instant end, double lack, long onNode) {}
+    PodGroupState gang = handle.podGroups().of(job.head());
+    Set<String> own = gang == null ? Set.of() : gang.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    List<Ending> endings = new ArrayList<>();
+    for (NodeInfo node : snapshot.nodes()) {
+      double lack = lackOn(node);
+      for (PodInfo pod : node.pods()) {
+        Instant end = own.contains(pod.uid()) ? null : ends.of(pod);
+        if (end != null) {
+          endings.add(new Ending(pod, end, lack, node.pods().size()));
+        }
+      }
+    }
+    endings.sort(Comparator.comparing(Ending::end).thenComparingDouble(Ending::lack).thenComparingLong(Ending::onNode)
+        .thenComparing(ending -> ending.pod.nodeName())
+        .thenComparing(ending -> requireNonNullElse(ending.pod.startTime(), Instant.MAX)).thenComparing(ending -> ending.pod.key()));
+    return endings.stream().map(Ending::pod).toList();
+  }
+
+  /** Returns the largest part of any request of the job's first pod that the node lacks now, from 0 to 1. It only orders nodes. */
+  private double lackOn(NodeInfo node) {
+    Resources request = job.head().resources().onNode();
+    return request.names().stream().filter(name -> request.get(name) > 0)
+        .mapToDouble(name -> 1 - Math.max(0, node.allocatable(name) - node.requested(name)) / (double) request.get(name))
+        .reduce(0, Math::max);
+  }
+
+  /** Returns the pods on the job's nodes that are gone at a known start anyway, or else those that cannot stay. */
+  private List<PodInfo> neededOnNodes(List<PodInfo> placed, List<PodInfo> gone) {
+    Map<String, List<PodInfo>> members = placed.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
+    List<PodInfo> near = gone.stream().filter(pod -> members.containsKey(pod.nodeName())).toList();
+    if (!ends.ofAll(near).equals(PodEnds.UNKNOWN)) {
+      return near;
+    }
+    List<PodInfo> needed = new ArrayList<>();
+    near.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()))
+        .forEach((node, pods) -> needed.addAll(cannotStay(pods, members.getOrDefault(node, List.of()))));
+    return needed;
+  }
+
+  private List<PodInfo> cannotStay(List<PodInfo> onNode, List<PodInfo> members) {
+    List<PodInfo> needed = new ArrayList<>(onNode);
+    for (int i = needed.size() - 1; i >= 0; i--) {
+      PodInfo candidate = needed.remove(i);
+      if (confirm(members, needed) == null) {
+        needed.add(i, candidate);
+      }
+    }
+    return needed;
+  }
+
+  /** Returns the room with its devices if these members fit their nodes without these pods, or {@code null}. */
+  @Nullable Room confirm(List<PodInfo> placed, List<PodInfo> vacating) {
+    return queues.<Optional<Room>>nodeTrial(trial -> {
+      vacating.forEach(trial::remove);
+      boolean fits = placed.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
+      return fits
+          ? Optional.of(new Room(placed, new JobHolds.Picture(List.copyOf(vacating), JobHolds.of(handle).devicesOf(placed))))
+          : Optional.empty();
+    }).orElse(null);
+  }
+}

@@ -1,0 +1,84 @@
+package io.berth.scheduler.internal.runtime;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.PodNominator;
+import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.JobHolds;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/** The last step of Filter on a node: a pod that fits now must also leave the jobs of the {@link JobHolds} their room. */
+record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodNominator nominator) {
+  /** Returns what decides whether holds reject the pod, apart from the node. Empty if none can. */
+  List<Object> signature(PodInfo pod) {
+    List<JobHolds.Entry> holds = room.jobs().against(pod);
+    return holds.isEmpty() ? List.of() : List.of(holds, room.jobs().ownNode(pod));
+  }
+
+  /**
+   * Returns success, or for which job the node is held.
+   *
+   * @param filters runs the Filter plugins on a changed state and node
+   */
+  Status test(CycleState state, PodInfo pod, NodeInfo node, BiFunction<CycleState, NodeInfo, Status> filters) {
+    if (room.jobs().isEmpty()) {
+      return Status.SUCCESS;
+    }
+    List<JobHolds.Entry> holds = room.jobs().on(node.name(), pod);
+    Status status = holds.isEmpty() ? Status.SUCCESS : atStart(holds, state.copy(), pod, node, filters);
+    if (status.isRejected()) {
+      holds.forEach(hold -> hold.retryLater(pod));
+      return Status.unschedulable("node(s) had their room held for " + holds.get(0).hold().job())
+          .withPlugin(requireNonNullElse(status.plugin(), holds.get(0).plugin()));
+    }
+    JobHolds.Entry domain = status.isSuccess() ? room.jobs().onDomainOf(node, pod, room.snapshot()) : null;
+    if (domain == null) {
+      return status;
+    }
+    domain.retryLater(pod);
+    return Status.unresolvable("node(s) had their topology domain held for " + domain.hold().job()).withPlugin(domain.plugin());
+  }
+
+  /** A pod with a required affinity may depend on the pods that leave, so they stay in its picture. */
+  private Status atStart(
+      List<JobHolds.Entry> holds, CycleState state, PodInfo pod, NodeInfo node, BiFunction<CycleState, NodeInfo, Status> filters) {
+    NodeInfo.Edit edit = node.edit();
+    List<PodInfo> vacating = node.pods().stream()
+        .filter(other -> pod.requiredAffinityTerms().isEmpty() && holds.stream().anyMatch(hold -> hold.isVacating(other))).toList();
+    for (PodInfo other : vacating) {
+      edit.remove(other);
+      Status status = extensions.removePod(state, pod, other, edit.view());
+      if (!status.isSuccess()) {
+        return status;
+      }
+    }
+    for (PodInfo other : arriving(holds, pod, edit.view())) {
+      edit.add(other);
+      Status status = extensions.addPod(state, pod, other, edit.view());
+      if (!status.isSuccess()) {
+        return status;
+      }
+    }
+    return filters.apply(state, edit.view());
+  }
+
+  /** Returns the pods of the held jobs and the winners of other requests, unless the node or the trial has them already. */
+  private Collection<PodInfo> arriving(List<JobHolds.Entry> holds, PodInfo pod, NodeInfo node) {
+    List<PodInfo> nominated = FilterRunner.nominatedBeside(nominator, pod, node);
+    Map<String, PodInfo> pods = new LinkedHashMap<>();
+    nominated.forEach(other -> pods.put(other.uid(), other));
+    room.beyond(nominated, pod, node).forEach(hold -> pods.put(hold.winner().uid(), hold.winner()));
+    holds.stream().flatMap(hold -> hold.arrivingOn(node.name()).stream())
+        .filter(member -> member.standIn() || !room.isIgnored(member.pod().uid()))
+        .forEach(member -> pods.put(member.pod().uid(), member.pod()));
+    node.pods().forEach(present -> pods.remove(present.uid()));
+    return pods.values();
+  }
+}
