@@ -203,9 +203,12 @@ final class GangPreemption {
 
     /** A trial frees the devices of every pod. Without a hold on them, the gang could lose them and would evict again. */
     private Predicate<PodInfo> keepsDevices() {
-      boolean claims = members.stream().anyMatch(GangPreemption::hasClaims) && !handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION);
+      if (handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION)) {
+        return pod -> false;
+      }
+      boolean claims = members.stream().anyMatch(GangPreemption::hasClaims);
       boolean extended = members.stream().flatMap(pod -> pod.resources().onNode().names().stream())
-          .anyMatch(name -> name.toString().contains("/")) || members.stream().anyMatch(GangPreemption::hasClaims);
+          .anyMatch(name -> name.toString().contains("/")) || claims;
       return pod -> (claims && hasClaims(pod))
           || (extended && pod.pod().getStatus() != null && pod.pod().getStatus().getExtendedResourceClaimStatus() != null);
     }

@@ -62,10 +62,11 @@ final class ClaimFilter {
     DeviceSearch.Result allocated = null;
     BitSet unavailable = unavailable(cycle, state, node);
     if (state.search() != null) {
-      DeviceSearch.Result result = preemption.allocate(cycle, state.demand(), pod, node, wanting(state, special));
+      List<ClaimToAllocate> wanting = wanting(state, special);
+      DeviceSearch.Result result = preemption.allocate(cycle, state.demand(), pod, node, wanting);
       if (!(result.outcome() instanceof Allocated)) {
-        Status failure = failure(result, node, unavailable == null && preemption.mightHelp(state.demand(), pod, node));
-        String job = failure.isRejected() && unavailable == null ? jobInTheWay(cycle, state, node, wanting(state, special)) : null;
+        Status failure = failure(result, node, unavailable == null && preemption.mightHelp(state.demand(), pod, node, wanting));
+        String job = failure.isRejected() && unavailable == null ? jobInTheWay(cycle, state, node, wanting) : null;
         return job == null ? failure : Status.of(failure.code(), "node(s) had their devices held for " + job).withPlugin(DynamicResources.NAME);
       }
       allocated = result;

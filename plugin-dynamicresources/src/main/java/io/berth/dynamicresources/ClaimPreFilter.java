@@ -96,7 +96,8 @@ final class ClaimPreFilter {
         ? null
         : new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit(), link.orderFor(pod));
     KeptDevices kept = search == null ? KeptDevices.NONE : KeptDevices.from(pod, jobHolds);
-    var demand = new PodDemand(claims, special, wanting, search, kept.addTo(trial.allocated()), trial.booked());
+    var demand = new PodDemand(claims, special, node -> trial.specialClaimOn(special, !claims.isEmpty(), pod, node), wanting, search,
+        kept.addTo(trial.allocated()), trial.booked());
     return new Outcome(new ClaimsState(demand, blocked, kept), null);
   }
 

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeviceManager implements DeviceBooks, DeviceState {
   private final ClaimTracker claims = new ClaimTracker(this);
+  private final WrittenClaims specialClaims = new WrittenClaims();
   private final CelCompiler cel = new CelCompiler(CelFeatures.STORED);
   private final Allocator allocator;
   private final SliceFeed slices;
@@ -64,7 +65,8 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     allocator = new Allocator(features, this::deviceClass, cel, () -> shareId(random));
     allocated = AllocatedState.empty(gates.enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     slices = new SliceFeed(handle, features);
-    release = new ClaimRelease(claims, handle);
+    claims.addListener(specialClaims);
+    release = new ClaimRelease(claims, specialClaims::of, handle);
     changes = handle.nodeChanges();
     reservations = new Reservations(new ClaimWrites(handle), claims);
     preemption = gates.enabled(FeatureGates.DRA_PREEMPTION) ? NominationFeature.create(handle, this) : DevicePreemption.DISABLED;
@@ -114,6 +116,10 @@ final class DeviceManager implements DeviceBooks, DeviceState {
 
   PackingLink linkOf(String profile) {
     return links.computeIfAbsent(profile, name -> new PackingLink(this));
+  }
+
+  WrittenClaims specialClaims() {
+    return specialClaims;
   }
 
   DevicePreemption preemption() {

@@ -105,7 +105,7 @@ public final class DynamicResources
     preemption = manager.preemption();
     ClaimTracker claims = manager.claims();
     ClaimWrites writes = new ClaimWrites(handle);
-    ExtendedResources extendedResources = SpecialClaims.of(handle, claims, writes);
+    ExtendedResources extendedResources = SpecialClaims.of(handle, claims, manager.specialClaims(), writes);
     boolean conditions = DynamicResourcesArgs.hasBindingConditions(gates);
     BindingConditions binding = conditions ? new BindingConditions(args.effectiveBindingTimeout()) : null;
     BindingWaits waits = binding == null ? null : new BindingWaits(handle, claims, binding);

@@ -2,6 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.ExtendedResources.OnNode;
 import io.berth.dynamicresources.claims.ClaimInfo;
+import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.framework.Status;
 import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.model.NodeInfo;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SpecialClaimTemplate {
   /** The name while the claim is in memory only: one that no claim of the cluster can have. */
-  static final String NAME = "<extended-resources>";
+  static final String NAME = ClaimRelease.UNWRITTEN;
 
   /** Marks special claims. */
   static final String ANNOTATION = "resource.kubernetes.io/extended-resource-claim";

@@ -35,14 +35,11 @@ final class SpecialClaims implements ExtendedResources {
   }
 
   /** What the plugin needs for such pods, or {@link ExtendedResources#NONE} without the gate. */
-  static ExtendedResources of(Handle handle, ClaimTracker tracker, ClaimWrites claimWrites) {
+  static ExtendedResources of(Handle handle, ClaimTracker tracker, WrittenClaims written, ClaimWrites claimWrites) {
     DeviceClassResolver classes = DeviceClassResolver.of(handle);
     if (classes == DeviceClassResolver.NONE) {
       return NONE;
     }
-    WrittenClaims written = new WrittenClaims();
-    tracker.list().forEach(claim -> written.changed(null, claim));
-    tracker.addListener(written);
     return new SpecialClaims(classes, written, new SpecialClaimWrites(handle, claimWrites, tracker, written));
   }
 

@@ -4,6 +4,7 @@ import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.PersistentMap;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -57,6 +58,14 @@ final class TrialClaims {
     return removedPods.contains(pod.uid()) ? extendedResources.newSpecialClaim(pod) : extendedResources.specialClaim(pod);
   }
 
+  /** Returns the claim for extended resources with its requests on a node, or {@code null} if it needs no devices there. */
+  @Nullable ClaimInfo specialClaimOn(@Nullable ClaimInfo special, boolean hasUserClaims, PodInfo pod, NodeInfo node) {
+    return special != null
+        && extendedResources.onNode(special, hasUserClaims, pod, node) instanceof ExtendedResources.OnNode.Devices devices
+            ? devices.claim()
+            : null;
+  }
+
   void removed(PodInfo pod) {
     removedPods.add(pod.uid());
     List<ClaimInfo> claims = claimsOfPlacedPods.remove(pod.uid());
@@ -86,7 +95,7 @@ final class TrialClaims {
   private List<ClaimInfo> heldInCluster(PodInfo pod) {
     List<ClaimInfo> claims = new ArrayList<>(manager.release().heldBy(pod));
     ClaimInfo special = extendedResources.specialClaim(pod);
-    if (special != null) {
+    if (special != null && claims.stream().noneMatch(claim -> claim.uid().equals(special.uid()))) {
       claims.add(special);
     }
     return claims;

@@ -360,7 +360,7 @@ class ClaimAllocationTest {
     bench.devices("n1", "gpu-0").claims(claim("c").obj());
     var search = new DeviceSearch(bench.manager().allocator(), bench.manager().pools(), new Ticking(), Duration.ofSeconds(10));
     var wanting = List.of(bench.claim("c").toAllocate(bench.manager().allocator()));
-    var demand = new PodDemand(List.of(bench.claim("c")), null, wanting, search, bench.manager().allocated(), bench.tracker().booked());
+    var demand = new PodDemand(List.of(bench.claim("c")), null, node -> null, wanting, search, bench.manager().allocated(), bench.tracker().booked());
     var filter = new ClaimFilter(bench.manager().allocator(), ExtendedResources.NONE, DevicePreemption.DISABLED);
 
     assertThat(filter.filter(bench.state, new ClaimsState(demand, new BitSet(), KeptDevices.NONE), pod, bench.node1()))

@@ -70,7 +70,7 @@ class ClaimTouchPropertyTest {
                   news += there[0].isOfPodsOnTheirWayOut(claim) ? 1 : 0;
                 }
               });
-      release = new ClaimRelease(tracker, handle);
+      release = new ClaimRelease(tracker, pod -> null, handle);
       there[0] = release;
       for (String name : NAMES) {
         pods.add(pod(name, random.nextInt(4) == 0));

@@ -153,9 +153,9 @@ class RejectionReasonsTest {
             .withNewSpec().withExtendedResourceName("example.com/gpu").endSpec()
             .build());
 
-    hopeless(
-        onNode1(PluginBench.pod("p").uid("uid-p").priority(100).req("example.com/gpu", "1").info()), "cannot allocate all claims");
-    hopeless(
-        onNode1(PluginBench.pod("q", "wanted").priority(100).req("example.com/gpu", "1").info()), "cannot allocate all claims");
+    assertThat(onNode1(PluginBench.pod("p").uid("uid-p").priority(100).req("example.com/gpu", "1").info()))
+        .hasCode(Code.UNSCHEDULABLE).hasReasons("cannot allocate all claims");
+    assertThat(onNode1(PluginBench.pod("q", "wanted").priority(100).req("example.com/gpu", "1").info()))
+        .hasCode(Code.UNSCHEDULABLE).hasReasons("cannot allocate all claims");
   }
 }

@@ -55,7 +55,12 @@ class SpecialClaimsTest {
               allocation.devices().forEach(device -> booked.remove(device.getDevice()));
             }
           });
-  private final ExtendedResources extended = SpecialClaims.of(handle, tracker, new ClaimWrites(handle));
+  private final WrittenClaims writtenClaims = new WrittenClaims();
+  private final ExtendedResources extended = SpecialClaims.of(handle, tracker, writtenClaims, new ClaimWrites(handle));
+
+  SpecialClaimsTest() {
+    tracker.addListener(writtenClaims);
+  }
 
   @BeforeEach
   void aClassStandsForGpus() {
@@ -105,7 +110,7 @@ class SpecialClaimsTest {
   @Test
   void withoutTheGateNoPodHasOne() {
     FakeHandle off = new FakeHandle().featureGates(FeatureGates.defaults().with(FeatureGates.DRA_EXTENDED_RESOURCE, false));
-    assertThat(SpecialClaims.of(off, tracker, new ClaimWrites(off))).isSameAs(ExtendedResources.NONE);
+    assertThat(SpecialClaims.of(off, tracker, writtenClaims, new ClaimWrites(off))).isSameAs(ExtendedResources.NONE);
   }
 
   @Test

@@ -255,38 +255,40 @@ class VictimClaimsScenarioTest {
         .run();
   }
 
-  @Test
-  void aPodWithAnExtendedResourceDoesNotPreemptForItsDevices() {
+  /** Runs a victim, and a preemptor that gets its device although a pod of lower priority arrives while the victim leaves. */
+  private void preempts(PodFixture preemptor, PodFixture victim, String... devices) {
     withNodes(node("n1").cpu("4"))
-        .with(deviceClass("gpus", GPU), slice("n1", "d1"), claim("s", "gpu", 1))
-        .arrives(user("v", 0, "s"))
+        .with(deviceClass("gpus", GPU), slice("n1", devices)).with(claims("s", "cp"))
+        .when("the claim controller starts", controller::start)
+        .arrives(victim)
         .after(Duration.ofSeconds(5))
-        .arrives(pod("p").priority(100).req(GPU, "1"))
-        .then(VictimClaimsScenarioTest::nobodyIsEvicted)
+        .arrives(preemptor)
+        .then(stage -> assertThat(stage.pod("p")).isNominatedTo("n1").evictsExactly("v"))
+        .arrives(pod("late").priority(50).preemptionPolicy("Never").req(GPU, "1"))
+        .after(VICTIMS_ARE_GONE)
+        .then(stage -> assertThat(stage.pod("p")).isOn("n1"))
+        .then(stage -> assertThat(stage.pod("late")).isPendingBecause("cannot allocate all claims"))
         .run();
   }
 
   @Test
-  void aPodWithAClaimBesideAnExtendedResourceDoesNotEither() {
-    withNodes(node("n1").cpu("4"))
-        .with(deviceClass("gpus", GPU), slice("n1", "d1", "d2")).with(claims("s", "cp"))
-        .arrives(user("v", 0, "s"))
-        .after(Duration.ofSeconds(5))
-        .arrives(user("p", 100, "cp").req(GPU, "1"))
-        .then(VictimClaimsScenarioTest::nobodyIsEvicted)
-        .run();
+  void aPodWithAnExtendedResourcePreemptsForItsDevices() {
+    preempts(pod("p").priority(100).req(GPU, "1"), user("v", 0, "s"), "d1");
   }
 
   @Test
-  void aPodWithAnExtendedResourceIsNotPreemptedForItsDevices() {
-    withNodes(node("n1").cpu("4"))
-        .with(deviceClass("gpus", GPU), slice("n1", "d1"), claim("cp", "gpu", 1))
-        .arrives(pod("v").priority(0).req(GPU, "1"))
-        .after(Duration.ofSeconds(5))
-        .then(stage -> assertThat(stage.pod("v")).isOn("n1"))
-        .arrives(user("p", 100, "cp"))
-        .then(VictimClaimsScenarioTest::nobodyIsEvicted)
-        .run();
+  void theFreeDeviceIsHeldForAPodWithAClaimBesideAnExtendedResource() {
+    preempts(user("p", 100, "cp").req(GPU, "1"), user("v", 0, "s"), "d1", "d2");
+  }
+
+  @Test
+  void aPodWithAnExtendedResourceIsPreemptedForItsDevices() {
+    preempts(user("p", 100, "cp"), pod("v").priority(0).req(GPU, "1"), "d1");
+  }
+
+  @Test
+  void theFreeDeviceIsHeldWhenBothPodsHaveExtendedResources() {
+    preempts(pod("p").priority(100).req(GPU, "2"), pod("v").priority(0).req(GPU, "1"), "d1", "d2");
   }
 
   /** Somebody else takes to the victim's claim, so that it is not released after all: the preemptor looks for another way. */

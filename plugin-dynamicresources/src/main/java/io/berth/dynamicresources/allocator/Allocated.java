@@ -2,6 +2,7 @@ package io.berth.dynamicresources.allocator;
 
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,8 @@ public final class Allocated implements AllocationOutcome {
 
   /** Whether it is for these very claims, none of which asks for anything else by now. */
   public boolean isFor(List<ClaimToAllocate> claims) {
-    return solution.claims().equals(claims);
+    List<ClaimToAllocate> own = solution.claims();
+    return own.size() == claims.size() && IntStream.range(0, own.size()).allMatch(i -> own.get(i).isSameAs(claims.get(i)));
   }
 
   /**

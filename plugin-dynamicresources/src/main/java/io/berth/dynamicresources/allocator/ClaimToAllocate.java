@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A claim that has no allocation yet, parsed once for all nodes: its requests, selectors, constraints and configuration.
@@ -67,6 +68,12 @@ public final class ClaimToAllocate {
   /** {@code namespace/name}. */
   public String key() {
     return key;
+  }
+
+  /** Returns whether both are one claim with the same requests. A claim for extended resources is parsed anew in each cycle. */
+  boolean isSameAs(ClaimToAllocate other) {
+    return equals(other) || (key.equals(other.key) && Objects.equals(bean.getMetadata().getUid(), other.bean.getMetadata().getUid())
+        && Objects.equals(bean.getSpec(), other.bean.getSpec()));
   }
 
   List<Request> requests() {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +31,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: KEP-5690, Preemption simulation and Claim nomination.
  */
 public final class ClaimRelease {
+  /** The name of a claim for extended resources while it is in memory only. Its UID is that of the pod, followed by this name. */
+  public static final String UNWRITTEN = "<extended-resources>";
+
   private final ClaimTracker tracker;
+  private final Function<PodInfo, @Nullable ClaimInfo> writtenSpecialClaims;
   private final Handle handle;
   private final boolean schedulesGroups;
 
-  public ClaimRelease(ClaimTracker tracker, Handle handle) {
+  /** The function returns the claim for extended resources that the cluster has for a pod. */
+  public ClaimRelease(ClaimTracker tracker, Function<PodInfo, @Nullable ClaimInfo> writtenSpecialClaims, Handle handle) {
+    this.writtenSpecialClaims = writtenSpecialClaims;
     this.tracker = tracker;
     this.handle = handle;
     this.schedulesGroups = handle.featureGates().enabled(FeatureGates.GENERIC_WORKLOAD);
@@ -49,6 +56,16 @@ public final class ClaimRelease {
   public static boolean hasClaims(PodInfo pod) {
     PodSpec spec = pod.pod().getSpec();
     return spec != null && spec.getResourceClaims() != null && !spec.getResourceClaims().isEmpty();
+  }
+
+  /** Returns whether the pod's spec names claims, or the pod has devices for extended resources. */
+  public boolean mayHoldClaims(PodInfo pod) {
+    return hasClaims(pod) || !specialClaimsOf(pod).isEmpty();
+  }
+
+  /** Returns whether this is a claim for extended resources that is in memory only. */
+  public static boolean isUnwritten(ClaimInfo claim) {
+    return UNWRITTEN.equals(claim.name());
   }
 
   /** Returns the existing claims that the pod's spec names. */
@@ -79,8 +96,24 @@ public final class ClaimRelease {
     return tracker.booked(claimUid) != null && (claim == null || isLeftByAll(claim, node, leaving));
   }
 
-  /** The claims that the pod is a consumer of. Claims for extended resources are none of them: no pod names them. */
+  /** Returns the claims that the pod is a consumer of, with the one for its extended resources. */
   public List<ClaimInfo> heldBy(PodInfo pod) {
+    List<ClaimInfo> special = specialClaimsOf(pod);
+    return special.isEmpty() ? namedAndHeldBy(pod) : Stream.concat(namedAndHeldBy(pod).stream(), special.stream()).distinct().toList();
+  }
+
+  /** While the pod is being bound, its devices may be booked both in flight and for the written claim. */
+  private List<ClaimInfo> specialClaimsOf(PodInfo pod) {
+    ClaimInfo written = writtenSpecialClaims.apply(pod);
+    PendingAllocation inFlight = tracker.pendingUids().isEmpty() ? null : tracker.pending(pod.uid() + UNWRITTEN);
+    if (written == null && inFlight == null) {
+      return List.of();
+    }
+    return Stream.concat(Stream.ofNullable(written).filter(claim -> isConsumer(claim, pod.uid())),
+        Stream.ofNullable(inFlight).map(PendingAllocation::claim)).toList();
+  }
+
+  private List<ClaimInfo> namedAndHeldBy(PodInfo pod) {
     if (!hasClaims(pod)) {
       return List.of();
     }

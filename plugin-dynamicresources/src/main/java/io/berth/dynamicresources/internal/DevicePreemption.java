@@ -44,8 +44,8 @@ public interface DevicePreemption {
     return Objects.requireNonNull(demand.search()).on(node, demand.allocated(), claims);
   }
 
-  /** Filter: returns whether evictions might help a pod that found no devices on the node. */
-  default boolean mightHelp(PodDemand demand, PodInfo pod, NodeInfo node) {
+  /** Filter: returns whether evictions might help a pod that found no devices for these claims on the node. */
+  default boolean mightHelp(PodDemand demand, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims) {
     return false;
   }
 

@@ -4,7 +4,9 @@ import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
+import io.berth.framework.model.NodeInfo;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param claims the claims that the pod's spec names
  * @param extendedResourceClaim the claim for extended resources, if the pod needs one
+ * @param extendedResourcesOn returns that claim with its requests on a node, or {@code null} if the pod needs no devices for it there
  * @param wanting the unallocated ones of {@code claims}, parsed
  * @param search finds devices; {@code null} if all claims are allocated
  * @param allocated the devices that are allocated or in flight
@@ -20,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 public record PodDemand(
     List<ClaimInfo> claims,
     @Nullable ClaimInfo extendedResourceClaim,
+    Function<NodeInfo, @Nullable ClaimInfo> extendedResourcesOn,
     List<ClaimToAllocate> wanting,
     @Nullable DeviceSearch search,
     AllocatedState allocated,
     PersistentMap<String, ClaimAllocation> booked) {
 
   /** The demand of a pod without claims. */
-  public static final PodDemand NONE = new PodDemand(List.of(), null, List.of(), null, AllocatedState.empty(), PersistentMap.empty());
+  public static final PodDemand NONE =
+      new PodDemand(List.of(), null, node -> null, List.of(), null, AllocatedState.empty(), PersistentMap.empty());
 
   /** Returns whether the pod's spec names the claim. */
   public boolean names(String claimUid) {

@@ -55,8 +55,8 @@ final class ClaimPreemption implements DevicePreemption {
   }
 
   @Override
-  public boolean mightHelp(PodDemand demand, PodInfo pod, NodeInfo node) {
-    return simulator.mightHelp(demand, pod, node);
+  public boolean mightHelp(PodDemand demand, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims) {
+    return simulator.mightHelp(demand, pod, node, claims);
   }
 
   @Override

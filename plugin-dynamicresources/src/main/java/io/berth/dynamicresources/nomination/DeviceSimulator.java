@@ -30,24 +30,19 @@ final class DeviceSimulator implements PreFilterExtensions {
     this.victims = victims;
   }
 
-  /** Returns whether devices are freed and held for the pod. Extended resources are out of scope. */
-  boolean supports(PodDemand demand, PodInfo pod) {
-    return demand.extendedResourceClaim() == null && release.takesPart(pod);
-  }
-
   /** Returns whether evictions, new or under way, might give the pod devices on the node. */
-  boolean mightHelp(PodDemand demand, PodInfo pod, NodeInfo node) {
+  boolean mightHelp(PodDemand demand, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims) {
     DeviceSearch search = demand.search();
-    if (search == null || !supports(demand, pod)) {
+    if (search == null || !release.takesPart(pod)) {
       return false;
     }
     if (holds.find(pod.uid(), node.name()) == null) {
-      return search.hasEnough(node, demand.wanting());
+      return search.hasEnough(node, claims);
     }
     // On the nominated node the answer also decides whether the pod waits for terminating victims.
     boolean hasVictims = !victims.settling(node.name()).isEmpty()
-        || node.pods().stream().anyMatch(other -> other.priority() < pod.priority() && ClaimRelease.hasClaims(other));
-    return hasVictims && (search.hasEnough(node, demand.wanting()) || hasAllocatedDevice(demand, node, search));
+        || node.pods().stream().anyMatch(other -> other.priority() < pod.priority() && release.mayHoldClaims(other));
+    return hasVictims && (search.hasEnough(node, claims) || hasAllocatedDevice(demand, node, search));
   }
 
   /** Devices that the driver no longer publishes do not count. */
@@ -61,7 +56,7 @@ final class DeviceSimulator implements PreFilterExtensions {
   @Override
   public Status removePod(CycleState cycle, PodInfo podToSchedule, PodInfo removed, NodeInfo node) {
     Simulation simulation = cycle.find(Simulation.KEY);
-    if (simulation != null && supports(simulation.demand(), podToSchedule)) {
+    if (simulation != null && release.takesPart(podToSchedule)) {
       setRemoved(simulation, removed, node.name(), true);
     }
     return Status.SUCCESS;
@@ -133,8 +128,8 @@ final class DeviceSimulator implements PreFilterExtensions {
   }
 
   /** Returns the devices that both passes of Filter would give the pod once the victims are gone, beside these pods; or {@code null}. */
-  @Nullable Allocated allocateWithout(List<PodInfo> victimPods, Simulation start, PodInfo pod, NodeInfo node, List<PodInfo> nominated) {
-    List<ClaimToAllocate> claims = start.demand().wanting();
+  @Nullable Allocated allocateWithout(
+      List<PodInfo> victimPods, Simulation start, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims, List<PodInfo> nominated) {
     Simulation secondPass = start.copy();
     victimPods.forEach(victim -> setRemoved(secondPass, victim, node.name(), true));
     Simulation firstPass = secondPass.copy();

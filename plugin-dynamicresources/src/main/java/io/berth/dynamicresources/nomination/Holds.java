@@ -1,5 +1,6 @@
 package io.berth.dynamicresources.nomination;
 
+import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.NominationLoss;
@@ -68,6 +69,12 @@ final class Holds {
 
   @Nullable ClaimNomination find(String podUid, String node) {
     return nominations.isEmpty() ? null : nominations.get(new Key(podUid, node));
+  }
+
+  /** Returns whether the pod has a claim without an allocation, or needs devices for extended resources on its nominated node. */
+  boolean needsDevices(PodInfo pod, String node, ClaimRelease release) {
+    ClaimNomination hold = find(pod.uid(), node);
+    return release.needsAllocation(pod) || (hold != null && hold.claims().stream().anyMatch(ClaimRelease::isUnwritten));
   }
 
   /** Returns the pods for which devices are held for this claim. */

@@ -2,10 +2,10 @@ package io.berth.dynamicresources.nomination;
 
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.dynamicresources.allocator.Allocated;
+import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.allocator.TakenDevices;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
-import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.DeviceState;
 import io.berth.framework.CycleState;
@@ -73,13 +73,15 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   }
 
   private @Nullable ClaimNomination computeHold(@Nullable Simulation start, PodInfo pod, @Nullable NodeInfo node, List<PodInfo> victims) {
-    if (start == null || node == null || !simulator.supports(start.demand(), pod)) {
+    if (start == null || node == null || !devices.release().takesPart(pod)) {
       return null;
     }
-    List<ClaimInfo> claims = start.demand().claims().stream().filter(claim -> !claim.isAllocated()).toList();
+    List<ClaimInfo> claims = Stream.concat(start.demand().claims().stream().filter(claim -> !claim.isAllocated()),
+        Stream.ofNullable(start.demand().extendedResourcesOn().apply(node))).toList();
+    List<ClaimToAllocate> wanting = claims.stream().map(claim -> claim.toAllocate(devices.allocator())).toList();
     List<PodInfo> nominated =
         handle.nominator().nominatedPodsForNode(node.name()).stream().filter(other -> handle.room().isHeldAgainst(other, pod)).toList();
-    Allocated found = claims.isEmpty() ? null : simulator.allocateWithout(victims, start, pod, node, nominated);
+    Allocated found = claims.isEmpty() ? null : simulator.allocateWithout(victims, start, pod, node, wanting, nominated);
     return new ClaimNomination(pod, node.name(), claims, found);
   }
 
@@ -131,7 +133,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   @Override
   public void assumeVictim(PodInfo victim) {
     String node = victim.nodeName();
-    if (ClaimRelease.hasClaims(victim) && (handle.pod(victim.key()) == null || devices.release().isBound(victim))) {
+    if (devices.release().mayHoldClaims(victim) && (handle.pod(victim.key()) == null || devices.release().isBound(victim))) {
       List<ClaimInfo> kept = handle.nominator().nominatedPodsForNode(node).stream().flatMap(devices.release()::namedBy).toList();
       recordClaims(List.of(victim), node, victim.uid(), claim -> !victimClaims.isSettling(node, claim.uid()) && !kept.contains(claim));
     }
@@ -147,7 +149,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   @Override
   public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
     List<String> settling = victimClaims.settling(nominatedNodeName);
-    if (settling.isEmpty() || !devices.release().needsAllocation(pod)) {
+    if (settling.isEmpty() || !holds.needsDevices(pod, nominatedNodeName, devices.release())) {
       return PreemptionEligibility.ELIGIBLE;
     }
     String names = settling.stream().map(this::claimName).sorted().limit(CLAIMS_IN_MESSAGE).collect(Collectors.joining(", "));

@@ -98,7 +98,7 @@ final class WakeUps {
     claimUsable(claimUid);
     List<PodInfo> waiting =
         handle.nominator().nominatedPodsForNode(node).stream()
-            .filter(pod -> !pod.uid().equals(preemptorUid) && devices.release().needsAllocation(pod))
+            .filter(pod -> !pod.uid().equals(preemptorUid) && holds.needsDevices(pod, node, devices.release()))
             .toList();
     if (!waiting.isEmpty() && victims.settling(node).isEmpty()) {
       handle.activator().activate(waiting);

@@ -211,11 +211,10 @@ final class DraRun implements ThemeRun {
             .flatMap(slice -> slice.getSpec().getDevices().stream()).anyMatch(device -> !controllers().getsReadySoon(device.getName())));
   }
 
-  /** As in KEP-5690, holds leave out extended resources and devices that several nodes reach, and a claim's users decide its fate. */
+  /** As in KEP-5690, holds leave out devices that several nodes reach, and a claim's users decide its fate. */
   @Override
   public boolean mayLoseHold(World here, PodInfo winner) {
-    return (Devices.gpus(winner.pod()) > 0 && Devices.ofGpus(here.cluster().list(ResourceKind.DEVICE_CLASSES)) != null)
-        || winner.pod().getSpec().getResourceClaims().stream().anyMatch(claim -> claim.getResourceClaimName() != null)
+    return winner.pod().getSpec().getResourceClaims().stream().anyMatch(claim -> claim.getResourceClaimName() != null)
         || (usesDevices(winner.pod())
             && here.cluster().list(ResourceKind.RESOURCE_SLICES).stream().anyMatch(slice -> slice.getSpec().getNodeName() == null));
   }

@@ -40,7 +40,7 @@ final class HeldChecks implements WorldObserver {
 
   /** The pod is about to be nominated to the node. */
   void decided(PodInfo pod, String node) {
-    if (!pod.pod().getSpec().getResourceClaims().isEmpty() && Devices.gpus(pod.pod()) == 0) {
+    if (!pod.pod().getSpec().getResourceClaims().isEmpty()) {
       decided.put(pod.uid(), node);
     }
   }

@@ -57,11 +57,9 @@ final class NaiveBooks {
   void isGiven(InFlight other) {
     List<DeviceRequestAllocationResult> devices = Devices.of(other.allocation());
     boolean released =
-        !other.claimUid().endsWith(SPECIAL)
-            && isThere(other.claimUid())
+        (other.claimUid().endsWith(SPECIAL) || isThere(other.claimUid()))
             && question.gone().containsAll(other.podUids())
-            && isLocal(question.seen(), devices, node)
-            && !needsDevicesForGpus();
+            && isLocal(question.seen(), devices, node);
     if (own.contains(other.claimUid()) || !released) {
       taken.put(other.claimUid(), devices);
     }
@@ -74,21 +72,9 @@ final class NaiveBooks {
   private boolean isReleased(
       ResourceClaim claim, List<DeviceRequestAllocationResult> devices, Collection<InFlight> inFlight) {
     Set<String> gone = question.gone();
-    return !isLeftOut(claim)
-        && users(claim, inFlight).stream().anyMatch(gone::contains)
+    return users(claim, inFlight).stream().anyMatch(gone::contains)
         && isLeft(question.seen(), claim, inFlight, node, gone)
         && isLocal(question.seen(), devices, node);
-  }
-
-  /** Claims for extended resources are nobody's to preempt, nor do pods with such resources preempt for devices. */
-  private boolean isLeftOut(ResourceClaim claim) {
-    return Devices.isSpecial(claim) || needsDevicesForGpus();
-  }
-
-  /** Surely so where a class stands for them; where there is none, what the scheduler makes of such a pod is another matter. */
-  private boolean needsDevicesForGpus() {
-    return Devices.gpus(question.pod()) > 0
-        && (question.surely() || Devices.ofGpus(question.seen().all(ResourceKind.DEVICE_CLASSES)) != null);
   }
 
   /** Who uses the claim, or is about to. */

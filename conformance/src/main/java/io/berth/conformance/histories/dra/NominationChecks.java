@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -77,8 +78,9 @@ final class NominationChecks implements WorldObserver {
     Set<String> own = new HashSet<>();
     List<ResourceClaim> all = DynamicResourcesInvariants.claims(handle);
     List<ResourceClaim> ownClaims = Devices.claims(preemptor.pod(), all);
-    boolean wantsDevices =
-        ownClaims != null && Devices.gpus(preemptor.pod()) == 0 && ownClaims.stream().anyMatch(claim -> !Devices.isAllocated(claim));
+    boolean wantsGpus = Devices.gpus(preemptor.pod()) > 0 && Devices.ofGpus(known.all(ResourceKind.DEVICE_CLASSES)) != null
+        && Optional.ofNullable(known.node(node)).filter(there -> !Devices.hasGpus(there)).isPresent();
+    boolean wantsDevices = ownClaims != null && (wantsGpus || ownClaims.stream().anyMatch(claim -> !Devices.isAllocated(claim)));
     if (ownClaims != null) {
       ownClaims.forEach(claim -> own.add(claim.getMetadata().getUid()));
     }
@@ -86,7 +88,6 @@ final class NominationChecks implements WorldObserver {
       Set<String> users = NaiveBooks.users(claim, inFlight);
       boolean released =
           !own.contains(claim.getMetadata().getUid())
-              && !Devices.isSpecial(claim)
               && leaving.stream().anyMatch(users::contains)
               && isBooked(claim, inFlight)
               && NaiveBooks.isLeft(Seen.by(known), claim, inFlight, node, leaving)
@@ -132,7 +133,7 @@ final class NominationChecks implements WorldObserver {
       world.violated(RULE, before + ", preempts again, and claims " + open + " are still to be released");
     }
     boolean others = !victims.stream().map(PodInfo::uid).allMatch(victim -> isVictimOn(before.node, victim));
-    if (others && !isGoingUntold(world, before) && !before.isWithoutHold() && !before.isSpoilt() && !before.dependsOnOthers()
+    if (others && !isGoingUntold(world, before) && !before.isSpoilt() && !before.dependsOnOthers()
         && !before.foundVictimsGoing()) {
       world.violated(RULE, before + ", preempts again, and nothing has happened that explains it");
     }
@@ -184,7 +185,7 @@ final class NominationChecks implements WorldObserver {
     if (decision == null || handle == null || known == null || decision.known != known || heldBack.test(decision.node)) {
       return;
     }
-    if (!decision.isWithoutHold() && !decision.isSpoilt() && !decision.dependsOnOthers() && isNominated(world, decision)
+    if (!decision.isSpoilt() && !decision.dependsOnOthers() && isNominated(world, decision)
         && isSettled(handle, known, decision.node)) {
       world.violated(RULE, decision + ", does not fit there now, and nothing has happened that explains it");
     }
