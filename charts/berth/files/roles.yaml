@@ -32,6 +32,7 @@
 - name: tenant # for a RoleBinding in the tenant's namespace
   rules:
     - {apiGroups: [scheduling.run.ai], resources: [podgroups], verbs: [get, list, watch, create, update, patch, delete]}
+    - {apiGroups: [scheduling.run.ai], resources: [queues], verbs: [get, list, watch]} # takes effect only in a ClusterRoleBinding
 - name: queue-viewer
   rules:
     - {apiGroups: [scheduling.run.ai], resources: [queues], verbs: [get, list, watch]}

@@ -1,6 +1,7 @@
 package io.berth.framework;
 
 import io.berth.framework.model.PodInfo;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a pod may enter the active queue at all. A pod that is held back is <em>gated</em>.
@@ -17,4 +18,13 @@ public interface PreEnqueuePlugin extends Plugin {
    * PreFilter.
    */
   Status preEnqueue(PodInfo pod);
+
+  /**
+   * Returns why autoscalers should add no node for a pod that has just been found unschedulable, or {@code null}. With an answer, the
+   * pod's condition gets the reason {@code SchedulingHeld} instead of {@code Unschedulable}, and the answer ends its message. The pod is
+   * retried as any other. Activate it when the answer changes. Called on the scheduler's thread after each such attempt.
+   */
+  default @Nullable String whyNoNodeIsNeeded(PodInfo pod) {
+    return null;
+  }
 }

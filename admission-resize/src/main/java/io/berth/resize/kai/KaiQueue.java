@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -41,6 +42,7 @@ public final class KaiQueue implements HasMetadata {
   private ObjectMeta metadata = new ObjectMeta();
   private Spec spec = Spec.UNSET;
   private @Nullable Status status;
+  private @Nullable Map<String, Quantity> fairShare;
 
   /**
    * The settings of a queue.
@@ -168,6 +170,14 @@ public final class KaiQueue implements HasMetadata {
     copy.metadata = new ObjectMetaBuilder(metadata).build();
     copy.spec = spec;
     copy.status = other;
+    copy.fairShare = other == null ? null : fairShare;
+    return copy;
+  }
+
+  /** Returns a copy with another {@link #fairShare}. */
+  public KaiQueue withFairShare(@Nullable Map<String, Quantity> share) {
+    KaiQueue copy = withStatus(status);
+    copy.fairShare = share;
     return copy;
   }
 
@@ -213,6 +223,38 @@ public final class KaiQueue implements HasMetadata {
     return status;
   }
 
+  /** Returns {@code status.fairShare} as a resource list, or {@code null}. Berth writes this field, and KAI's schema drops it. */
+  public @Nullable Map<String, Quantity> fairShare() {
+    return fairShare;
+  }
+
+  /** The status as it is stored, with the field that the released record cannot gain. */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  record StoredStatus(
+      @Nullable Map<String, Quantity> allocated,
+      @Nullable Map<String, Quantity> allocatedNonPreemptible,
+      @Nullable Map<String, Quantity> requested,
+      @Nullable List<String> childQueues,
+      @Nullable List<Condition> conditions,
+      @Nullable Map<String, Quantity> fairShare) {}
+
+  @JsonProperty("status")
+  @Nullable StoredStatus storedStatus() {
+    return status == null
+        ? null
+        : new StoredStatus(status.allocated, status.allocatedNonPreemptible, status.requested, status.childQueues, status.conditions,
+            fairShare);
+  }
+
+  @JsonProperty("status")
+  void storedStatus(@Nullable StoredStatus stored) {
+    status = stored == null
+        ? null
+        : new Status(stored.allocated, stored.allocatedNonPreemptible, stored.requested, stored.childQueues, stored.conditions);
+    fairShare = stored == null ? null : stored.fairShare;
+  }
+
   /** Replaces the status. */
   public void setStatus(@Nullable Status status) {
     this.status = status;
@@ -221,7 +263,8 @@ public final class KaiQueue implements HasMetadata {
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof KaiQueue that
-        && metadata.equals(that.metadata) && spec.equals(that.spec) && Objects.equals(status, that.status);
+        && metadata.equals(that.metadata) && spec.equals(that.spec) && Objects.equals(status, that.status)
+        && Objects.equals(fairShare, that.fairShare);
   }
 
   @Override

@@ -32,7 +32,7 @@ record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String
   private static final Pattern CONTAINER_MEMORY = Pattern.compile("nvidia\\.com/container\\.(.+)\\.gpu-memory\\.(request|limit)");
   private static final Pattern MEMORY = Pattern.compile("\\d{1,15}(\\.\\d{1,9})?([KMGT]i|[kMGT])?");
   private static final BigDecimal MIB = BigDecimal.valueOf(1 << 20);
-  private static final GpuRequest NONE = new GpuRequest(BigDecimal.ZERO, 0, 1, List.of(), null);
+  static final GpuRequest NONE = new GpuRequest(BigDecimal.ZERO, 0, 1, List.of(), null);
 
   static GpuRequest of(Pod pod, String namespace) {
     List<String> errors = new ArrayList<>(0);

@@ -27,8 +27,8 @@ final class JobResolution {
       "run.ai/InteractiveWorkload", "run.ai/DistributedInferenceWorkload");
   private static final Value NONE = new Value("", "");
 
+  private final QueuePod pod;
   private final QueuePod.Job own;
-  private final String podName;
   private final PodGroups groups;
   private final PodGroups.@Nullable Group group;
   private final Owners.Chain chain;
@@ -48,7 +48,7 @@ final class JobResolution {
 
   JobResolution(QueuePod pod, PodGroups groups, Owners owners) {
     this.own = pod.job();
-    this.podName = pod.name();
+    this.pod = pod;
     this.groups = groups;
     this.group = own.podGroup().isEmpty() ? null : groups.get(own.groupKey());
     this.chain = owners.chain(own.owner());
@@ -70,7 +70,7 @@ final class JobResolution {
     String modeSource = mode.text.isEmpty() ? defaultPreemptibility(priority) : mode.source;
     String leader = leaderLabel();
     return new PodJob(new Membership(own.podGroup(), groupMissing, queue.text, preemptible, warning), priority.value,
-        leader.isEmpty() ? PodJob.Role.WORKER : PodJob.Role.LEADER, chain, project, unlabelled != null && unlabelled.held(),
+        leader.isEmpty() ? PodJob.Role.WORKER : PodJob.Role.LEADER, chain, project, unlabelled != null && unlabelled.holds(pod),
         new PodJob.Sources(queue.source, priority.source, modeSource, leader.isEmpty() ? "no label marks a head or master" : leader));
   }
 
@@ -101,7 +101,7 @@ final class JobResolution {
     return switch (mode) {
       case "preemptible" -> true;
       case "non-preemptible" -> false;
-      case "semi-preemptible" -> group == null || !group.corePods().contains(podName);
+      case "semi-preemptible" -> group == null || !group.corePods().contains(pod.name());
       case "" -> priority.level < NON_PREEMPTIBLE_PRIORITY;
       default -> {
         warning = "unknown preemptibility " + Finding.quote(mode)

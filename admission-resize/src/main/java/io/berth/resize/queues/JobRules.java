@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,11 @@ public final class JobRules {
   private final @Nullable Unlabelled otherSchedulers;
 
   /** The treatment of a pod for which nothing names a queue. */
-  record Unlabelled(String defaultQueue, boolean held) {}
+  record Unlabelled(String defaultQueue, boolean requireQueue, Set<String> tenantNamespaces) {
+    boolean holds(QueuePod pod) {
+      return requireQueue && (!pod.isInfrastructure() || tenantNamespaces.contains(pod.job().namespace()));
+    }
+  }
 
   private JobRules(String queueLabel, Map<String, Unlabelled> byScheduler, @Nullable Unlabelled otherSchedulers) {
     this.queueLabel = queueLabel;
@@ -47,7 +53,8 @@ public final class JobRules {
    *
    * @param queueLabel the key of the label that names a queue
    * @param defaultQueue the queue of pods for which nothing names one, or empty
-   * @param requireQueue whether a pod without a queue is held
+   * @param requireQueue whether a pod without a queue is held. The pods of DaemonSets and system-critical pods are exempt, if they ask for
+   *     no GPU and have no claim
    * @throws IllegalArgumentException if the key or the queue's name is invalid
    */
   public static JobRules of(String queueLabel, String defaultQueue, boolean requireQueue) {
@@ -57,7 +64,15 @@ public final class JobRules {
     if (!QUEUE_NAME.matcher(defaultQueue).matches()) {
       throw new IllegalArgumentException("invalid queue name " + Finding.quote(defaultQueue) + "; use the metadata.name of a Queue");
     }
-    return new JobRules(queueLabel, Map.of(), new Unlabelled(defaultQueue, requireQueue));
+    return new JobRules(queueLabel, Map.of(), new Unlabelled(defaultQueue, requireQueue, Set.of()));
+  }
+
+  /** Returns a copy in which {@code requireQueue} exempts no pod of these namespaces. */
+  public JobRules withTenantNamespaces(Collection<String> namespaces) {
+    UnaryOperator<Unlabelled> change = rule -> new Unlabelled(rule.defaultQueue, rule.requireQueue, Set.copyOf(namespaces));
+    Map<String, Unlabelled> changed = new HashMap<>(byScheduler);
+    changed.replaceAll((scheduler, rule) -> change.apply(rule));
+    return new JobRules(queueLabel, changed, otherSchedulers == null ? null : change.apply(otherSchedulers));
   }
 
   /** Returns a copy that covers only these schedulers. */

@@ -47,6 +47,7 @@ public final class QueueAccounting {
   private final QueueTree tree;
   private final PodGroups groups = new PodGroups();
   private final GpuCatalog gpus = new GpuCatalog();
+  private final GpuModels models = new GpuModels();
   private final Owners owners = new Owners();
   /** Also has the pods without a queue, which can get one from an owner or a new queue. */
   private final Map<String, Charge> charges = new LinkedHashMap<>();
@@ -212,7 +213,7 @@ public final class QueueAccounting {
   /** Returns the problems of all queues and then of all PodGroups, sorted by name. */
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    tree.queues().forEach(queue -> findings.addAll(queueFindings(queue.name())));
+    tree.names().forEach(queue -> findings.addAll(queueFindings(queue)));
     podGroups().forEach(key -> findings.addAll(groupFindings(key)));
     return findings;
   }
@@ -249,7 +250,7 @@ public final class QueueAccounting {
   /** Returns the problems of one queue, comparing only the usage of these resources with its bounds. */
   public List<Finding> queueFindings(String name, Set<QueueResource> counted) {
     QueueInfo queue = tree.queue(name);
-    return queue == null ? List.of() : QueueFindings.of(queue, tree, counted);
+    return queue == null ? QueueFindings.ofMissing(name, tree) : QueueFindings.of(queue, tree, counted, models.names());
   }
 
   /** Returns the problems of the PodGroup with this {@code namespace/name}. */
@@ -304,11 +305,17 @@ public final class QueueAccounting {
     } else if (object instanceof ResourceClaim claim) {
       recharge(gpus.setClaim(key, exists ? claim : null) ? byClaim.get(key) : List.of());
     } else if (object instanceof Node node) {
+      if (models.setNode(name, exists ? node : null)) {
+        listener.gpuModelsChanged();
+      }
       if (gpus.setNode(name, exists ? node : null)) {
         recharge(byGpuNode.get(name));
         recharge(byGpuNode.get(""));
       }
     } else if (object instanceof ResourceSlice slice) {
+      if (models.setSlice(name, exists ? slice : null)) {
+        listener.gpuModelsChanged();
+      }
       if (gpus.setSlice(name, exists ? slice : null)) {
         byGpuNode.keys().stream().sorted().toList().forEach(node -> recharge(byGpuNode.get(node)));
       }

@@ -1,5 +1,6 @@
 package io.berth.resize.queues;
 
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.config.GoDurations;
 import io.berth.resize.kai.KaiQueue;
 import java.math.BigDecimal;
@@ -8,11 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The checks of one queue. All findings are warnings: no queue is ever refused. */
 final class QueueFindings {
+  private static final int SHOWN_MODELS = 4;
+
   private final QueueInfo queue;
   private final List<Finding> findings = new ArrayList<>();
 
@@ -20,7 +24,7 @@ final class QueueFindings {
     this.queue = queue;
   }
 
-  static List<Finding> of(QueueInfo queue, QueueTree tree, Set<QueueResource> counted) {
+  static List<Finding> of(QueueInfo queue, QueueTree tree, Set<QueueResource> counted, Set<String> gpuModels) {
     var checks = new QueueFindings(queue);
     String defect = tree.defect(queue.name());
     if (defect != null) {
@@ -40,7 +44,34 @@ final class QueueFindings {
       checks.negativeBounds(resource);
       checks.childQuotas(children, resource);
     }
+    checks.gpuModels(gpuModels, tree);
     return checks.findings;
+  }
+
+  /** Returns the finding about a queue that does not exist, if placed pods name it. Its children have findings of their own. */
+  static List<Finding> ofMissing(String name, QueueTree tree) {
+    QueueUsage own = tree.children(name).stream().map(child -> tree.usage(child.name())).reduce(tree.usage(name), QueueUsage::minus);
+    return own.allocated().isZero() ? List.of() : List.of(new Finding(new ObjectRef<>(KaiQueue.KIND, "", name, ""), "QueueDoesNotExist",
+        "queue " + Finding.quote(name) + " does not exist, but pods still run in it; the preemptible ones are the first victims of any"
+            + " reclaim; create the queue again or end its pods"));
+  }
+
+  /** The cluster gets one warning, on the first queue that bounds GPUs. */
+  private void gpuModels(Set<String> models, QueueTree tree) {
+    if (models.size() < 2 || !boundsGpus(queue)) {
+      return;
+    }
+    List<QueueInfo> all = tree.queues();
+    if (all.size() > 1 && all.stream().filter(QueueFindings::boundsGpus).limit(1).anyMatch(first -> first.name().equals(queue.name()))) {
+      add("MixedGpuModels", "the queues share " + models.size() + " GPU models, which count as one resource ("
+          + models.stream().limit(SHOWN_MODELS).map(Finding::quote).collect(Collectors.joining(", "))
+          + (models.size() > SHOWN_MODELS ? ", ..." : "")
+          + "); a quota promises no model, so keep each queue's pods on one model with a node selector");
+    }
+  }
+
+  private static boolean boundsGpus(QueueInfo queue) {
+    return Stream.of(Bound.values()).map(bound -> queue.bound(bound, QueueResource.GPU)).anyMatch(max -> max != null && max.signum() > 0);
   }
 
   private void resourceKeys() {

@@ -23,4 +23,7 @@ public interface QueueListener {
 
   /** Called with {@code namespace/name} when a PodGroup or one of its pods changes. */
   default void groupChanged(String group) {}
+
+  /** The set of GPU models in the cluster has changed. */
+  default void gpuModelsChanged() {}
 }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of a pod that queue accounting needs. Immutable, and without a reference to the pod object. */
 public final class QueuePod {
+  private static final int SYSTEM_CRITICAL_PRIORITY = 2_000_000_000;
+
   private final String key;
   private final String uid;
   private final String node;
@@ -29,6 +31,7 @@ public final class QueuePod {
   private final @Nullable Resources infeasibleTarget;
   private final Job job;
   private final GpuRequest gpus;
+  private final boolean declaresClaims;
 
   /** The pod's own statements about its job. Each text is empty if unset. */
   record Job(String namespace, String podGroup, String groupKey, Map<String, String> labels, String priorityClass, int priority,
@@ -54,22 +57,29 @@ public final class QueuePod {
         spec == null ? "" : requireNonNullElse(spec.getPriorityClassName(), ""),
         spec == null ? 0 : requireNonNullElse(spec.getPriority(), 0), schedulerOf(pod), OwnerRef.ownerOf(meta));
     this.gpus = GpuRequest.of(pod, namespace);
+    this.declaresClaims = spec != null && spec.getResourceClaims() != null && !spec.getResourceClaims().isEmpty();
   }
 
-  private QueuePod(QueuePod pod, String node) {
+  private QueuePod(QueuePod pod, String node, QueueAmounts requests, GpuRequest gpus) {
     this.key = pod.key;
     this.uid = pod.uid;
     this.node = node;
     this.ended = pod.ended;
-    this.requests = pod.requests;
+    this.requests = requests;
     this.infeasibleTarget = pod.infeasibleTarget;
     this.job = pod.job;
-    this.gpus = pod.gpus;
+    this.gpus = gpus;
+    this.declaresClaims = pod.declaresClaims;
   }
 
   /** Returns a copy on another node, or a pending one for the empty name. */
   public QueuePod withNode(String name) {
-    return new QueuePod(this, name);
+    return new QueuePod(this, name, requests, gpus);
+  }
+
+  /** Returns a copy that belongs to the same job, and is charged nothing. */
+  public QueuePod withoutRequests() {
+    return new QueuePod(this, node, QueueAmounts.ZERO, GpuRequest.NONE);
   }
 
   /** Reads a scheduler's pod, with the effective requests that the scheduler has computed. */
@@ -148,6 +158,13 @@ public final class QueuePod {
   /** Returns the spec's requests if their resize is infeasible. They are shown and never counted. */
   @Nullable Resources infeasibleTarget() {
     return infeasibleTarget;
+  }
+
+  /** Returns whether the pod is system-critical or belongs to a DaemonSet, and can get no GPU. */
+  boolean isInfrastructure() {
+    OwnerRef owner = job.owner();
+    return (job.priority() >= SYSTEM_CRITICAL_PRIORITY || (owner != null && owner.groupKind().equals("apps/DaemonSet")))
+        && requests.get(QueueResource.GPU).signum() == 0 && gpus.equals(GpuRequest.NONE) && !declaresClaims;
   }
 
   boolean ended() {

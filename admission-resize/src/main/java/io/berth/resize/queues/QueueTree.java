@@ -81,6 +81,17 @@ public final class QueueTree {
     return existing(vertices.values().stream());
   }
 
+  /** Returns the names of all queues, and those that pods or queues refer to. */
+  List<String> names() {
+    return vertices.keySet().stream().sorted().toList();
+  }
+
+  /** Returns the usage of all queues that have a {@link #defect}. */
+  public QueueUsage orphanUsage() {
+    return vertices.values().stream().filter(vertex -> vertex.parent == null && (vertex.queue == null || vertex.onCycle()))
+        .map(vertex -> vertex.usage).reduce(QueueUsage.ZERO, QueueUsage::plus);
+  }
+
   /** Returns the queues that are not {@link #children} of a queue: true roots, queues whose parent is missing, and queues on a cycle. */
   public List<QueueInfo> roots() {
     return existing(vertices.values().stream().filter(Vertex::isRoot));

@@ -54,7 +54,7 @@ class GangFieldsTest {
   private static final Pattern NAME = Pattern.compile("`([^`]+)`");
   /** Values that ask for something, where "1" is none. */
   private static final Map<String, Object> SAMPLES = Map.of("resourceClaims", List.of(Map.of("name", "gpu", "resourceClaimName", "gpu")),
-      "preemptionDelay", "1m", "markUnschedulable", false, "schedulingBackoff", 1, "networkTopology", Map.of("mode", "soft"));
+      "markUnschedulable", false, "schedulingBackoff", 1, "networkTopology", Map.of("mode", "soft"));
 
   @SuppressWarnings("ImmutableEnumChecker") // the lists are unmodifiable
   private enum Format {

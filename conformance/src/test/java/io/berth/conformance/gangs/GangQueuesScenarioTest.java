@@ -25,9 +25,11 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.plugins.SpecObject;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -62,6 +64,36 @@ class GangQueuesScenarioTest {
             .forEach(name -> assertThat(stage.pod(name)).isGatedBy(QueueCapacity.NAME).isHeldBecause("the gang's CPU request of 3000m",
                 "for 3 pods")))
         .when("a pod ends", stage -> stage.delete("second")).after(GONE).then(bound("g", 3)).run();
+  }
+
+  @Test
+  void aGangPreemptsInItsQueueAndReclaimsInOneRequest() {
+    fair(2, nodes(1, 1, 1, 1)).with(gang("g", "a", 2)).running(single("a", "n0"), single("b", "n1"), single("b", "n2"), single("b", "n3"))
+        .arrives(kaiMembers("g", 2, (pod, i) -> pod.priority(9))).after(GONE).then(bound("g", 2)).then(bound("a-on", 0))
+        .then(bound("b-on", 2)).run();
+  }
+
+  @Test
+  void anElasticSubgroupReclaimsAsAWhole() {
+    List<Map<String, Object>> subGroups = List.of(Map.of("name", "s0", "minMember", 2), Map.of("name", "s1", "minMember", 2));
+    fair(4, nodes(2, 1, 1)).with(kaiGroup("g", 1).withSpec(new KaiPodGroup.Spec("a", null, null, null, 1, subGroups, null)))
+        .when("b loses its quota", stage -> stage.update(KaiQueue.of("b", "").withQuota("cpu", 0)))
+        .running(single("b", "n1"), single("b", "n2"))
+        .arrives(kaiMembers("g", 4, (pod, i) -> pod.label("kai.scheduler/subgroup-name", "s" + i / 2))).after(GONE)
+        .then(bound("g", 4)).then(evicted("b-on-n1", "b-on-n2")).run();
+  }
+
+  @Test
+  void aReclaimObservesTheTopologyOfASubgroup() {
+    Map<String, Object> inOneRack = Map.of("topology", "racks", "requiredTopologyLevel", RACK);
+    var topology = new SpecObject.KaiTopology();
+    topology.setMetadata(new ObjectMetaBuilder().withName("racks").build());
+    topology.setSpec(Map.of("levels", List.of(Map.of("nodeLabel", RACK))));
+    fair(2, racks(1, 1, 2)).with(topology, kaiGroup("g", 1).withSpec(new KaiPodGroup.Spec("a", null, null, null, null,
+        List.of(Map.of("name", "s", "minMember", 2, "topologyConstraint", inOneRack)), null)))
+        .running(single("b", "a0"), single("b", "b0"), single("b", "c0").priority(5), single("b", "c1").priority(5))
+        .arrives(kaiMembers("g", 2, (pod, i) -> pod.label("kai.scheduler/subgroup-name", "s"))).after(GONE)
+        .then(bound("g", 2)).then(evicted("b-on-c0", "b-on-c1")).run();
   }
 
   @Test

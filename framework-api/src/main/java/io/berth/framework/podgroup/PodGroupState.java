@@ -33,6 +33,14 @@ public interface PodGroupState {
   /** Returns pending members that would complete the minimum, the smallest if there is a choice. Empty if too few exist. */
   List<PodInfo> missingCore();
 
+  /**
+   * Returns the pending members that must be placed together for this one's turn: the {@link #missingCore}; or, once the group has its
+   * minimum, those that complete the highest subgroup of the pod that lacks its own; or else the pod alone. Empty if too few exist.
+   */
+  default List<PodInfo> neededWith(PodInfo pod) {
+    return hasMinimum() ? List.of(pod) : missingCore();
+  }
+
   /** Returns the bound members of those nodes of the tree that lack their minimum. Empty if a member has succeeded. */
   List<PodInfo> stranded();
 

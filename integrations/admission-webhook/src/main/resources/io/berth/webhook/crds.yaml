@@ -16,6 +16,16 @@ spec:
     additionalPrinterColumns:
     - {name: Parent, type: string, jsonPath: .spec.parentQueue}
     - {name: Priority, type: integer, jsonPath: .spec.priority}
+    - {name: GPU-Quota, type: number, jsonPath: .spec.resources.gpu.quota}
+    - {name: GPU-Limit, type: number, jsonPath: .spec.resources.gpu.limit}
+    - {name: GPU-Share, type: string, jsonPath: '.status.fairShare.nvidia\.com/gpu'}
+    - {name: GPU-Used, type: string, jsonPath: '.status.allocated.nvidia\.com/gpu'}
+    - {name: mCPU-Quota, type: number, priority: 1, jsonPath: .spec.resources.cpu.quota}
+    - {name: CPU-Share, type: string, priority: 1, jsonPath: .status.fairShare.cpu}
+    - {name: CPU-Used, type: string, priority: 1, jsonPath: .status.allocated.cpu}
+    - {name: MB-Quota, type: number, priority: 1, jsonPath: .spec.resources.memory.quota}
+    - {name: Memory-Share, type: string, priority: 1, jsonPath: .status.fairShare.memory}
+    - {name: Memory-Used, type: string, priority: 1, jsonPath: .status.allocated.memory}
     schema:
       openAPIV3Schema:
         type: object

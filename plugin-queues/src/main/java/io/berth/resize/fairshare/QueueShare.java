@@ -92,6 +92,10 @@ public final class QueueShare {
     return mine;
   }
 
+  boolean isTop() {
+    return parent == null;
+  }
+
   boolean isSiblingOf(QueueShare other) {
     return other != this && other.parent == parent;
   }

@@ -2,6 +2,8 @@ package io.berth.resize.fairshare;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import java.math.BigDecimal;
@@ -37,6 +39,16 @@ public final class ReclaimCheck {
   /** Returns the check for a pending job of a leaf queue, without victims. */
   public static ReclaimCheck of(QueueShare queue, ShareAmounts demand, boolean preemptible, Function<String, QueueUsage> usage) {
     return new ReclaimCheck(new Job(queue, demand, preemptible, usage), false, BigDecimal.ONE, Map.of());
+  }
+
+  /** Returns a stand-in for a queue that is gone or has no root. It has no share, so every job that may reclaim may take from it. */
+  public static QueueShare orphan(String name) {
+    return new QueueShare(QueueInfo.of(KaiQueue.of(name, name)), null, ShareAmounts.ZERO);
+  }
+
+  /** Returns whether the queue is such a stand-in: at the top, although it names a parent. */
+  public static boolean isOrphan(QueueShare queue) {
+    return queue.isTop() && !queue.queue().parent().isEmpty();
   }
 
   /** Returns a copy in which a branch within its quota may also take from any branch of lower priority. */
@@ -83,6 +95,9 @@ public final class ReclaimCheck {
   }
 
   private @Nullable Supplier<String> ground(QueueShare queue) {
+    if (isOrphan(queue)) {
+      return () -> "queue " + queue.name() + " is gone or has no root";
+    }
     QueueShare giver = queue.branchApartFrom(job.queue);
     QueueShare taker = job.queue.branchApartFrom(queue);
     if (giver == taker) {

@@ -12,9 +12,10 @@ import io.berth.resize.queues.QueuePod;
 /**
  * A pending pod, or a pod with a deferred resize, that asks for the room of other queues.
  *
+ * @param heldByOwnQueue whether the limit of its own queue holds the pod, so that only a reclaim with a preemption can help
  * @param handle the handle of the pod's profile
  */
-record Asker(PodInfo pod, QueuePod counted, QueueShare queue, boolean preemptible, Handle handle) {
+record Asker(PodInfo pod, QueuePod counted, QueueShare queue, boolean preemptible, boolean heldByOwnQueue, Handle handle) {
   boolean isResize() {
     return counted.placed();
   }

@@ -5,6 +5,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
@@ -37,6 +38,7 @@ final class Backlog {
     @Nullable String refusal;
     boolean refusedWhileHeld;
     boolean askedAgain;
+    boolean triedToPreempt;
     Instant retryAt = Instant.MAX;
 
     Entry(PodInfo pod) {
@@ -69,6 +71,27 @@ final class Backlog {
       entry.askedAgain = true;
     }
     return entry.refusal;
+  }
+
+  /** Records that a plugin wants the pod to preempt in its queue. Only then may a reclaim preempt for it, or for its gang. */
+  void triesToPreempt(PodInfo pod) {
+    Entry entry = entry(pod);
+    PodGroupState gang = entry.triedToPreempt || !queues.held().contains(pod) ? null : handle.podGroups().of(pod);
+    if (gang != null) {
+      gang.missingCore().forEach(this::entry); // one member searches for a gang that a limit holds
+    }
+    entry.triedToPreempt = true;
+  }
+
+  boolean hasTriedToPreempt(PodInfo pod) {
+    Entry entry = byUid.get(pod.uid());
+    return entry != null && entry.triedToPreempt;
+  }
+
+  /** Drops the pod's last answer, so that it asks for a reclaim before it preempts. */
+  void askAgain(PodInfo pod) {
+    entry(pod).refusal = null;
+    shared.ticker.request();
   }
 
   /** Adds the pod if its cycle leaves it pending, even if another plugin ends PostFilter early. */
@@ -112,7 +135,7 @@ final class Backlog {
       }
     }
     askers.sort(Comparator.comparingInt((Asker asker) -> queues.priority(asker.pod())).reversed());
-    boolean complete = new ReclaimRound(shared, handle, this::refuse).run(askers);
+    boolean complete = shared.runRound(askers, this::refuse);
     if (complete) {
       served.clear();
     }
@@ -149,7 +172,7 @@ final class Backlog {
     return held ? Optional.empty() : askerInItsQueue(counted);
   }
 
-  /** Returns the pod as one that asks for a reclaim, unless it is leaving or its own queue holds it. */
+  /** Returns the pod as one that asks for a reclaim, unless it is leaving, or its own queue holds it and it cannot preempt there. */
   Optional<Asker> askerInItsQueue(QueuePod counted) {
     PodInfo pod = queues.info(counted);
     Membership member = queues.accounting().membership(counted);
@@ -157,9 +180,9 @@ final class Backlog {
     Handle profile = shared.profiles.get(pod.schedulerName());
     Hold hold = queues.gangs().hold(queues.planned().newCapacityCheck(), pod, counted);
     boolean held = !counted.placed() && hold != null && hold.queue().equals(member.queue());
-    return held || queue == null || profile == null || pod.terminating()
+    return (held && !queues.hasVictimsAtLimit(pod)) || queue == null || profile == null || pod.terminating()
         ? Optional.empty()
-        : Optional.of(new Asker(pod, counted, queue, member.preemptible(), profile));
+        : Optional.of(new Asker(pod, counted, queue, member.preemptible(), held, profile));
   }
 
   /** Forgets the pods that are gone, in a scheduler that runs no rounds. */

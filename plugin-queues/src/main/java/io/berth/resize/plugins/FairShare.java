@@ -246,7 +246,11 @@ public final class FairShare
 
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor) {
-    boolean waits = shared.args.reclaim() && mayAsk(preemptor) && !handle.planning().isInTrial()
+    if (!shared.args.reclaim() || !mayAsk(preemptor) || shared.isInRound()) {
+      return PreemptionEligibility.ELIGIBLE;
+    }
+    shared.backlog.triesToPreempt(preemptor);
+    boolean waits = !handle.planning().isInTrial()
         && (shared.reclaims.of(preemptor) != null || (!shared.backlog.awaitsRoom(preemptor) && shared.backlog.add(preemptor) == null));
     return waits && !preemptor.isSystemCritical() ? RECLAIM_FIRST : PreemptionEligibility.ELIGIBLE;
   }

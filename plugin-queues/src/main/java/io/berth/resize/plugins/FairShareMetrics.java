@@ -49,7 +49,7 @@ final class FairShareMetrics {
   }
 
   void evicted(Reclaim.Victim victim) {
-    evicted.increment(victim.pod().namespace(), victim.queue(), "reclaim");
+    evicted.increment(victim.pod().namespace(), victim.queue(), victim.isPreempted() ? "preempt" : "reclaim");
   }
 
   void finished(Reclaim reclaim, boolean bound) {

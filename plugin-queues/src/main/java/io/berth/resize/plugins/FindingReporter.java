@@ -25,6 +25,7 @@ final class FindingReporter {
   private final Handle handle;
   private final Function<String, List<Finding>> findingsOf;
   private final Batch changed;
+  private boolean logs = true;
 
   /** For each object with findings, their reasons and whether each has been reported. */
   private final Map<String, Map<String, Boolean>> seen = new HashMap<>();
@@ -33,6 +34,13 @@ final class FindingReporter {
     this.handle = handle;
     this.findingsOf = findingsOf;
     this.changed = new Batch(handle, CHECK_DELAY, allKeys, keys -> keys.forEach(this::check));
+  }
+
+  /** Returns a reporter that only creates events. */
+  static FindingReporter withoutLog(Handle handle, Function<String, List<Finding>> findingsOf) {
+    var reporter = new FindingReporter(handle, List::of, findingsOf);
+    reporter.logs = false;
+    return reporter;
   }
 
   void changed(String key) {
@@ -51,7 +59,9 @@ final class FindingReporter {
       if (reported == null) {
         changed.add(key);
       } else if (!reported) {
-        LOG.warn("{}", finding.message());
+        if (logs) {
+          LOG.warn("{}", finding.message());
+        }
         EventNote note = EventNote.warning(finding.reason(), "Scheduling", finding.message(), handle.profileName());
         handle.eventRecorder().event(finding.object(), note);
       }

@@ -91,6 +91,11 @@ final class HeldPods {
     }
   }
 
+  /** Retries the pods that a queue holds, because their message has changed. */
+  void retryAll(String queue) {
+    handle.activator().activate(heldBy(Set.of(queue)).stream().map(byKey::get).sorted(wakeOrder).map(Held::pod).toList());
+  }
+
   void queuesEdited() {
     if (!byKey.isEmpty()) {
       changedQueues.addAll();

@@ -32,8 +32,7 @@ final class IgnoredSettings {
       Map.entry("scheduling.volcano.sh/queue-", NO_QUEUES),
       Map.entry("scheduling.volcano.sh/group-min-", "set the minimum in a PodGroup, and name that in the pod template")));
   private static final Map<String, String> KAI_ANNOTATIONS = new TreeMap<>(Map.of(
-      "kai.scheduler/segment-", "name a PodGroup that has a subgroup for each segment",
-      "kai.scheduler/preemption-delay", "the job may preempt at once"));
+      "kai.scheduler/segment-", "name a PodGroup that has a subgroup for each segment"));
   private static final Map<String, String> KAI_OWNER_ANNOTATIONS =
       new TreeMap<>(Map.of(KaiPodGroup.MIN_MEMBER, ON_OWNER, "kai.scheduler/topology-", ON_OWNER));
 
@@ -62,7 +61,7 @@ final class IgnoredSettings {
 
   static Stream<String> ofKai(KaiPodGroup group) {
     Map<String, String> spec = group.otherSettings();
-    return Stream.of(when(spec.containsKey("preemptionDelay"), "spec.preemptionDelay", "the job may preempt at once"),
+    return Stream.of(invalidDelay(spec, PreemptionDelays.FIELD, "spec."),
         when("false".equals(spec.get("markUnschedulable")), "spec.markUnschedulable", "pods that lack room are always marked"),
         when(!spec.getOrDefault("schedulingBackoff", "-1").equals("-1"), "spec.schedulingBackoff", "the job is retried until it fits"))
         .flatMap(problems -> problems);
@@ -72,7 +71,14 @@ final class IgnoredSettings {
   static Stream<String> ofKai(PodInfo pod, PodJob job) {
     Map<String, String> own = pod.pod().getMetadata().getAnnotations();
     return Stream.of(annotations(own, KAI_ANNOTATIONS), annotations(job.topOwnerAnnotations(), KAI_ANNOTATIONS),
+        invalidDelay(own, PreemptionDelays.ANNOTATION, "the annotation "),
+        invalidDelay(job.topOwnerAnnotations(), PreemptionDelays.ANNOTATION, "the annotation "),
         annotations(job.gangOwner() == null ? own : null, KAI_OWNER_ANNOTATIONS)).flatMap(problems -> problems);
+  }
+
+  private static Stream<String> invalidDelay(@Nullable Map<String, String> settings, String key, String kind) {
+    String text = settings == null ? null : settings.get(key);
+    return when(text != null && PreemptionDelays.parse(text) == null, kind + key, "use a duration such as 5m");
   }
 
   private static Stream<String> annotations(@Nullable Map<String, String> given, Map<String, String> ignored) {

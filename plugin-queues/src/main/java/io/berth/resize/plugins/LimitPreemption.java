@@ -13,21 +13,15 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Lets pods that a limit holds preempt lower priorities of their own queue. A pod searches when it is held, and again at most once a
@@ -42,14 +36,9 @@ final class LimitPreemption {
   private final Set<String> profiles = new HashSet<>();
   /** The keys of the held pods, oldest first. */
   private final Set<String> waiting = new LinkedHashSet<>();
-  /** The keys of the placed, preemptible pods, by queue and priority. */
-  private final Map<String, NavigableMap<Integer, Set<String>>> placed = new HashMap<>();
-  private final Map<String, Place> places = new HashMap<>();
   /** The kinds of pod whose search has failed since the last change. */
   private final Set<Object> refused = new HashSet<>();
   private boolean searching;
-
-  private record Place(String queue, int priority) {}
 
   LimitPreemption(SchedulerQueues queues, Handle handle) {
     this.queues = queues;
@@ -78,7 +67,7 @@ final class LimitPreemption {
 
   boolean hasVictims(PodInfo pod) {
     return profiles.contains(pod.schedulerName()) && !pod.neverPreempts()
-        && !placedIn(queues.job(pod).membership().queue()).headMap(queues.priority(pod), false).isEmpty();
+        && queues.placed().hasBelow(queues.job(pod).membership().queue(), queues.priority(pod));
   }
 
   /** Reports a change that may give a held pod victims or a node. */
@@ -88,27 +77,14 @@ final class LimitPreemption {
     }
   }
 
-  void podChanged(String key) {
+  void podChanged(String key, boolean isPossibleVictim) {
     QueuePod pod = queues.accounting().pod(key);
     if (pod == null && !handle.planning().isRunning()) { // a standby serves no pod, which would remove it
       waiting.remove(key);
     }
-    PodJob job = pod == null || !pod.placed() ? null : queues.accounting().job(pod);
-    Place after = job == null || !job.membership().preemptible() ? null : new Place(job.membership().queue(), job.priority());
-    Place before = after == null ? places.remove(key) : places.put(key, after);
-    if (before != null) {
-      placedIn(before.queue).computeIfPresent(before.priority, (priority, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
-    }
-    if (after != null) {
-      placedIn(after.queue).computeIfAbsent(after.priority, priority -> new HashSet<>()).add(key);
-    }
-    if (before != null || after != null) {
+    if (isPossibleVictim) {
       changed();
     }
-  }
-
-  private NavigableMap<Integer, Set<String>> placedIn(String queue) {
-    return placed.computeIfAbsent(queue, name -> new TreeMap<>());
   }
 
   private void serve(Set<String> keys) {
@@ -143,8 +119,7 @@ final class LimitPreemption {
     }
     QueuePod counted = requireNonNull(queues.counted(pod));
     String queue = queues.accounting().membership(counted).queue();
-    Collection<Set<String>> lower = placedIn(queue).headMap(queues.priority(pod), false).values();
-    if (lower.isEmpty() || !core.stream().allMatch(this::waitsOnlyForItsQueue)
+    if (!hasVictims(pod) || !core.stream().allMatch(this::waitsOnlyForItsQueue)
         || queues.gangs().hold(queues.planned().newCapacityCheck(), pod, counted) == null) {
       return;
     }
@@ -154,8 +129,7 @@ final class LimitPreemption {
     if (refused.contains(shape) || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return;
     }
-    List<PodInfo> candidates = lower.stream().flatMap(Set::stream).map(key -> queues.info(requireNonNull(queues.accounting().pod(key))))
-        .filter(other -> queues.priority(other) < queues.priority(pod)).sorted(queues.victimOrder()).toList();
+    List<PodInfo> candidates = queues.lowerInQueueOf(pod);
     var search = new LimitSearch(handle, budgets, pod, rules, candidates);
     LimitSearch.Result found = gang == null ? search.find() : search.findFor(gang, core);
     if (found == null) {

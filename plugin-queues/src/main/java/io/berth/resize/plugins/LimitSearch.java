@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -94,6 +95,23 @@ final class LimitSearch {
     List<PodInfo> picks = shortestPrefix(candidates, suffices);
     List<PodInfo> kept = spareEach(picks, picks, suffices);
     return new Result(search.apply(kept).placed(), withGroups(kept), leaving);
+  }
+
+  /** Returns all pods that may be evicted, with the pods that must leave with them. */
+  List<PodInfo> mostVictims() {
+    return withGroups(candidates);
+  }
+
+  /**
+   * Returns few victims that pass a test which {@link #mostVictims} pass. The pods on the given nodes are preferred if that takes fewer.
+   * Single pods are spared only until {@code isExhausted} is true.
+   */
+  List<PodInfo> fewestVictims(Set<String> nodes, Predicate<List<PodInfo>> test, BooleanSupplier isExhausted) {
+    Predicate<List<PodInfo>> suffices = picks -> test.test(withGroups(picks));
+    List<PodInfo> hereFirst = candidates.stream().sorted(Comparator.comparing(pod -> !nodes.contains(pod.nodeName()))).toList();
+    List<PodInfo> picks = Stream.of(candidates, hereFirst).distinct().map(order -> shortestPrefix(order, suffices))
+        .min(Comparator.comparingInt(List::size)).orElseThrow();
+    return withGroups(spareEach(picks, picks, fewer -> !isExhausted.getAsBoolean() && suffices.test(fewer)));
   }
 
   /** Returns the picks that the node and the limits need. Most of those on other nodes are spared at once. */

@@ -6,7 +6,6 @@ import io.berth.framework.Code;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.podgroup.Placement;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
@@ -41,7 +40,7 @@ final class PodReclaim {
   private final ReclaimRound round;
   private final Asker asker;
   private final ReclaimRules rules;
-  /** The queues that may give, numbered in reverse queue order. */
+  /** The queues that may give, numbered in reverse queue order. Queues that are gone or have no root come first. */
   private final Map<QueueShare, Integer> donors = new LinkedHashMap<>();
   private @Nullable List<Candidate> underLimits;
   private boolean fitsAlready;
@@ -59,6 +58,9 @@ final class PodReclaim {
     this.rules = new ReclaimRules(shared, round, asker);
     ReclaimCheck check = round.check(asker, asker.demand(queues.accounting(), ""));
     var lastFirst = new PriorityQueue<Map.Entry<QueueShare, List<QueueRank>>>((a, b) -> Shares.comparePaths(b.getValue(), a.getValue()));
+    if (!queues.accounting().tree().orphanUsage().allocated().isZero()) {
+      round.candidates().orphanQueues().forEach(queue -> donors.put(queue, donors.size()));
+    }
     for (QueueShare queue : shared.shares.byName().values()) {
       if (check.mayTakeFrom(queue) && !round.candidates().of(queue).isEmpty()) {
         lastFirst.add(Map.entry(queue, shared.shares.rankPath(queue, ShareAmounts.ZERO)));
@@ -75,9 +77,9 @@ final class PodReclaim {
     if (donors.isEmpty() && leaving.isEmpty()) {
       return null;
     }
-    Placement ofGang = round.placement(); // the member of a gang also needs a node if it fits, since it waits for the others
+    List<String> ofGang = round.allowedNodes(asker); // the member of a gang also needs a node if it fits, since it waits for the others
     List<String> names = ofGang != null
-        ? ofGang.nodes()
+        ? ofGang
         : asker.isResize() ? List.of(asker.pod().nodeName()) : round.snapshot().nodes().stream().map(NodeInfo::name).toList();
     Map<String, Status> statuses = queues.nodeTrial(trial -> trial.fits(asker.pod(), names));
     round.spend(names.size() / 10);

@@ -122,7 +122,7 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
 
   /**
    * Returns the plugin's factory. The arguments are {@code queueLabel}, {@code defaultQueue} and {@code requireQueue} (see
-   * {@link JobRules#of}), {@code preemptAtLimit}, and {@code writeQueueStatus}. The last is false
+   * {@link JobRules#of}), {@code tenantNamespaces} (see {@link JobRules#withTenantNamespaces}), {@code preemptAtLimit}, and {@code writeQueueStatus}. The last is false
    * by default because KAI's own controller writes the same fields.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or has the wrong type
@@ -138,11 +138,12 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     String label = requireNonNullElse(reader.string("queueLabel"), JobRules.DEFAULT_QUEUE_LABEL);
     String defaultQueue = requireNonNullElse(reader.string("defaultQueue"), "");
     boolean requireQueue = reader.bool("requireQueue", false);
+    List<String> tenants = reader.strings("tenantNamespaces");
     String field = "queueLabel";
     try {
       JobRules.of(label, "", false);
       field = "defaultQueue";
-      return JobRules.of(label, defaultQueue, requireQueue);
+      return JobRules.of(label, defaultQueue, requireQueue).withTenantNamespaces(tenants);
     } catch (IllegalArgumentException e) {
       reader.problems().add(reader.path(field), String.valueOf(e.getMessage()));
       return JobRules.defaults();
@@ -184,11 +185,22 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     Hold hold = pending == null ? null : queues.gangs().hold(capacity, pod, pending);
     held.set(pod, hold);
     if (hold != null) {
+      queues.nodeDemand().remove(pod.key());
       queues.mayPreemptAtLimit(pod);
     } else if (pending != null && !accounting.placesGangsWhole()) {
       warnOfGang(pod, accounting.job(pending));
     }
     return status(pod, hold);
+  }
+
+  /** Only as many pods ask for nodes as the bounds of their queues have room for. Autoscalers pass over a nominated pod anyway. */
+  @Override
+  public @Nullable String whyNoNodeIsNeeded(PodInfo pod) {
+    if (handle.nominator().nominatedNode(pod.uid()) == null) {
+      return queues.nodeDemand().failed(pod);
+    }
+    queues.nodeDemand().remove(pod.key());
+    return null;
   }
 
   /** The pods of an owner arrive together, so the first of each burst gets the event. A PodGroup has a finding instead. */
@@ -253,7 +265,15 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   }
 
   private Status status(PodInfo pod, @Nullable Hold hold) {
-    return hold == null ? Status.SUCCESS : Status.unresolvable(hold.message() + holds.noteFor(pod, hold));
+    if (hold == null) {
+      return Status.SUCCESS;
+    }
+    return Status.unresolvable(hold.message() + holds.noteFor(pod, hold) + (hold.isOverBound() ? queues.lost().note(hold.queue()) : ""));
+  }
+
+  @Override
+  public PreemptionEligibility mayPreempt(PodInfo preemptor) {
+    return queues.delays().mayPreempt(preemptor);
   }
 
   @Override

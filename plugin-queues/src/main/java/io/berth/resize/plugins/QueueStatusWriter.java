@@ -5,17 +5,25 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -34,6 +42,10 @@ final class QueueStatusWriter {
   private final QueueTree tree;
   private final Batch retries;
   private final Set<String> inFlight = new HashSet<>();
+  private final Batch changedShares;
+  private Map<String, QueueAmounts> shares = Map.of();
+  /** The share that was last sent for each queue. KAI's schema drops the field, which must not cause a write each time. */
+  private final Map<String, String> sentShares = new HashMap<>();
   private boolean failing;
 
   QueueStatusWriter(Handle handle, Lister<KaiQueue> queues, QueueTree tree) {
@@ -41,21 +53,41 @@ final class QueueStatusWriter {
     this.queues = queues;
     this.tree = tree;
     this.retries = new Batch(handle, RETRY_DELAY, names -> names.forEach(this::update));
+    this.changedShares = new Batch(handle, Duration.ZERO, names -> names.forEach(this::update));
+  }
+
+  void setShares(Map<String, QueueShare> division) {
+    Map<String, QueueAmounts> before = shares;
+    shares = new LinkedHashMap<>();
+    division.forEach((name, share) -> shares.put(name, amounts(share.fairShare())));
+    if (handle.planning().isRunning()) {
+      Stream.concat(before.keySet().stream(), shares.keySet().stream()).filter(name -> !Objects.equals(before.get(name), shares.get(name)))
+          .forEach(changedShares::add);
+    }
+  }
+
+  private static QueueAmounts amounts(ShareAmounts share) {
+    return QueueAmounts.of(share.get(QueueResource.CPU).longValue(), share.get(QueueResource.MEMORY).longValue())
+        .plusGpus(share.get(QueueResource.GPU));
   }
 
   void update(String name) {
     KaiQueue object = queues.get("", name);
     QueueInfo queue = tree.queue(name);
     if (object == null || queue == null) {
+      sentShares.remove(name);
       return;
     }
     KaiQueue.Status old = requireNonNullElse(object.getStatus(), EMPTY);
     KaiQueue.Status status = status(queue, requireNonNullElse(old.conditions(), List.of()));
-    if (content(status).equals(content(old))) {
+    Map<String, Quantity> share = Optional.ofNullable(shares.get(name)).map(QueueAmounts::toResourceList).orElse(null);
+    String shown = object.fairShare() == null ? sentShares.getOrDefault(name, text(null)) : text(object.fairShare());
+    if (content(status).equals(content(old)) && text(share).equals(shown)) {
       return;
     }
     if (inFlight.add(name)) {
-      handle.writes().updateStatus(KaiQueue.KIND, object.withStatus(status))
+      sentShares.put(name, text(share));
+      handle.writes().updateStatus(KaiQueue.KIND, object.withStatus(status).withFairShare(share))
           .thenAcceptAsync(outcome -> finished(name, outcome), handle.schedulingExecutor());
     } else {
       retries.add(name);
@@ -68,6 +100,7 @@ final class QueueStatusWriter {
       failing = false;
       return;
     }
+    sentShares.remove(name);
     retries.add(name);
     if (!failing && !(outcome instanceof WriteOutcome.Conflict)) {
       failing = true;

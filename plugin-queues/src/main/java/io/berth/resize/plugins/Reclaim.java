@@ -1,7 +1,9 @@
 package io.berth.resize.plugins;
 
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The decision to give a pending pod the room of pods in other queues. Immutable. */
 public final class Reclaim {
@@ -15,6 +17,13 @@ public final class Reclaim {
     this.queue = queue;
     this.node = node;
     this.victims = List.copyOf(victims);
+  }
+
+  /** Returns a copy that first preempts these pods of the winner's own queue. */
+  Reclaim withPreempted(List<PodInfo> pods, String ownQueue) {
+    Stream<Victim> preempted = pods.stream()
+        .map(victim -> new Victim(victim, ownQueue, "it has a lower priority in queue " + ownQueue, false, EvictionCause.PREEMPTION));
+    return new Reclaim(pod, queue, node, Stream.concat(preempted, victims.stream()).toList());
   }
 
   /** Returns the pod that gets the room. */
@@ -32,7 +41,10 @@ public final class Reclaim {
     return node;
   }
 
-  /** Returns the victims in the order in which they were checked. Empty if pods that are leaving anyway release enough. */
+  /**
+   * Returns the victims in the order in which they were checked. Empty if pods that are leaving anyway release enough. If the job also
+   * needs a preemption, the victims in its own queue come first.
+   */
   public List<Victim> victims() {
     return victims;
   }
@@ -49,12 +61,14 @@ public final class Reclaim {
     private final String queue;
     private final String ground;
     private final boolean wholeGroup;
+    private final EvictionCause cause;
 
-    Victim(PodInfo pod, String queue, String ground, boolean wholeGroup) {
+    Victim(PodInfo pod, String queue, String ground, boolean wholeGroup, EvictionCause cause) {
       this.pod = pod;
       this.queue = queue;
       this.ground = ground;
       this.wholeGroup = wholeGroup;
+      this.cause = cause;
     }
 
     /** Returns the pod. */
@@ -70,6 +84,10 @@ public final class Reclaim {
     /** Returns the rule that allows the eviction, in words. */
     public String reason() {
       return ground + (wholeGroup ? "; the whole PodGroup is evicted, because it would fall below minMember" : "");
+    }
+
+    boolean isPreempted() {
+      return cause == EvictionCause.PREEMPTION;
     }
 
     boolean wholeGroup() {

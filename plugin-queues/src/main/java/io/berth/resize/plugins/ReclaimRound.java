@@ -1,7 +1,5 @@
 package io.berth.resize.plugins;
 
-import static java.util.Objects.requireNonNull;
-
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Snapshot;
@@ -12,29 +10,26 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.Placement;
-import io.berth.framework.podgroup.PodGroupFit;
-import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
-import io.berth.resize.queues.QueuePod;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,19 +39,18 @@ final class ReclaimRound {
   /** The work after which the other pods wait for the next round. A unit is about one set of victims examined. */
   private static final int MAX_WORK = 20_000;
 
-  private static final int COMPARED_PLACEMENTS = 8;
-
   private final SharedFairShare shared;
   private final QueueAccounting accounting;
   private final Handle handle;
   private final BiConsumer<PodInfo, String> refusals;
-  private final Map<Object, String> refusalsByShape = new HashMap<>();
+  private final PreemptingReclaim preempting;
   private final List<PodInfo> evicted = new ArrayList<>();
   /** The reclaims of the earlier members of a group, during its dry run. */
   private final List<Reclaim> assumed = new ArrayList<>();
   private @Nullable Snapshot snapshot;
   private @Nullable Candidates candidates;
-  private @Nullable Placement placement;
+  private Map<Object, String> refusalsByShape = new HashMap<>();
+  private Function<Asker, @Nullable List<String>> allowedNodes = asker -> null;
   private Set<String> spared = Set.of();
   private int reclaims;
   private int work;
@@ -69,6 +63,7 @@ final class ReclaimRound {
     this.accounting = shared.queues.accounting();
     this.handle = handle;
     this.refusals = refusals;
+    this.preempting = new PreemptingReclaim(shared, this);
   }
 
   /** Serves the pods, each leaf's in the given order, and returns whether all had their turn. */
@@ -96,167 +91,89 @@ final class ReclaimRound {
   }
 
   private void serveNext(Deque<Asker> askers) {
-    if (!handle.podGroups().canBePlacedAlone(askers.element().pod())) {
-      serveGang(askers, requireNonNull(handle.podGroups().of(askers.element().pod())));
-      return;
+    AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
+    spend(job.isSingle() ? 0 : askers.size() / 100);
+    Asker first = job.members().get(0);
+    var search = new JobReclaim(shared.queues, this, job);
+    List<Reclaim> found = first.heldByOwnQueue() ? List.of() : search.find();
+    if (found.isEmpty() && (first.heldByOwnQueue() || !search.refusal(first).isEmpty())) {
+      found = preempting.find(job);
     }
-    QueuePod next = askers.element().counted();
-    int missing = next.placed() || shared.queues.planned().isReserved(next) ? 1 : missingMembers(next);
-    if (missing <= 1) {
-      serve(askers.remove());
-      return;
-    }
-    Set<QueuePod> job = Set.copyOf(accounting.members(next));
-    Predicate<Asker> lacksRoom =
-        asker -> job.contains(asker.counted()) && !asker.isResize() && !shared.queues.planned().isReserved(asker.counted());
-    List<Asker> members = askers.stream().filter(lacksRoom).toList();
-    askers.removeIf(lacksRoom);
-    spend(askers.size() / 100);
-    serveGroup(members, missing);
-  }
-
-  private int missingMembers(QueuePod pod) {
-    int min = accounting.minMember(pod);
-    PlannedUsage planned = shared.queues.planned();
-    return min == 1 ? 1 : min - (int) accounting.members(pod).stream()
-        .filter(member -> member.placed() ? !planned.isLeaving(shared.queues.info(member)) : planned.isReserved(member)).count();
-  }
-
-  /** A PodGroup below its minimum reclaims only if a dry run finds room for all missing members. */
-  private void serveGroup(List<Asker> members, int missing) {
-    List<String> reasons = new ArrayList<>();
-    openOrRefuse(members, plan(members, missing, reasons), reasons);
-  }
-
-  private void openOrRefuse(List<Asker> members, List<Reclaim> planned, List<String> reasons) {
-    if (planned.isEmpty()) {
-      String reason = reasons.isEmpty() ? "too few of its pods wait" : reasons.get(0);
-      for (Asker member : members) {
-        boolean hasMinMember = accounting.minMember(member.counted()) > 1;
-        String what = hasMinMember ? "its PodGroup cannot reach minMember: " : "its gang cannot reach its minimum: ";
-        refusals.accept(member.pod(), reason.isEmpty() ? "" : what + reason);
-      }
+    if (found.isEmpty()) {
+      job.members().forEach(member -> refusals.accept(member.pod(), first.heldByOwnQueue() ? "" : search.refusal(member)));
     } else {
-      open(planned, members.get(0).handle());
+      open(found, first.handle());
     }
   }
 
-  /** A gang that is placed whole has a dry run in each of its placements, and takes the one with the fewest victims. */
-  private void serveGang(Deque<Asker> askers, PodGroupState gang) {
-    // Each elastic member asks for itself.
-    Set<String> pending = gang.hasMinimum()
-        ? Set.of(askers.element().pod().uid())
-        : gang.pending().stream().map(PodInfo::uid).collect(Collectors.toSet());
-    List<Asker> members = askers.stream().filter(asker -> pending.contains(asker.pod().uid())).toList();
-    askers.removeIf(asker -> pending.contains(asker.pod().uid()));
-    spend(askers.size() / 100);
-    Set<String> missing = gang.hasMinimum() ? pending : gang.missingCore().stream().map(PodInfo::uid).collect(Collectors.toSet());
-    List<Asker> core = members.stream().filter(member -> missing.contains(member.pod().uid())).toList();
-    List<String> reasons = new ArrayList<>();
-    List<List<Reclaim>> options = new ArrayList<>();
-    if (core.isEmpty() || core.size() < missing.size()) {
-      openOrRefuse(members, List.of(), reasons);
-      return;
-    }
-    if (shared.queues.gangs().hold(shared.queues.planned().newCapacityCheck(), core.get(0).pod(), core.get(0).counted()) == null
-        && shared.queues.nodeTrial(trial -> gang.search(trial, core.stream().map(Asker::pod).toList(), node -> 0)).status().isSuccess()) {
-      openOrRefuse(members, List.of(), List.of("")); // it fits already
-      return;
-    }
-    for (Placement each : shared.queues.nodeTrial(gang::placements)) {
-      if (options.isEmpty() || (options.size() < COMPARED_PLACEMENTS && !isExhausted())) {
-        placement = each;
-        refusalsByShape.clear();
-        List<Reclaim> planned = plan(core, core.size(), reasons);
-        placement = null;
-        Optional.of(planned.isEmpty() ? planned : confirmed(gang, planned, reasons)).filter(it -> !it.isEmpty()).ifPresent(options::add);
-      }
-    }
-    reasons.add("it has no placement");
-    openOrRefuse(members, options.stream().min(Comparator.comparingInt(option -> victims(option).size())).orElse(List.of()), reasons);
-  }
-
-  /** Returns the reclaims with the nodes that the gang's own search finds without their victims; none if that search fails. */
-  private List<Reclaim> confirmed(PodGroupState gang, List<Reclaim> planned, List<String> reasons) {
-    Set<String> nodes = planned.stream().map(Reclaim::node).collect(Collectors.toSet());
-    PodGroupFit fit = shared.queues.nodeTrial(trial -> {
-      shared.queues.planned().leaving().forEach(trial::remove);
-      planned.forEach(reclaim -> reclaim.victims().forEach(victim -> trial.remove(victim.pod())));
-      return gang.search(trial, planned.stream().map(Reclaim::pod).toList(), node -> nodes.contains(node) ? 0 : 1);
-    });
-    spend(planned.size());
-    Map<String, String> found = fit.placed().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
-    if (!fit.status().isSuccess() || found.size() < planned.size()) {
-      reasons.add("the allowed evictions do not make room for all of them");
-      return List.of();
-    }
-    return planned.stream().map(it -> new Reclaim(it.pod(), it.queue(), requireNonNull(found.get(it.pod().uid())), it.victims())).toList();
-  }
-
-  /** Returns the placement of the gang whose dry run is in progress, or {@code null}. */
-  @Nullable Placement placement() {
-    return placement;
-  }
-
-  /** Returns reclaims for this many members, or none. */
-  private List<Reclaim> plan(List<Asker> members, int missing, List<String> reasons) {
-    List<Reclaim> planned = dryRun(members, missing, reasons);
-    if (planned.size() < missing) {
-      return List.of();
-    }
-    // The last victims may be a large job whose room is enough for the earlier members too.
-    List<Reclaim> evicting = planned.stream().filter(reclaim -> !reclaim.victims().isEmpty()).toList();
-    if (evicting.size() > 1) {
-      spared = victims(evicting.subList(0, evicting.size() - 1));
-      List<Reclaim> other = dryRun(members, missing, reasons);
-      spared = Set.of();
-      if (other.size() == missing && victims(planned).containsAll(victims(other))) {
-        planned = other;
-      }
-    }
-    return planned;
-  }
-
-  private List<Reclaim> dryRun(List<Asker> members, int missing, List<String> reasons) {
+  /**
+   * Returns the reclaims that the job's core finds, each member beside the earlier ones, and leaves no trace.
+   *
+   * @param nodes returns the nodes that a member may take, or {@code null} for all
+   * @param sparedUids the pods that must not be victims
+   */
+  List<Reclaim> dryRun(AskingJob job, Function<Asker, @Nullable List<String>> nodes, Set<String> sparedUids, Consumer<String> onRefusal) {
     PlannedUsage planned = shared.queues.planned();
+    allowedNodes = nodes;
+    spared = sparedUids;
     try {
-      for (int i = 0; i < members.size() && assumed.size() < missing; i++) {
-        Reclaim reclaim = search(members.get(i), reasons::add);
-        if (reclaim != null) {
-          planned.reserve(reclaim.pod(), reclaim.node(), false);
-          reclaim.victims().forEach(victim -> planned.setVictim(victim.pod(), true));
-          assumed.add(reclaim);
+      return withOwnRefusals(() -> {
+        for (int i = 0; i < job.core().size() && assumed.size() < job.missing(); i++) {
+          Reclaim reclaim = search(job.core().get(i), onRefusal);
+          if (reclaim != null) {
+            planned.reserve(reclaim.pod(), reclaim.node(), false);
+            reclaim.victims().forEach(victim -> planned.setVictim(victim.pod(), true));
+            assumed.add(reclaim);
+          }
         }
-      }
-      return List.copyOf(assumed);
+        return List.copyOf(assumed);
+      });
     } finally {
       for (Reclaim reclaim : assumed) {
         planned.release(reclaim.pod());
         reclaim.victims().forEach(victim -> planned.setVictim(victim.pod(), false));
       }
       assumed.clear();
-      refusalsByShape.clear();
+      allowedNodes = asker -> null;
+      spared = Set.of();
     }
   }
 
-  private static Set<String> victims(List<Reclaim> reclaims) {
-    return reclaims.stream().flatMap(reclaim -> reclaim.victims().stream()).map(victim -> victim.pod().uid()).collect(Collectors.toSet());
+  /** Runs a search as if these running pods were leaving. */
+  List<Reclaim> without(List<PodInfo> pods, Supplier<List<Reclaim>> search) {
+    pods.forEach(pod -> shared.queues.planned().setVictim(pod, true));
+    try {
+      return withOwnRefusals(search);
+    } finally {
+      pods.forEach(pod -> shared.queues.planned().setVictim(pod, false));
+    }
   }
 
-  private void serve(Asker asker) {
-    Reclaim reclaim = search(asker, reason -> refusals.accept(asker.pod(), reason));
-    if (reclaim != null) {
-      open(List.of(reclaim), asker.handle());
+  /** A refusal under an assumption says nothing about other pods, and the reverse. */
+  private List<Reclaim> withOwnRefusals(Supplier<List<Reclaim>> search) {
+    Map<Object, String> outer = refusalsByShape;
+    refusalsByShape = new HashMap<>();
+    try {
+      return search.get();
+    } finally {
+      refusalsByShape = outer;
     }
+  }
+
+  /** Returns the nodes that a member may take in its gang's dry run, or {@code null} for any other pod. */
+  @Nullable List<String> allowedNodes(Asker asker) {
+    return allowedNodes.apply(asker);
   }
 
   private void open(List<Reclaim> together, Handle profile) {
-    List<PodInfo> victims = together.stream().flatMap(reclaim -> reclaim.victims().stream()).map(Reclaim.Victim::pod).toList();
+    List<PodInfo> victims = JobReclaim.victims(together).toList();
     Set<String> overBudget = victims.stream().filter(newBudgetTest()).map(PodInfo::uid).collect(Collectors.toSet());
     Status status = shared.reclaims.open(together, overBudget, profile);
     if (status.isSuccess()) {
       reclaims += together.size();
       evicted.addAll(victims);
+      refusalsByShape.clear();
+      preempting.forgetRefusals();
     } else {
       together.forEach(reclaim -> refusals.accept(reclaim.pod(), status.message()));
     }
@@ -275,16 +192,13 @@ final class ReclaimRound {
   }
 
   /** Returns a reclaim, or passes on why there is none. Equal pods share a refusal until the next reclaim. */
-  private @Nullable Reclaim search(Asker asker, Consumer<String> onRefusal) {
-    PodInfo pod = asker.pod();
-    QueueAmounts demand = asker.demand(accounting, "");
-    String refusal = entryRefusal(asker, demand);
+  @Nullable Reclaim search(Asker asker, Consumer<String> onRefusal) {
+    String refusal = entryRefusal(asker, asker.demand(accounting, ""));
     if (refusal != null) {
       onRefusal.accept(refusal);
       return null;
     }
-    Object shape = List.of(asker.queue(), asker.preemptible(), demand, pod.nominatedNodeName(),
-        asker.isResize() ? pod.uid() : PodShape.of(pod.pod()));
+    Object shape = shapeOf(asker);
     refusal = refusalsByShape.get(shape);
     if (refusal == null) {
       var search = new PodReclaim(shared, this, asker);
@@ -298,6 +212,13 @@ final class ReclaimRound {
     }
     onRefusal.accept(refusal);
     return null;
+  }
+
+  /** Returns a value that is equal for pods whose searches have the same result. */
+  Object shapeOf(Asker asker) {
+    PodInfo pod = asker.pod();
+    return List.of(asker.queue(), asker.preemptible(), shared.queues.priority(pod), asker.demand(accounting, ""), pod.nominatedNodeName(),
+        asker.isResize() ? pod.uid() : PodShape.of(pod.pod()));
   }
 
   private @Nullable String entryRefusal(Asker asker, QueueAmounts demand) {

@@ -9,6 +9,7 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.queues.QueueInfo;
 import java.time.Instant;
 import java.util.List;
@@ -73,7 +74,7 @@ final class ReclaimRules {
   }
 
   private boolean isTooYoung(RunningJobs.Job job, QueueShare queue) {
-    String branch = queue.branchApartFrom(asker.queue()).name();
+    String branch = ReclaimCheck.isOrphan(queue) ? "" : queue.branchApartFrom(asker.queue()).name();
     Instant end = jobs.protectedUntil(job, jobs.minRuntime(branch, QueueInfo::reclaimMinRuntime, shared.args.defaultReclaimMinRuntime()));
     if (end != null) {
       obstacles.add("jobs have not reached their reclaimMinRuntime");

@@ -67,9 +67,11 @@ final class Reclaims {
     for (Reclaim reclaim : reclaims) {
       request.place(reclaim.pod(), reclaim.node());
       leavingUnderItsLimit(reclaim).forEach(request::await);
-      reclaim.victims().forEach(victim -> request.evict(victim.pod(), "Reclaimed for pod " + reclaim.pod().key() + " of queue "
-          + reclaim.queue() + " on node " + victim.pod().nodeName() + " because " + victim.reason()
-          + (overBudget.contains(victim.pod().uid()) ? "; this violates its disruption budget" : "")));
+      reclaim.victims().forEach(victim -> request.evict(victim.pod(),
+          victim.isPreempted() ? EvictionCause.PREEMPTION : EvictionCause.RECLAIM,
+          (victim.isPreempted() ? "Preempted" : "Reclaimed") + " for pod " + reclaim.pod().key() + " of queue "
+              + reclaim.queue() + " on node " + victim.pod().nodeName() + " because " + victim.reason()
+              + (overBudget.contains(victim.pod().uid()) ? "; this violates its disruption budget" : "")));
     }
     RoomService.Opening opening = handle.room().open(request.build(), new Reporter(reclaims, handle));
     if (opening instanceof RoomService.Opening.Refused refused) {
@@ -156,7 +158,8 @@ final class Reclaims {
     public void opened(Reservation reservation) {
       for (Reclaim reclaim : reclaims) {
         byWinner.put(reclaim.pod().uid(), new Progress(reclaim, reservation));
-        reclaim.victims().forEach(victim -> shared.replaced.reclaimed(victim.pod(), reclaim.pod()));
+        reclaim.victims().stream().filter(victim -> !victim.isPreempted())
+            .forEach(victim -> shared.replaced.reclaimed(victim.pod(), reclaim.pod()));
         handle.queueOrder().keysChanged(List.of(reclaim.pod().uid()));
         EventNote note = EventNote.normal("Reclaiming", "Preempting", reclaim.toString(), handle.profileName());
         handle.eventRecorder().event(reclaim.pod(), null, note);

@@ -16,6 +16,7 @@ import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
+import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.JobRules;
@@ -26,6 +27,7 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +39,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +53,7 @@ final class SchedulerQueues implements QueueListener {
   private final QueueAccounting accounting = new QueueAccounting(this);
   private final QueueHolds holds;
   private final PlannedUsage planned;
+  private final PlacedPods placed = new PlacedPods(accounting);
   private final Set<String> checkedProfiles = new HashSet<>();
   private final Usage<QueuePod> books;
   private final Informer<KaiQueue> queues;
@@ -58,6 +62,10 @@ final class SchedulerQueues implements QueueListener {
   private final Gangs gangs;
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final HeldPods held;
+  private final LostPods lost;
+  private final NodeDemand nodeDemand;
+  private final PreemptionDelays delays;
+  private final OrphanPods orphans;
   private final UnqueuedWorkloads unqueued;
   private final QueueMetrics metrics;
   private final Batch unpublished;
@@ -77,6 +85,10 @@ final class SchedulerQueues implements QueueListener {
     queues = handle.informer(KaiQueue.KIND);
     gangs = new Gangs(handle, this);
     held = new HeldPods(handle, accounting, planned, gangs, this::priority);
+    lost = new LostPods(handle, this);
+    nodeDemand = new NodeDemand(handle, this);
+    delays = new PreemptionDelays(handle, this);
+    orphans = new OrphanPods(handle, this);
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
     retried = new Batch(handle, Duration.ZERO, this::retry);
@@ -99,6 +111,8 @@ final class SchedulerQueues implements QueueListener {
         planned.reserve(placement.pod(), placement.node(), placement.standIn());
         gangs.invalidate();
         held.podChanged(placement.pod().key());
+        nodeDemand.remove(placement.pod().key());
+        pathOf(placement.pod()).forEach(nodeDemand::roomChanged);
       }
 
       @Override
@@ -107,7 +121,8 @@ final class SchedulerQueues implements QueueListener {
         gangs.invalidate();
         retryAtLimit();
         if (!bound) {
-          accounting.tree().path(job(placement.pod()).membership().queue()).forEach(queue -> held.roomReleased(queue.name()));
+          pathOf(placement.pod()).forEach(held::roomReleased);
+          pathOf(placement.pod()).forEach(nodeDemand::roomChanged);
         }
       }
     });
@@ -123,6 +138,26 @@ final class SchedulerQueues implements QueueListener {
 
   HeldPods held() {
     return held;
+  }
+
+  PlacedPods placed() {
+    return placed;
+  }
+
+  LostPods lost() {
+    return lost;
+  }
+
+  NodeDemand nodeDemand() {
+    return nodeDemand;
+  }
+
+  PreemptionDelays delays() {
+    return delays;
+  }
+
+  private Stream<String> pathOf(PodInfo pod) {
+    return accounting.tree().path(job(pod).membership().queue()).stream().map(QueueInfo::name);
   }
 
   Gangs gangs() {
@@ -183,6 +218,13 @@ final class SchedulerQueues implements QueueListener {
   Comparator<PodInfo> victimOrder() {
     return Comparator.comparing(this::rank, VictimRank.MOST_IMPORTANT_FIRST).thenComparing(VictimOrder.UPSTREAM::compare)
         .thenComparing(PodInfo::key).reversed();
+  }
+
+  /** Returns the placed, preemptible pods of the pod's queue that have a lower priority, the least important first. */
+  List<PodInfo> lowerInQueueOf(PodInfo pod) {
+    int priority = priority(pod);
+    return placed.below(job(pod).membership().queue(), priority).map(this::info).filter(other -> priority(other) < priority)
+        .sorted(victimOrder()).toList();
   }
 
   /** Returns whether queues charge or hold the latest version of a pod. */
@@ -253,14 +295,29 @@ final class SchedulerQueues implements QueueListener {
     }
   }
 
+  /** Has the status of each queue show its fair share, if the status is written. */
+  void sharesChanged(Map<String, QueueShare> shares) {
+    if (statusWriter != null) {
+      statusWriter.setShares(shares);
+    }
+  }
+
   /** A pod that is only reserved or unreserved keeps its object, which need not be read again. */
   @SuppressWarnings("ReferenceEquality") // the same objects need not be read again
   private @Nullable QueuePod read(PodInfo pod) {
+    if (pod.terminating() && accounting.rules().reads(pod.pod())) {
+      return lost.isWrittenOff(pod) ? QueuePod.of(pod).withoutRequests() : QueuePod.of(pod);
+    }
     Charge<QueuePod> known = books == null ? null : books.charge(pod.uid());
     if (known != null && known.pod().pod() == pod.pod() && known.pod().resources() == pod.resources()) {
       return known.key().withNode(pod.nodeName());
     }
     return accounting.rules().reads(pod.pod()) ? QueuePod.of(pod) : null;
+  }
+
+  /** Charges a pod anew, although it has not changed. */
+  void readAgain(String uid) {
+    books.recomputePod(uid);
   }
 
   private void charged(@Nullable Charge<QueuePod> before, @Nullable Charge<QueuePod> after) {
@@ -279,6 +336,9 @@ final class SchedulerQueues implements QueueListener {
       @Override
       public void onAdd(T object) {
         accounting.put(object, handle.effectiveRequests());
+        if (object instanceof Node node) {
+          lost.nodeChanged(node, true);
+        }
         retryAtLimit();
         if (statusWriter != null && object instanceof KaiQueue) {
           unpublished.add(object.getMetadata().getName()); // the status that has arrived may be outdated
@@ -293,6 +353,9 @@ final class SchedulerQueues implements QueueListener {
       @Override
       public void onDelete(T object, boolean finalStateUnknown) {
         accounting.remove(object);
+        if (object instanceof Node node) {
+          lost.nodeChanged(node, false);
+        }
       }
     });
   }
@@ -305,6 +368,8 @@ final class SchedulerQueues implements QueueListener {
     holds.queuesEdited();
     listener.specChanged(queue);
     held.queuesEdited();
+    lost.queuesEdited();
+    nodeDemand.queuesEdited();
     unpublished.add(queue);
     unpublished.addAll();
     queueFindings.allChanged();
@@ -318,7 +383,13 @@ final class SchedulerQueues implements QueueListener {
       held.roomReleased(queue);
       retryAtLimit();
     }
+    nodeDemand.roomChanged(queue);
     unpublished.add(queue);
+  }
+
+  @Override
+  public void gpuModelsChanged() {
+    queueFindings.allChanged();
   }
 
   @Override
@@ -329,8 +400,14 @@ final class SchedulerQueues implements QueueListener {
     holds.podChanged(pod);
     held.podChanged(pod);
     unqueued.podChanged(pod);
+    boolean isPossibleVictim = placed.podChanged(pod);
     if (limitPreemption != null) {
-      limitPreemption.podChanged(pod);
+      limitPreemption.podChanged(pod, isPossibleVictim);
+    }
+    QueuePod counted = accounting.pod(pod);
+    if ((counted == null || counted.placed()) && !handle.planning().isInTrial()) {
+      nodeDemand.remove(pod);
+      delays.cancel(pod);
     }
   }
 
@@ -367,6 +444,7 @@ final class SchedulerQueues implements QueueListener {
   private void publish(String queue) {
     metrics.update(queue, accounting.tree());
     queueFindings.changed(queue);
+    orphans.update(queue);
     if (statusWriter != null) {
       statusWriter.update(queue);
     }

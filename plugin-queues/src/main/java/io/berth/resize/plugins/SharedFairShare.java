@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ final class SharedFairShare implements QueueListener {
   /** The placed pods that have claims but no queue, by UID. The usage books do not count their devices. */
   private final Map<String, QueuePod> unqueuedClaimants = new HashMap<>();
   private boolean divided;
+  private boolean inRound;
   private boolean pathsChanged;
 
   /** The key of a pod in the usage books, which report each change of it. */
@@ -80,6 +82,7 @@ final class SharedFairShare implements QueueListener {
     budgets = DisruptionBudgets.of(handle);
     queues.forwardTo(this);
     QueueHolds.of(handle).use(this);
+    queues.delays().onEnd(backlog::askAgain);
     queues.held().rationPerLeaf();
     queues.planned().onChange(this::rankAgain);
     follow(ResourceKind.NODES, NodeUpdates::affectsScheduling, total::nodeChanged);
@@ -219,8 +222,22 @@ final class SharedFairShare implements QueueListener {
     List<String> refusals = new ArrayList<>();
     List<Asker> askers = pods.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod)))
         .flatMap(counted -> backlog.askerInItsQueue(counted).stream()).toList();
-    new ReclaimRound(this, handle, (pod, reason) -> refusals.add(reason)).run(askers);
+    runRound(askers, (pod, reason) -> refusals.add(reason));
     return refusals.isEmpty() ? "" : refusals.get(0);
+  }
+
+  /** Runs a {@link ReclaimRound}, and returns whether all pods had their turn. */
+  boolean runRound(List<Asker> askers, BiConsumer<PodInfo, String> refusals) {
+    inRound = true;
+    try {
+      return new ReclaimRound(this, handle, refusals).run(askers);
+    } finally {
+      inRound = false;
+    }
+  }
+
+  boolean isInRound() {
+    return inRound;
   }
 
   private void tick() {
@@ -301,6 +318,7 @@ final class SharedFairShare implements QueueListener {
       }
       shares.byName().keySet().forEach(handle.queueOrder()::groupChanged);
       metrics.divided(shares);
+      queues.sharesChanged(shares.byName());
       observers.forEach(observer -> observer.divided(shares.byName()));
     }
   }

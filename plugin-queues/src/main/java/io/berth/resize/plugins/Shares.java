@@ -64,9 +64,9 @@ final class Shares {
     return true;
   }
 
+  /** The pods of a queue that is gone or has no root keep their room only if they are not preemptible. */
   private ShareAmounts withoutOrphans(QueueAmounts cluster) {
-    QueueAmounts rest = cluster.minus(tree.roots().stream().filter(root -> !root.parent().isEmpty())
-        .map(root -> planned.of(root.name()).allocated()).reduce(QueueAmounts.ZERO, QueueAmounts::plus));
+    QueueAmounts rest = cluster.minus(tree.orphanUsage().allocatedNonPreemptible());
     return ShareAmounts.of(resource -> rest.get(resource).max(BigDecimal.ZERO));
   }
 

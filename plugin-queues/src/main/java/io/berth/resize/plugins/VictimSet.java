@@ -1,5 +1,6 @@
 package io.berth.resize.plugins;
 
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
@@ -51,7 +52,8 @@ record VictimSet(List<Pick> picks, Set<String> uids, ReclaimCheck check) {
   List<Reclaim.Victim> explained() {
     return picks.stream()
         .flatMap(pick -> pick.pods.stream().map(
-            pod -> new Reclaim.Victim(pod.pod(), pod.queue().name(), pick.before.explainTakingFrom(pod.queue()), pick.pods.size() > 1)))
+            pod -> new Reclaim.Victim(pod.pod(), pod.queue().name(), pick.before.explainTakingFrom(pod.queue()), pick.pods.size() > 1,
+                EvictionCause.RECLAIM)))
         .toList();
   }
 }

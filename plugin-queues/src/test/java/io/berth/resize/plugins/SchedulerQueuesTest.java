@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.ModelJson;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.kai.KaiQueue;
@@ -13,6 +14,7 @@ import io.berth.testkit.FakeHandle;
 import io.berth.testkit.FakeInformer;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.RecordingMetrics;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,34 @@ final class SchedulerQueuesTest {
     handle.time().advance(MINUTE);
 
     assertThat(handle.recordedEvents().events()).singleElement().asString().contains("Orphan", "\"never\" does not exist");
+  }
+
+  @Test
+  void podsOfADeletedQueueAreCountedAndWarnedOfUntilItReturns() {
+    QueueCapacity.factory().create(handle);
+    KaiQueue queue = KaiQueue.of("q", "");
+    queues.add(queue);
+    handle.objects(ResourceKind.PODS).add(Fixtures.pod("p").label("kai.scheduler/queue", "q").cpu("1").on("n").obj());
+    queues.delete(queue);
+    handle.time().advance(MINUTE);
+
+    assertThat(handle.recordedMetrics().value("berth_orphan_pods", "q")).isOne();
+    assertThat(handle.recordedEvents().events()).hasSize(2).allSatisfy(event -> assertThat(event.toString()).contains("does not exist"));
+
+    queues.add(queue);
+    handle.time().advance(MINUTE);
+    assertThat(handle.recordedMetrics().value("berth_orphan_pods", "q")).isNaN();
+  }
+
+  @Test
+  void theFairShareIsAFieldOfTheStoredStatus() {
+    KaiQueue queue = KaiQueue.of("q", "").withStatus(new KaiQueue.Status(Map.of("cpu", new Quantity("1")), null, null, null, null))
+        .withFairShare(Map.of("nvidia.com/gpu", new Quantity("6")));
+
+    Map<?, ?> stored = ModelJson.shared().convertValue(queue, Map.class);
+
+    assertThat(stored.get("status")).isEqualTo(Map.of("allocated", Map.of("cpu", "1"), "fairShare", Map.of("nvidia.com/gpu", "6")));
+    assertThat(ModelJson.shared().convertValue(stored, KaiQueue.class)).isEqualTo(queue);
   }
 
   @Test

@@ -282,6 +282,22 @@ public final class IndexedGroup implements PodGroupState {
     return missingCore;
   }
 
+  @Override
+  public List<PodInfo> neededWith(PodInfo pod) {
+    if (!hasMinimum()) {
+      return missingCore();
+    }
+    PodGroupInfo lacking = pathOf(pod).stream().filter(node -> !node.hasMinimum(this::placedIn)).findFirst().orElse(null);
+    if (lacking == null) {
+      return List.of(pod);
+    }
+    List<PodInfo> needed = new ArrayList<>();
+    if (lacking.hasMinimum(this::existingIn)) {
+      complete(lacking, byLeaf(pending().stream().sorted(SMALLEST_FIRST).toList()), new HashMap<>(), needed);
+    }
+    return needed;
+  }
+
   private void complete(PodGroupInfo node, Map<PodGroupInfo, List<PodInfo>> pending, Map<PodGroupInfo, Integer> taken, List<PodInfo> core) {
     ToIntFunction<PodGroupInfo> pods = leaf -> placedIn(leaf) + taken.getOrDefault(leaf, 0);
     long missing = node.minChildren() - node.children().stream().filter(child -> child.hasMinimum(pods)).count();

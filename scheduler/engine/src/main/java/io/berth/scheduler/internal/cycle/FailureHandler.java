@@ -1,11 +1,14 @@
 package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.NominatingInfo;
+import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.internal.DecisionLog;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.queue.Nominator;
 import io.berth.scheduler.internal.queue.Rejection;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -97,8 +100,27 @@ final class FailureHandler {
       statuses.notScheduled(pod, PodStatusWriter.HELD, failure.message(), nominating);
     } else if (held) {
       statuses.nominated(pod, nominating); // the condition follows if the hold lasts
+    } else if (!failure.unschedulable()) {
+      statuses.notScheduled(pod, SCHEDULER_ERROR, failure.message(), nominating);
     } else {
-      statuses.notScheduled(pod, failure.unschedulable() ? UNSCHEDULABLE : SCHEDULER_ERROR, failure.message(), nominating);
+      String needless = whyNoNodeIsNeeded(attempt, pod);
+      String message = needless == null ? failure.message() : failure.message() + (failure.message().endsWith(".") ? " " : ". ") + needless;
+      statuses.notScheduled(pod, needless == null ? UNSCHEDULABLE : PodStatusWriter.HELD, message, nominating);
     }
+  }
+
+  private static @Nullable String whyNoNodeIsNeeded(Attempt attempt, PodInfo pod) {
+    for (PreEnqueuePlugin plugin : attempt.profile().plugins().preEnqueue()) {
+      try {
+        String answer = plugin.whyNoNodeIsNeeded(pod);
+        if (answer != null) {
+          return answer;
+        }
+      } catch (RuntimeException e) {
+        PluginExceptions.report(e);
+        LOG.error("plugin {} failed to say whether pod {} needs a node", plugin.name(), pod.key(), e);
+      }
+    }
+    return null;
   }
 }

@@ -41,7 +41,7 @@ final class PodStatusWriter {
     PodCondition old = condition(pod.pod());
     boolean sameStatus = old != null && "False".equals(old.getStatus());
     String last = reason.equals(HELD) ? lastReasons.put(pod.uid(), reason) : lastReasons.replace(pod.uid(), reason);
-    boolean changed = HELD.equals(last) || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
+    boolean changed = (last != null && !last.equals(reason)) || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
     String nomination = nomination(pod, nominating);
     if (!changed && nomination == null) {
       return;

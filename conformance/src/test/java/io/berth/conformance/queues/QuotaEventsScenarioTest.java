@@ -1,0 +1,142 @@
+package io.berth.conformance.queues;
+
+import static io.berth.conformance.queues.SharedCluster.GPU;
+import static io.berth.conformance.queues.SharedCluster.SETTLE;
+import static io.berth.conformance.queues.SharedCluster.cluster;
+import static io.berth.conformance.queues.SharedCluster.evicted;
+import static io.berth.conformance.queues.SharedCluster.in;
+import static io.berth.conformance.queues.SharedCluster.many;
+import static io.berth.conformance.queues.SharedCluster.placed;
+import static io.berth.conformance.queues.SharedCluster.queue;
+import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scenario.Scenario;
+import io.berth.scenario.Stage;
+import io.berth.simulator.RecordedEvent;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A queue gets its quota after other queues were deleted, after a node was lost, and when it must also preempt its own pods. */
+final class QuotaEventsScenarioTest {
+  private static final KaiQueue A = queue("a", "", 2);
+  private static final KaiQueue B = queue("b", "", 2);
+  private static final String UNREACHABLE = "node.kubernetes.io/unreachable";
+
+  private static List<String> warnings(Stage stage, String reason) {
+    return stage.cluster().events().stream().filter(event -> event.reason().equals(reason)).map(RecordedEvent::regarding).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gone", "parent"})
+  void podsWhoseQueueIsGoneOrHasNoRootAreTheFirstVictims(String deleted) {
+    cluster(4).with(A, queue("b", "", 0), queue("parent", "", 2), queue("gone", "parent", 2))
+        .running(many("gone", 2, pod -> pod.on("n0").priority(9))).running(many("b", 2, "n0"))
+        .when("a queue is deleted", stage -> stage.cluster().remove(requireNonNull(stage.cluster().get(KaiQueue.KIND, "", deleted))))
+        .after(SETTLE).then(evicted())
+        .then(stage -> assertThat(warnings(stage, "Orphan")).contains("default/gone0", "default/gone1"))
+        .arrives(many("a", 2)).after(SETTLE).then(evicted("gone0", "gone1")).then(placed("a", 2)).run();
+  }
+
+  @Test
+  void nonPreemptibleOrphansStayAndTheOtherQueuesShareTheRest() {
+    cluster(4).with(queue("a", "", 0), queue("b", "", 0))
+        .running(many("gone", 2, pod -> pod.on("n0").label("kai.scheduler/preemptibility", "non-preemptible"))).running(many("b", 2, "n0"))
+        .arrives(many("a", 2)).after(SETTLE).then(evicted("b1")).then(placed("a", 1)).run();
+  }
+
+  private static Scenario withTerminatingPodOnN0(boolean unreachable) {
+    return cluster(2, 2).with(A.withLimit("gpu", 2)).running(in("a", "old", 2).terminationGracePeriodSeconds(60).on("n0"))
+        .when("the kubelet falls silent", stage -> {
+          stage.world().kubelets().disconnect("n0");
+          stage.changeNode("n0",
+              node -> node.editOrNewSpec().addNewTaint("NoSchedule", unreachable ? UNREACHABLE : "other", null, null).endSpec());
+          stage.cluster().delete(requireNonNull(stage.cluster().get(ResourceKind.PODS, "default", "old")));
+        }).arrives(in("a", "new", 2));
+  }
+
+  @Test
+  void aPodOfALostNodeIsNamedAndThenWrittenOffAfterTwiceItsGracePeriod() {
+    withTerminatingPodOnN0(true).after(Duration.ofSeconds(110))
+        .then(stage -> assertThat(stage.pod("new"))
+            .isHeldBecause("the terminating pod default/old on the unreachable node n0 is charged until"))
+        .after(SETTLE).then(stage -> assertThat(stage.pod("new")).isOn("n1")).run();
+  }
+
+  @Test
+  void aPodThatOverrunsOnAReachableNodeStaysCharged() {
+    withTerminatingPodOnN0(false).after(Duration.ofMinutes(10)).then(placed("new", 0)).run();
+  }
+
+  @Test
+  void aPodIsChargedAgainWhenItsNodeReturns() {
+    withTerminatingPodOnN0(true).after(Duration.ofMinutes(3)).then(placed("new", 1))
+        .when("the node returns", stage -> stage.changeNode("n0", node -> node.editSpec().withTaints(List.of()).endSpec()))
+        .after(SETTLE).when("the replacement ends", stage -> stage.delete("new")).arrives(in("a", "third", 2)).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("third")).isHeldBecause("OverLimit")).run();
+  }
+
+  @Test
+  void aPodPreemptsAndReclaimsInOneRequestAndTakesNoMoreThanItNeeds() {
+    cluster(4, 1).with(queue("a", "", 4), queue("b", "", 1)).running(in("a", "low", 1).on("n0"), in("a", "aside", 1).priority(1).on("n1"))
+        .running(many("b", 3, "n0")).arrives(in("a", "urgent", 3).priority(9)).after(SETTLE)
+        .then(evicted("low", "b1", "b2")).then(placed("urgent", 1))
+        .then(stage -> assertThat(stage.cluster().events()).anySatisfy(event -> assertThat(event.note())
+            .isEqualTo("Preempted for pod default/urgent of queue a on node n0 because it has a lower priority in queue a")))
+        .run();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0", "true, 1"})
+  void atItsLimitAPodPreemptsAndReclaimsOnlyWithPreemptAtLimit(boolean preemptAtLimit, int placed) {
+    cluster(4).profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", preemptAtLimit))))
+        .with(queue("a", "", 3).withLimit("gpu", 3), queue("b", "", 1)).running(many("a", 1, "n0")).running(many("b", 3, "n0"))
+        .arrives(in("a", "urgent", 3).priority(9)).after(SETTLE).then(placed("urgent", placed))
+        .then(preemptAtLimit ? evicted("a0", "b1", "b2") : evicted()).run();
+  }
+
+  @Test
+  void aProfileWithoutPreemptionEvictsNoPodOfTheOwnQueue() {
+    cluster(4).without("DefaultPreemption").with(queue("a", "", 3), queue("b", "", 1)).running(many("a", 1, "n0"))
+        .running(many("b", 3, "n0")).arrives(in("a", "urgent", 3).priority(9)).after(SETTLE).then(evicted()).run();
+  }
+
+  @Test
+  void aPreemptionThatIsEnoughTakesNothingFromOtherQueues() {
+    cluster(2, 2).with(A, queue("b", "", 1)).running(many("a", 2, "n0")).running(many("b", 2, "n1"))
+        .arrives(in("a", "urgent", 2).priority(9)).after(SETTLE).then(evicted("a0", "a1")).then(placed("urgent", 1)).run();
+  }
+
+  @Test
+  void queuesThatShareTwoGpuModelsGetOneWarning() {
+    cluster().with(A, B, node("n0").label("nvidia.com/gpu.product", "Tesla-T4").obj(),
+        node("n1").label("nvidia.com/gpu.product", "Tesla-T4-SHARED").obj())
+        .after(SETTLE).then(stage -> assertThat(warnings(stage, "MixedGpuModels")).isEmpty())
+        .when("another model joins", stage -> stage.create(node("n2").label("nvidia.com/gpu.product", "NVIDIA-H100-80GB-HBM3")))
+        .after(Duration.ofMinutes(1)).then(stage -> assertThat(warnings(stage, "MixedGpuModels")).hasSize(1)).run();
+  }
+
+  @Test
+  void requireQueueExemptsSystemPodsWithoutGpusOutsideOfTheTenantsNamespaces() {
+    Map<String, Object> args = Map.of("requireQueue", true, "tenantNamespaces", List.of("team"));
+    cluster(2).profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(args)))
+        .with(new NamespaceBuilder().withNewMetadata().withName("team").endMetadata().build())
+        .arrives(pod("exempt-critical").priority(2_000_000_000), pod("exempt-agent").ownerReference("apps/v1", "DaemonSet", "agent"),
+            pod("held-plain"), pod("held-gpu").priority(2_000_000_000).request(GPU, "1"),
+            pod("held-fraction").priority(2_000_000_000).annotation("gpu-fraction", "0.5"),
+            pod("held-tenant").namespace("team").priority(2_000_000_000))
+        .after(SETTLE).then(placed("exempt", 2)).then(placed("held", 0)).run();
+  }
+}
