@@ -4,6 +4,9 @@ import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Table;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.time.Duration;
@@ -15,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Nodes, nested queues and workloads on a real API server, with a watch that counts evictions and checks each binding. */
 final class SharedCluster implements AutoCloseable {
@@ -55,7 +59,8 @@ final class SharedCluster implements AutoCloseable {
     queue("company", "", 13, -1, 0);
     queue("shop", "company", 6, -1, 0);
     queue("lab", "company", 7, -1, 0);
-    create("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}");
+    queue("vision", "", 0, -1, 1);
+    create("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {extendedResourceName: nvidia.com/gpu}}");
     List.of(1, 2).forEach(count -> create("""
         {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: gpu-%1$d, namespace: default},
           spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, count: %1$d}}]}}}}""".formatted(count)));
@@ -96,6 +101,27 @@ final class SharedCluster implements AutoCloseable {
             queue, SCHEDULER, priorityClass, pool, job ? "Never" : "Always",
             gpus ? "{name: gpu, resourceClaimTemplateName: gpu-" + size + "}" : "", gpus ? 0 : size)
         .replace("NAME", name));
+  }
+
+  /** Adds a Deployment whose pods each request one {@code nvidia.com/gpu}, which the device class serves. */
+  void extendedWorkload(String name, int replicas, String queue, String priorityClass, String pool) {
+    create("""
+        {apiVersion: apps/v1, kind: Deployment, metadata: {name: %1$s, namespace: default}, spec: {replicas: %2$d,
+          selector: {matchLabels: {app: %1$s}}, template: {metadata: {labels: {app: %1$s, kai.scheduler/queue: %3$s}},
+          spec: {schedulerName: %4$s, priorityClassName: %5$s, nodeSelector: {pool: %6$s},
+            containers: [{name: main, image: registry.example/pause, resources: {limits: {nvidia.com/gpu: 1}}}]}}}}"""
+        .formatted(name, replicas, queue, SCHEDULER, priorityClass, pool));
+  }
+
+  /** Returns the row that {@code kubectl get queue} prints, by column. */
+  Map<String, String> queueRow(String queue) {
+    HttpClient http = world.client().getHttpClient();
+    HttpRequest request = http.newHttpRequestBuilder()
+        .uri(world.client().getMasterUrl() + "apis/" + KaiQueue.KIND.apiVersion() + "/queues/" + queue)
+        .header("Accept", "application/json;as=Table;g=meta.k8s.io;v=v1").build();
+    Table table = world.client().getKubernetesSerialization().unmarshal(http.sendAsync(request, String.class).join().body(), Table.class);
+    return IntStream.range(0, table.getColumnDefinitions().size()).boxed().collect(Collectors.toMap(
+        i -> table.getColumnDefinitions().get(i).getName(), i -> String.valueOf(table.getRows().get(0).getCells().get(i))));
   }
 
   void budget(String workload, String bound) {

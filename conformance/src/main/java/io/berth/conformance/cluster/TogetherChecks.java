@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The command behind {@code conformance/cluster --together}: queues, reclaim, preemption, claim nomination and plans in one
@@ -49,6 +50,8 @@ public final class TogetherChecks {
     }
     try (BerthProcess second = start("restarted.log")) {
       checks.check("together: after the restart the winners run, and the cluster comes to rest", this::finishReclaim);
+      checks.check("together: pods with nvidia.com/gpu from a device class reclaim and preempt", this::extendedResources);
+      checks.check("together: a queue shows its quota, share and use", this::queueColumns);
       checks.check("together: the restarted scheduler logs no error, and needs no brake", () -> expectHealthy(second));
     }
   }
@@ -105,6 +108,21 @@ public final class TogetherChecks {
     Map<String, Long> evictions = cluster.awaitRest(running, LONG_QUIET);
     Checks.expect(List.of("batch", "urgent", "render", "notebook").containsAll(evictions.keySet()), "victims outside a: " + evictions);
     Checks.expect(evictions.values().stream().mapToLong(Long::longValue).sum() <= 8, "over twice the four evictions needed: " + evictions);
+  }
+
+  private void extendedResources() throws InterruptedException {
+    cluster.node("gpux-1", 0);
+    cluster.extendedWorkload("sweep", 2, "lab", "low", "gpux");
+    cluster.awaitRest(Map.of("sweep", 2L), Duration.ZERO);
+    cluster.extendedWorkload("detect", 1, "vision", "low", "gpux");
+    expectEvictions(Map.of("sweep", 1L), cluster.awaitRest(Map.of("detect", 1L, "sweep", 1L), Duration.ZERO));
+    cluster.extendedWorkload("demo", 1, "vision", "high", "gpux");
+    expectEvictions(Map.of("detect", 1L), cluster.awaitRest(Map.of("demo", 1L, "sweep", 1L), QUIET));
+  }
+
+  private void queueColumns() {
+    Map<String, String> row = cluster.queueRow("vision");
+    Checks.expectEquals(List.of("1", "1", "1"), Stream.of("GPU-Quota", "GPU-Share", "GPU-Used").map(row::get).toList(), "the row " + row);
   }
 
   private static void expectEvictions(Map<String, Long> expected, Map<String, Long> actual) {

@@ -210,7 +210,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     if (cause != EvictionCause.PLAN_MOVE && winner.neverPreempts()) {
       return "the winner never preempts";
     }
-    if (!room.holdsAgainstAll() && victim.priority() >= winner.priority()) {
+    if (!room.holdsAgainstAll() && ThemeRun.jobPriority(themes, victim.pod()) >= ThemeRun.jobPriority(themes, winner.pod())) {
       return "its priority is not lower";
     }
     return themes.stream().flatMap(theme -> Stream.ofNullable(theme.refusal(here, room, winner, victim))).findFirst().orElse(null);

@@ -38,9 +38,14 @@ final class HoldChecks {
     this.count = count;
   }
 
+  /** A job class lets a pod preempt pods whose own priority is higher. Their replacements must not take the room back. */
+  static int heldUpTo(Room room, PodInfo winner) {
+    return room.victims().stream().mapToInt(PodInfo::priority).reduce(winner.priority(), Math::max);
+  }
+
   /** Returns whether the room of the winner is held against the pod. */
   static boolean excludes(Room room, PodInfo winner, PodInfo pod) {
-    return room.holdsAgainstAll() ? !PodStates.isSystemCritical(pod.pod()) : pod.priority() <= winner.priority();
+    return room.holdsAgainstAll() ? !PodStates.isSystemCritical(pod.pod()) : pod.priority() <= heldUpTo(room, winner);
   }
 
   /**

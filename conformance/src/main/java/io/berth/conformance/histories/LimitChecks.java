@@ -75,7 +75,10 @@ final class LimitChecks implements WorldObserver {
     var accounting = new QueueAccounting();
     accounting.setRules(JobRules.defaults().onlyFor(world.profiles().stream()
         .filter(profile -> profile.toBuilder().isEnabled(QueueCapacity.NAME)).map(Profile::schedulerName).toList()));
-    Stream.of(QueueReader.OWNER_KINDS, List.<ResourceKind<?>>of(KaiQueue.KIND, KaiPodGroup.KIND, ResourceKind.PODS)).flatMap(List::stream)
+    Stream
+        .of(QueueReader.OWNER_KINDS,
+            List.<ResourceKind<?>>of(QueueAccounting.PRIORITY_CLASSES, KaiQueue.KIND, KaiPodGroup.KIND, ResourceKind.PODS))
+        .flatMap(List::stream)
         .forEach(kind -> world.cluster().list(kind).forEach(object -> accounting.put(object, requests)));
     ResizeDecision decision = new ResizeAdmission(accounting, requests, ResizePolicy.defaults()).review(old, resized);
     evictions.count(decision.allowed() ? "resizes admitted" : "resizes refused");
@@ -84,7 +87,9 @@ final class LimitChecks implements WorldObserver {
     Pod feasible = resized.edit().editStatus().withConditions(List.of()).endStatus().build();
     queues.remove(Set.of(old.getMetadata().getUid()));
     String excess = reader.takes(feasible, "cpu") > reader.takes(old, "cpu") ? queues.excess(feasible, "cpu") : null;
-    if (!queues.path(old).isEmpty() && decision.allowed() != (excess == null)) {
+    // The webhook reads no nodes, so it charges the pods of a lost node until they are gone.
+    boolean chargesMore = !decision.allowed() && world.cluster().list(ResourceKind.PODS).stream().anyMatch(reader::mayBeWrittenOff);
+    if (!chargesMore && !queues.path(old).isEmpty() && decision.allowed() != (excess == null)) {
       world.violated("limit", "the resize of pod " + old.getMetadata().getName() + " is answered with " + decision + ", but passes "
           + (excess == null ? "no bound" : "the " + excess));
     }

@@ -27,6 +27,8 @@ final class NaiveQueues {
   private final Map<String, List<String>> pathsByUid = new HashMap<>();
   private final QueueReader reader;
   private final NaiveGpus gpus;
+  /** The pods of lost nodes that are not counted here, but that the scheduler may still count. */
+  private final List<Pod> doubtful;
 
   NaiveQueues(Seen seen, List<PodInfo> reserved, QueueReader reader) {
     this.reader = reader;
@@ -35,6 +37,8 @@ final class NaiveQueues {
     seen.all(KaiPodGroup.KIND).forEach(group -> groups.put(ObjectRef.of(KaiPodGroup.KIND, group).key(), group));
     reserved.forEach(pod -> placed.put(pod.uid(), pod.pod()));
     seen.all(ResourceKind.PODS).stream().filter(PodStates::hasNode).forEach(pod -> placed.put(pod.getMetadata().getUid(), pod));
+    doubtful = placed.values().stream().filter(pod -> reader.mayBeWrittenOff(pod) && !reader.isWrittenOff(pod)).toList();
+    placed.values().removeIf(reader::mayBeWrittenOff);
   }
 
   /** Returns why the pod's queues cannot take it, or {@code null}. The pod itself no longer counts as placed afterwards. */
@@ -69,9 +73,27 @@ final class NaiveQueues {
     return exceeds(with, bound, resource) && with > takes(others, resource);
   }
 
-  /** Returns whether the scheduler may rightly charge the pod's queues more GPUs than are counted here. */
+  /** Returns whether the scheduler may rightly charge the pod's queues more than is counted here. */
   boolean isChargeUncertain(Pod pod) {
-    return takes(pod, "gpu") > 0 && !gpus.areExact();
+    return (takes(pod, "gpu") > 0 && !gpus.areExact()) || hasDoubtfulPods();
+  }
+
+  boolean hasDoubtfulPods() {
+    return !doubtful.isEmpty();
+  }
+
+  int priority(Pod pod) {
+    return reader.priority(pod);
+  }
+
+  /** Returns whether the pod names a queue that is gone or has no root. */
+  boolean isOrphan(Pod pod) {
+    return !queueOf(pod).isEmpty() && path(pod).isEmpty();
+  }
+
+  /** Returns the placed orphans that are not preemptible. */
+  List<Pod> protectedOrphans() {
+    return placed.values().stream().filter(pod -> isOrphan(pod) && isProtected(pod)).toList();
   }
 
   NaiveGpus gpus() {
@@ -168,6 +190,8 @@ final class NaiveQueues {
         ? group.getSpec().preemptibility() : reader.usesQueues(pod) ? reader.label(pod, QueueReader.PREEMPTIBILITY) : "";
     List<String> core = Optional.ofNullable(group).map(KaiPodGroup::getStatus).map(KaiPodGroup.Status::schedulingState)
         .map(KaiPodGroup.SchedulingState::corePods).orElse(List.of());
-    return "non-preemptible".equals(mode) || ("semi-preemptible".equals(mode) && core.contains(pod.getMetadata().getName()));
+    boolean byClass =
+        (mode == null || mode.isEmpty()) && (group != null || groupName(pod) == null) && reader.jobClass(pod).orElse(0) >= 100;
+    return byClass || "non-preemptible".equals(mode) || ("semi-preemptible".equals(mode) && core.contains(pod.getMetadata().getName()));
   }
 }

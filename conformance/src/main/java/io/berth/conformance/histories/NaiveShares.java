@@ -30,13 +30,13 @@ final class NaiveShares {
 
   /** Divides the cluster. {@code running} are the pods that count as allocated. */
   NaiveShares(Seen seen, QueueReader reader, List<Pod> running) {
-    this.tree = new NaiveQueues(seen, List.of(), reader);
+    this.tree = new NaiveQueues(seen, List.copyOf(seen.chosen()), reader);
     this.reader = reader;
     seen.all(KaiQueue.KIND).forEach(queue -> queues.put(queue.getMetadata().getName(), queue));
     requesting = seen.all(ResourceKind.PODS).stream()
         .filter(pod -> !pod.isMarkedForDeletion() && (PodStates.hasNode(pod) || pod.getSpec().getSchedulingGates().isEmpty())).toList();
     for (String resource : RESOURCES) {
-      divide("", resource, total(seen, running, resource));
+      divide("", resource, total(seen, resource));
       for (String queue : queues.keySet()) {
         allocated.put(queue + resource, sum(running, queue, resource));
         allocated.put(queue + resource + "!", sum(running.stream().filter(tree::isProtected).toList(), queue, resource));
@@ -44,7 +44,7 @@ final class NaiveShares {
     }
   }
 
-  private long total(Seen seen, List<Pod> running, String resource) {
+  private long total(Seen seen, String resource) {
     Map<String, String> chosen = seen.chosen().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
     long total = resource.equals("gpu") ? tree.gpus().total() : 0;
     for (Node node : seen.all(ResourceKind.NODES)) {
@@ -56,8 +56,7 @@ final class NaiveShares {
             .mapToLong(pod -> takes(pod, resource)).sum();
       }
     }
-    return Math.max(0, total - running.stream().filter(pod -> queues.containsKey(tree.queueOf(pod)) && path(pod).isEmpty())
-        .mapToLong(pod -> takes(pod, resource)).sum());
+    return Math.max(0, total - tree.protectedOrphans().stream().mapToLong(pod -> takes(pod, resource)).sum());
   }
 
   private void divide(String parent, String resource, long total) {
@@ -123,8 +122,11 @@ final class NaiveShares {
   boolean mayTake(Pod asker, Pod victim, List<Pod> taken) {
     String giver = branch(victim, asker);
     String taker = branch(asker, victim);
-    if (giver.isEmpty() || tree.isProtected(victim) || PodStates.isSystemCritical(victim)) {
+    if (tree.isProtected(victim) || PodStates.isSystemCritical(victim)) {
       return false;
+    }
+    if (giver.isEmpty()) {
+      return tree.isOrphan(victim);
     }
     boolean withinShare = all(r -> used(giver, r, taken) <= Math.min(limit(giver, r), Math.max(quota(giver, r), share(giver, r))));
     boolean withinQuota = all(r -> used(giver, r, taken) <= quota(giver, r));
@@ -153,6 +155,10 @@ final class NaiveShares {
   Duration minRuntime(Pod asker, Pod victim) {
     return tree.path(branch(victim, asker)).stream().flatMap(queue -> Stream.ofNullable(spec(queue).reclaimMinRuntime())).findFirst()
         .map(text -> Duration.parse("PT" + text)).orElse(Duration.ZERO);
+  }
+
+  NaiveQueues tree() {
+    return tree;
   }
 
   int minMember(Pod pod) {

@@ -27,7 +27,7 @@ record NaiveVictims(NaiveQueues queues, Room room, boolean minRuntimes, Instant 
       return "it is not preemptible";
     } else if (preempts && !queues.mayPreempt(winner, pod)) {
       return "it belongs to another queue";
-    } else if (preempts && !queues.queueOf(pod).isEmpty() && victim.priority() >= PodStates.priority(winner)) {
+    } else if (preempts && !queues.queueOf(pod).isEmpty() && queues.priority(pod) >= queues.priority(winner)) {
       return "its priority is not lower";
     } else if (cause == EvictionCause.RECLAIM && queues.queueOf(pod).equals(queues.queueOf(winner))) {
       return "it belongs to the winner's queue";

@@ -154,7 +154,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
       here.violated("preemption", what + ", and never preempts");
     }
     for (PodInfo victim : candidate.victims()) {
-      if (victim.priority() >= preemptor.priority() || !(victim.nodeName().equals(candidate.node())
+      if (ThemeRun.jobPriority(others, victim.pod()) >= ThemeRun.jobPriority(others, preemptor.pod()) || !(victim.nodeName().equals(candidate.node())
           || leavesWithItsGroup(victim, candidate))) {
         here.violated("preemption", what + ", but " + victim + " has priority " + victim.priority());
       }

@@ -2,26 +2,37 @@ package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.QueueAccounting;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
 
 /** Reads a pod's amounts and its labels about queues without the plugin's code. Histories never change these labels. */
 final class QueueReader {
   static final String QUEUE = "kai.scheduler/queue";
   static final String PREEMPTIBILITY = "kai.scheduler/preemptibility";
+  static final String JOB_CLASS = "priorityClassName";
   static final List<ResourceKind<?>> OWNER_KINDS =
       List.of(ResourceKind.of(Deployment.class), ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, ResourceKind.of(Job.class));
 
   private final World world;
   private final NaiveFit fit;
   private final Map<String, Map<String, String>> labelsByUid = new HashMap<>();
+
+  private final Set<String> everLost = new HashSet<>();
 
   QueueReader(World world, NaiveFit fit) {
     this.world = world;
@@ -41,6 +52,39 @@ final class QueueReader {
   /** Returns whether a queue charges or holds the pod. */
   boolean usesQueues(Pod pod) {
     return NaiveQueues.groupName(pod) != null || !label(pod, QUEUE).isEmpty();
+  }
+
+  /** Returns the value of the class that the pod's label names, if that class exists. */
+  OptionalInt jobClass(Pod pod) {
+    String name = pod.getMetadata().getLabels().get(JOB_CLASS);
+    PriorityClass found = name == null || !usesQueues(pod) ? null : world.cluster().get(QueueAccounting.PRIORITY_CLASSES, "", name);
+    return found == null ? OptionalInt.empty() : OptionalInt.of(found.getValue());
+  }
+
+  /** Returns the priority of the pod's job. A system-critical pod keeps its own. */
+  int priority(Pod pod) {
+    return PodStates.isSystemCritical(pod) ? PodStates.priority(pod) : jobClass(pod).orElse(PodStates.priority(pod));
+  }
+
+  void nodeLost(String node) {
+    everLost.add(node);
+  }
+
+  /** Returns whether the pod has overrun its grace period on a node that is or was lost. */
+  boolean mayBeWrittenOff(Pod pod) {
+    return pod.isMarkedForDeletion() && everLost.contains(pod.getSpec().getNodeName()) && !overrunAt(pod).isAfter(world.time().now());
+  }
+
+  /** Returns whether the scheduler has had time to see that the pod's node is lost, and that its time is over. */
+  boolean isWrittenOff(Pod pod) {
+    Node node = mayBeWrittenOff(pod) ? world.cluster().node(pod.getSpec().getNodeName()) : null;
+    return node != null && node.getSpec().getTaints().stream().anyMatch(taint -> taint.getKey().equals(LostNodes.TAINT)
+        && Collections.max(List.of(Instant.parse(taint.getTimeAdded()), overrunAt(pod))).plus(LostNodes.LONGEST_LAG)
+            .isBefore(world.time().now()));
+  }
+
+  private static Instant overrunAt(Pod pod) {
+    return Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(pod.getMetadata().getDeletionGracePeriodSeconds());
   }
 
   private Map<String, String> labels(Pod pod) {

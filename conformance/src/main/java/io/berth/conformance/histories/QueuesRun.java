@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +41,14 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   private @Nullable LimitChecks limits;
   private @Nullable World world;
   private final Map<String, Long> counts = new HashMap<>();
+  private final Set<String> lostNodes = new HashSet<>();
   private final Set<String> winners = new HashSet<>();
   private @Nullable ReclaimChecks reclaims;
   private List<ThemeRun> others = List.of();
   private boolean fairShare;
   private boolean preempts;
+  private boolean preemptsAtLimit;
+  private boolean reclaimsForResizes;
 
   @Override
   public void meet(List<ThemeRun> themes) {
@@ -54,6 +59,37 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   public void configure(long seed) {
     fairShare = seed % 8 != 0;
     preempts = fairShare && seed % 4 == 3;
+    preemptsAtLimit = seed % 3 == 1;
+    reclaimsForResizes = seed % 5 < 2;
+  }
+
+  /** Without fair share, {@link QueueOrder} judges the turns by the pods' own priorities. */
+  boolean hasJobClasses() {
+    return fairShare;
+  }
+
+  @Override
+  public OptionalInt jobPriority(Pod pod) {
+    return OptionalInt.of(requireNonNull(reader).priority(pod));
+  }
+
+  /** No victim ends on a lost node, where a pod that tolerates everything may be nominated. */
+  @Override
+  public boolean mayFail(World here, PodInfo winner) {
+    return lostNodes.contains(winner.nodeName());
+  }
+
+  void nodeReturned(String node) {
+    if (lostNodes.remove(node)) {
+      requireNonNull(world).kubelets().reconnect(node);
+    }
+  }
+
+  void nodeLost(String node) {
+    requireNonNull(reader).nodeLost(node);
+    requireNonNull(world).kubelets().disconnect(node);
+    lostNodes.add(node);
+    counts.merge("lost nodes", 1L, Long::sum);
   }
 
   @Override
@@ -80,6 +116,11 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   public void before(Action action) {
     requireNonNull(reclaims).before(action);
     requireNonNull(limits).before(action);
+    if (action instanceof Action.SetNode set) { // the new version has no taint
+      nodeReturned(set.node().name());
+    } else if (action instanceof Action.ReplaceNode replace) {
+      nodeReturned(replace.node().name());
+    }
   }
 
   @Override
@@ -104,10 +145,11 @@ final class QueuesRun implements ThemeRun, WorldObserver {
 
   @Override
   public void enable(Profile.Builder profile) {
-    profile.enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("writeQueueStatus", true)));
+    profile.enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("writeQueueStatus", true, "preemptAtLimit", preemptsAtLimit)));
     if (fairShare) {
+      PluginFactory factory = FairShare.factory(Map.of("reclaimForResizes", reclaimsForResizes));
       profile.disable(PrioritySort.NAME)
-          .enable(FairShare.NAME, handle -> ((FairShare) FairShare.factory().create(handle)).observedBy(requireNonNull(reclaims)));
+          .enable(FairShare.NAME, handle -> ((FairShare) factory.create(handle)).observedBy(requireNonNull(reclaims)));
     }
   }
 
@@ -126,6 +168,9 @@ final class QueuesRun implements ThemeRun, WorldObserver {
 
   @Override
   public @Nullable String objection(Question question) {
+    if (isHeldAgainstHigherPriority(question)) {
+      return "the room may be held for a job of a higher class";
+    }
     if (!isChecked(question.pod())) {
       return null;
     }
@@ -138,13 +183,22 @@ final class QueuesRun implements ThemeRun, WorldObserver {
 
   @Override
   public boolean protectsVictim(Question question) {
-    return isChecked(question.pod()) && protects(queuesOf(question), question);
+    return isHeldAgainstHigherPriority(question) || (isChecked(question.pod()) && protects(queuesOf(question), question));
+  }
+
+  /** {@link NaiveFit} knows only that a nomination counts for pods up to the nominee's own priority. */
+  private boolean isHeldAgainstHigherPriority(Question question) {
+    int priority = PodStates.priority(question.pod());
+    return question.surely() && EvictionChecks.among(others).held().stream().anyMatch(promise -> promise.room.winners().stream()
+        .anyMatch(winner -> winner.nodeName().equals(question.node().getMetadata().getName()) && priority > winner.priority()
+            && priority <= HoldChecks.heldUpTo(promise.room, winner)));
   }
 
   /** No preemptor is sure of a victim whose fate depends on its group, its age or an earlier reclaim. */
   private boolean protects(NaiveQueues queues, Question question) {
     return queues.placed(question.gone()).stream().anyMatch(victim -> !queues.mayPreempt(question.pod(), victim)
-        || (question.surely() && (queues.minMember(victim) > 1 || (fairShare && !isFairGame(queues, victim)))));
+        || (question.surely() && (queues.minMember(victim) > 1 || queues.priority(victim) >= queues.priority(question.pod())
+            || (fairShare && !isFairGame(queues, victim)))));
   }
 
   private boolean isFairGame(NaiveQueues queues, Pod victim) {
@@ -164,6 +218,16 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     if (room.cause() == EvictionCause.RECLAIM) {
       room.winners().forEach(winner -> winners.add(winner.uid()));
     }
+    PodInfo first = room.winners().get(0);
+    countIf(room.request().plugin().equals(QueueCapacity.NAME), "preemptions at a limit");
+    countIf(room.cause() == EvictionCause.RECLAIM && first.resizeDeferred(), "reclaims for a resize");
+    countIf(requireNonNull(reader).jobClass(first.pod()).isPresent(), "requests for a pod with a job class");
+  }
+
+  private void countIf(boolean happened, String what) {
+    if (happened) {
+      counts.merge(what, 1L, Long::sum);
+    }
   }
 
   @Override
@@ -173,9 +237,10 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     }
     KnownCluster known = requireNonNull(here.known());
     var queues = new NaiveQueues(Seen.by(known), List.copyOf(known.chosen()), requireNonNull(reader));
-    if (queues.minMember(victim.pod()) > 1) {
-      counts.merge("victims in gangs", 1L, Long::sum);
-    }
+    countIf(queues.minMember(victim.pod()) > 1, "victims in gangs");
+    countIf(room.cause() == EvictionCause.RECLAIM && queues.isOrphan(victim.pod()), "victims whose queue is gone or has no root");
+    countIf(room.cause() == EvictionCause.RECLAIM && room.causeOf(victim) == EvictionCause.PREEMPTION, "victims preempted by a reclaim");
+    countIf(victim.pod().getStatus().getExtendedResourceClaimStatus() != null, "victims with devices for extended resources");
     return new NaiveVictims(queues, room, fairShare, here.time().now(), EvictionChecks.among(others)::wasVictim)
         .refusal(winner.pod(), victim);
   }
@@ -208,10 +273,10 @@ final class QueuesRun implements ThemeRun, WorldObserver {
         || others.stream().anyMatch(theme -> !theme.heldAgainst(pod).isEmpty());
   }
 
-  /** Fair share retries a pod whenever its answer from reclaim changes. */
+  /** Fair share retries a pod whenever its answer from reclaim changes. A timer retries a pod of a queue to change its reason. */
   @Override
   public boolean mayWake(String plugin, PodInfo pod, KnownCluster.@Nullable Told told) {
-    return fairShare || plugin.equals(QueueCapacity.NAME);
+    return fairShare || plugin.equals(QueueCapacity.NAME) || (told == null && requireNonNull(reader).usesQueues(pod.pod()));
   }
 
   @Override
@@ -224,7 +289,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
         here.violated("held in vain", "pod " + pod.key() + " has room in its queue, but is held");
       }
     }
-    if (!isBusy() && requireNonNull(reclaims).isQuiet()) { // the status is written a second after a change
+    if (!isBusy() && requireNonNull(reclaims).isQuiet() && !queues.hasDoubtfulPods()) { // the status is written a second after a change
       checkStatus(here, queues);
     }
   }

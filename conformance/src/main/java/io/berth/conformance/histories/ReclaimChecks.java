@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
+import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -50,6 +51,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   /** Victims that the scheduler may or may not count as leaving. */
   private final Set<String> doubtful = new HashSet<>();
   private final Set<String> named = new HashSet<>();
+  private final Set<String> winners = new HashSet<>();
   /** The victims of the reclaim that is being judged. Its request is open already, but they were running when it was decided. */
   private Set<String> judged = Set.of();
   private Map<String, QueueShare> shares = Map.of();
@@ -93,21 +95,25 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   public void reclaimed(Reclaim reclaim) {
     KnownCluster known = requireNonNull(world.known());
     List<Pod> victims = reclaim.victims().stream().map(victim -> victim.pod().pod()).toList();
+    // NaiveVictims judges the pods that are preempted in the winner's queue. The rules of reclaim apply as if they were gone.
+    List<Pod> reclaimed = reclaim.victims().stream().filter(victim -> !victim.queue().equals(reclaim.queue()))
+        .map(victim -> victim.pod().pod()).toList();
     world.story().tell(reclaim + " " + reclaim.victims().stream().map(victim -> victim.pod().key() + ": " + victim.reason()).toList());
     count(victims.isEmpty() ? "reclaims of room that is being released" : "reclaims with evictions");
     boolean resumed = evictions.held().stream()
         .anyMatch(promise -> promise.room.request().isResumed() && promise.room.isFor(reclaim.pod().uid()));
-    judged = NaiveReclaim.uids(victims);
+    judged = NaiveReclaim.uids(reclaimed);
+    named.addAll(NaiveReclaim.uids(victims));
     if (!resumed && isCertain(known) && others.stream().noneMatch(ThemeRun::keepsRoom)) { // an earlier scheduler has decided, on other facts
       count("reclaims compared with the rules");
-      checkRules(known, reclaim, victims);
+      checkRules(known, reclaim, reclaimed);
     }
     judged = Set.of();
     open.put(reclaim.pod().uid(), reclaim);
+    winners.add(reclaim.pod().uid());
     openedAt.put(reclaim, world.time().now());
-    named.addAll(NaiveReclaim.uids(victims));
     doubtful.addAll(NaiveReclaim.uids(victims.stream().filter(pod -> !PodStates.hasNode(pod)).toList()));
-    victims.forEach(rest::lost);
+    reclaimed.forEach(rest::lost);
     require(fitsAfterwards(known, reclaim, List.of()), "reclaim", reclaim + " in vain");
     if (!calmFrom.isAfter(world.time().now()) && isUpToDate(known)) {
       undisturbed.add(reclaim);
@@ -128,6 +134,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     return alone && !hasResizedChoice(known) && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty()
         && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
             ? !Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(30).isAfter(world.time().now())
+                || reader.mayBeWrittenOff(pod)
             : doubtful.contains(pod.getMetadata().getUid()) || isVictimOfAnother(pod));
   }
 
@@ -144,11 +151,13 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
 
   private void checkRules(KnownCluster known, Reclaim reclaim, List<Pod> victims) {
     List<Pod> running = staying(known, Set.of());
-    var naive = new NaiveShares(Seen.by(known), reader, staying(known, open.keySet()));
     Pod asker = reclaim.pod().pod();
+    // A deferred resize is charged already, so its pod asks as a new one of that size would.
+    var naive = new NaiveShares(Seen.by(known), reader,
+        staying(known, open.keySet()).stream().filter(pod -> !pod.getMetadata().getUid().equals(reclaim.pod().uid())).toList());
     checkShares(naive);
     require(naive.mayAsk(asker), "reclaim", reclaim + ", but may not ask");
-    require(naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
+    require(PodStates.hasNode(asker) || naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
     // The search by brute force knows only KAI's flat groups. GangEvictionChecks judges which members leave together.
     boolean allowed = victims.stream().anyMatch(victim -> ThemeRun.gangOf(others, victim) != null)
         ? naive.isBalanced(asker, victims) : new NaiveReclaim(naive, running, asker, world.time().now()).allows(victims);
@@ -178,7 +187,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
       seen = isLeaving(pod) ? seen.without(pod.getMetadata().getUid()) : seen;
     }
     return node != null && asker != null
-        && seen.with(reclaim.node(), newcomers)
+        && seen.without(reclaim.pod().uid()).with(reclaim.node(), newcomers)
             .objectionOfNode(themed.asking(Seen.by(known), fit.read(asker), node), fit.read(node)) == null;
   }
 
@@ -235,10 +244,39 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     for (Pod pod : pods) {
       long members = running.stream().filter(other -> NaiveReclaim.job(other).equals(NaiveReclaim.job(pod))).count();
       boolean asks = PodStates.waits(here, pod) && !"Never".equals(pod.getSpec().getPreemptionPolicy());
-      if (asks && members + 1 >= naive.minMember(pod) && naive.mayAsk(pod)) {
-        checkWaiting(pod, naive, running);
+      if (asks && members + 1 >= naive.minMember(pod)) {
+        checkQuota(pod, naive, running);
       }
     }
+  }
+
+  /**
+   * No pod within its queue's quota waits while pods that it may reclaim hold enough room. That is also so if it is within the quota only
+   * without the lower priorities of its queue. Beyond the quota, the fair share decides.
+   */
+  private void checkQuota(Pod pod, NaiveShares naive, List<Pod> running) {
+    if (naive.mayAsk(pod)) {
+      count(naive.isWithinQuota(pod) ? "pods that wait at rest within their quota" : "pods that wait at rest within their share");
+      checkWaiting(pod, naive, running, Set.of());
+    }
+    NaiveQueues queues = naive.tree();
+    Set<String> lower = NaiveReclaim.uids(running.stream().filter(other -> isSurelyPreempted(other, pod, queues)).toList());
+    if (lower.isEmpty() || queues.objection(pod) != null || !PodStates.isServedBy(world, pod, DefaultPreemption.NAME)) {
+      return;
+    }
+    List<Pod> staying = running.stream().filter(other -> !lower.contains(other.getMetadata().getUid())).toList();
+    var without = new NaiveShares(Seen.in(world), reader, staying);
+    if (without.mayAsk(pod) && without.isWithinQuota(pod)) {
+      count("pods that wait at rest within their quota, but for lower priorities");
+      checkWaiting(pod, without, staying, lower);
+    }
+  }
+
+  private boolean isSurelyPreempted(Pod victim, Pod pod, NaiveQueues queues) {
+    return queues.queueOf(victim).equals(queues.queueOf(pod)) && queues.priority(victim) < queues.priority(pod)
+        && !queues.isProtected(victim) && queues.minMember(victim) == 1 && ThemeRun.gangOf(others, victim) == null
+        && queues.preemptMinRuntime(victim).isZero() && !winners.contains(victim.getMetadata().getUid())
+        && !evictions.isBraked(victim) && !evictions.wasVictim(victim);
   }
 
   /** Returns whether a round, a reclaim or a termination is still to come, so that shares and waiting pods cannot be judged. */
@@ -256,24 +294,27 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   }
 
   /** Above its quota, a pod has no claim to pods that were reclaimed before. */
-  private void checkWaiting(Pod pod, NaiveShares naive, List<Pod> running) {
+  private void checkWaiting(Pod pod, NaiveShares naive, List<Pod> running, Set<String> preempted) {
     NaiveWorld seen = fit.see(world);
     var search = new NaiveReclaim(naive, running, pod, world.time().now().minusSeconds(1));
     for (NaiveNode node : seen.nodes()) {
       List<Pod> there = running.stream().filter(other -> node.name().equals(other.getSpec().getNodeName())).toList();
       List<Pod> victims = search.find(there, taken -> {
         NaiveWorld without = seen;
-        for (String uid : NaiveReclaim.uids(taken)) {
+        Set<String> gone = new HashSet<>(NaiveReclaim.uids(taken));
+        gone.addAll(preempted);
+        for (String uid : gone) {
           without = without.without(uid);
         }
         return naive.isWithinLimits(pod, taken) && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
             && taken.stream().noneMatch(evictions::isBraked) && taken.stream().noneMatch(rest::mayBeProtected)
-            && themed.objection(new NaiveFit.Asked(world, Seen.in(world), NaiveReclaim.uids(taken), true), without, fit.read(pod), node)
+            && themed.objection(new NaiveFit.Asked(world, Seen.in(world), gone, true), without, fit.read(pod), node)
                 == null;
       });
       if (victims != null) {
         world.violated("reclaim missed", "pod " + pod.getMetadata().getName() + " waits, and could reclaim "
-            + victims.stream().map(victim -> victim.getMetadata().getName()).toList() + " on node " + node.name());
+            + victims.stream().map(victim -> victim.getMetadata().getName()).toList() + " on node " + node.name()
+            + (preempted.isEmpty() ? "" : " after a preemption in its queue"));
       }
     }
   }

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -36,6 +37,16 @@ public interface ThemeRun {
   /** Returns the name of the pod's gang by any of the themes, or {@code null}. */
   static @Nullable String gangOf(List<ThemeRun> themes, Pod pod) {
     return themes.stream().flatMap(theme -> Stream.ofNullable(theme.gangOf(pod))).findFirst().orElse(null);
+  }
+
+  /** Returns the priority by which the pod preempts and is preempted, if the theme gives it another than its own. */
+  default OptionalInt jobPriority(Pod pod) {
+    return OptionalInt.empty();
+  }
+
+  /** Returns the priority of the pod's job by any of the themes, or else the pod's own. */
+  static int jobPriority(List<ThemeRun> themes, Pod pod) {
+    return themes.stream().flatMapToInt(theme -> theme.jobPriority(pod).stream()).findFirst().orElse(PodStates.priority(pod));
   }
 
   /** Returns whether both pods are members of one gang. */
