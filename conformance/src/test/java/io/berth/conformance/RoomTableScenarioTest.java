@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -244,7 +245,7 @@ class RoomTableScenarioTest {
 
   /**
    * The first request waits for the quick victim, and the second for the slow one. The columns are the priority of the second winner.
-   * The kubelet grants resizes, and knows no holds.
+   * A resize has its room once the scheduler reports that it fits. As upstream, it counts neither holds nor other deferred resizes.
    */
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
@@ -313,5 +314,18 @@ class RoomTableScenarioTest {
     asks(fullNode(), kind, pod("winner").priority(5), "quick").arrives(pod("other").cpu("1").priority(priority))
         .after(Duration.ofSeconds(15)).then(stage -> placed.set(stage.cluster().pod("other").getSpec().getNodeName() != null)).run();
     return placed.get();
+  }
+
+  /** The second preemptor counts on the first one's victim, and needs the memory of one more. That one's deletion is slow. */
+  @Test
+  void aPreemptorEvictsNoFurtherPodWhileTheVictimsOfItsNeighbourAreBeingDeleted() {
+    Scenario.withNodes(node("n").cpu("3").memory("1Gi")).inThisOrderOnly()
+        .running(pod("quick").cpu("1").zeroTerminationGracePeriod().on("n"), pod("bystander").cpu("1").priority(1).on("n"),
+            pod("slow").cpu("1").memory("1Gi").priority(2).on("n"))
+        .when("deletions are slow", stage -> Map.of("quick", 2, "slow", 6).forEach((name, seconds) -> stage.faults()
+            .arm(WriteFault.late(Duration.ofSeconds(seconds), Duration.ZERO).on(Verb.DELETE).when(write -> write.name().equals(name)))))
+        .arrives(pod("first").cpu("1").priority(5), pod("second").cpu("1").memory("1Gi").priority(5)).after(Duration.ofMinutes(1))
+        .then(stage -> assertThat(stage.world().removed()).containsOnly("quick", "slow"))
+        .then(stage -> assertThat(stage.pod("first")).isOn("n")).then(stage -> assertThat(stage.pod("second")).isOn("n")).run();
   }
 }

@@ -81,4 +81,9 @@ public interface PluginsRunner {
   default List<PreemptionExtensions> preemptionExtensions() {
     return List.of();
   }
+
+  /** Returns the profile's plugins whose resources are released later than their pods, in order. */
+  default List<VictimExtensions> victimExtensions() {
+    return List.of();
+  }
 }

@@ -1,6 +1,7 @@
 package io.berth.framework;
 
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.model.NodeInfo;
@@ -63,9 +64,18 @@ public interface PreemptionExtensions extends Plugin {
   /**
    * Called before the first cycle for a pod that an earlier scheduler has nominated, unless it waits for victims of its own preemption.
    * The pod fits on the node once the terminating pods are gone. A plugin whose search could have made the nomination opens a
-   * {@linkplain io.berth.framework.disruption.RoomRequest#isResumed resumed} request. Otherwise the room is held as for a preemptor.
+   * {@linkplain RoomRequest#isResumed resumed} request. Otherwise the room is held as for a preemptor.
    *
    * @param leaving the pods that are terminating on the node, or have left it and still hold resources
    */
   default void resumeRequest(PodInfo nominee, String nodeName, List<PodInfo> leaving) {}
+
+  /**
+   * As {@link #resumeRequest(PodInfo, String, List)}, for one pod or for all nominated members of a gang, which should get one request that
+   * is {@linkplain RoomRequest#isAllOrNothing all or nothing}. The scheduler calls this method; by default it calls the other for each pod.
+   */
+  default void resumeRequest(List<RoomRequest.Placement> nominees, List<PodInfo> leaving) {
+    nominees.forEach(nominee -> resumeRequest(
+        nominee.pod(), nominee.node(), leaving.stream().filter(pod -> pod.nodeName().equals(nominee.node())).toList()));
+  }
 }

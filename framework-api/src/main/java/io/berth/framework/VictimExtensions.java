@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * Callbacks for plugins whose resources are released later than the preempted pods that used them. All calls come on the scheduler's
- * thread.
+ * thread. A gang that such a plugin rejects after its victims are gone waits up to 30 s before it evicts others.
  *
  * <p>Source: pkg/scheduler/framework/interface.go (VictimExtensions), v1.38.0-rc.0.
  *

@@ -114,7 +114,10 @@ final class Attempt {
   private void addGroup(List<PodInfo> here, List<Unit> units, Set<String> vetoes) {
     VictimGroup group = requireNonNull(rules.groupOf(here.get(0)));
     here.sort(Comparator.comparing((PodInfo pod) -> !group.isLeader(pod)).thenComparing(this::compareImportance));
-    int needed = (int) Math.max(here.stream().filter(group::isLeader).count(), here.size() - group.surplus());
+    int needed = here.size();
+    while (needed > 0 && !group.isBrokenWithout(here.subList(needed - 1, here.size()))) {
+      needed--;
+    }
     List<PodInfo> elastic = here.subList(needed, here.size());
     elastic.forEach(pod -> units.add(Unit.of(pod, group.name())));
     if (needed == 0) {

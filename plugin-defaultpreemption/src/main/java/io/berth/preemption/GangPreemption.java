@@ -7,6 +7,7 @@ import io.berth.framework.Code;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
+import io.berth.framework.Plugin;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
@@ -54,7 +55,6 @@ import java.util.stream.Stream;
 final class GangPreemption {
   private static final String PREFIX = "pod group preemption: ";
   private static final Duration RETRY = Duration.ofSeconds(5);
-  private static final Set<String> RELEASED_LATE = Set.of("NodeVolumeLimits", "DynamicResources");
 
   /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
   private static final long VIOLATION = 1L << 36;
@@ -95,10 +95,14 @@ final class GangPreemption {
     return new Search(group, members.stream().filter(member -> ranks.rankOf(member).priority() >= priority).toList(), attempt).run();
   }
 
-  /** A victim's volumes, and its devices that several nodes reach, are released after it is gone. The reservation's limit ends this wait. */
+  /**
+   * Returns whether a member is kept from its node by a plugin whose resources outlast their pods. For example, a victim's volume is detached
+   * some seconds after the victim is gone; a gang that searched again meanwhile would evict others. The reservation's limit ends this wait.
+   */
   private boolean awaitsRelease(Reservation reservation) {
+    Set<String> releasingLate = handle.runner().victimExtensions().stream().map(Plugin::name).collect(Collectors.toSet());
     return reservation.expires() && handle.planning().trial(trial -> reservation.placements().stream()
-        .anyMatch(placement -> RELEASED_LATE.contains(String.valueOf(trial.fits(placement.pod(), placement.node()).plugin()))));
+        .anyMatch(placement -> releasingLate.contains(trial.fits(placement.pod(), placement.node()).plugin())));
   }
 
   private static PostFilterResult result(Code code, String message, Set<String> waitsFor) {
@@ -216,7 +220,7 @@ final class GangPreemption {
     /** Returns the number of pods that leave with this one, if it is the first of its group. */
     private int weight(PodInfo pod) {
       VictimGroup others = attempt.rules.groupOf(pod);
-      return others == null || (others.surplus() > 0 && !others.isLeader(pod)) ? 1 : others.members().size();
+      return others == null || !others.isBrokenWithout(List.of(pod)) ? 1 : others.members().size();
     }
 
     private Map<String, Long> nodeCosts(List<PodInfo> victims) {
@@ -238,8 +242,7 @@ final class GangPreemption {
           .collect(Collectors.groupingBy(pod -> requireNonNull(attempt.rules.groupOf(pod)).name(), TreeMap::new, Collectors.toList()))
           .values().stream().flatMap(lost -> {
             VictimGroup others = requireNonNull(attempt.rules.groupOf(lost.get(0)));
-            boolean breaks = lost.size() > others.surplus() || lost.stream().anyMatch(others::isLeader);
-            return breaks ? others.members().stream() : Stream.<PodInfo>empty();
+            return others.isBrokenWithout(lost) ? others.members().stream() : Stream.<PodInfo>empty();
           }).toList();
       Set<String> lost = whole.stream().map(PodInfo::uid).collect(Collectors.toSet());
       List<Unit> rest = needed.stream().filter(unit -> !lost.contains(unit.pods().get(0).uid())).toList();

@@ -201,6 +201,11 @@ final class FakeRunner implements PluginsRunner {
     return of(PreemptionExtensions.class);
   }
 
+  @Override
+  public List<VictimExtensions> victimExtensions() {
+    return of(VictimExtensions.class);
+  }
+
   private interface Call {
     Status on(PreFilterExtensions extensions);
   }

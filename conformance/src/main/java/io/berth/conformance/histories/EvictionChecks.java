@@ -1,6 +1,7 @@
 package io.berth.conformance.histories;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.conformance.histories.Promise.Excuse;
 import io.berth.framework.FeatureGates;
@@ -56,6 +57,9 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   /** Until then a watch may lag or a component may be stopped. */
   private Instant faultyUntil = Instant.MIN;
   private long requestsHit;
+  /** The pods that were resized at the latest instant that had a resize. */
+  private final List<Pod> grown = new ArrayList<>();
+  private Instant grownAt = Instant.MIN;
   /** When a hold against all was last abandoned. The pods that it excluded are woken in a later task of that instant. */
   private Instant lastRelease = Instant.MIN;
 
@@ -121,15 +125,14 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
                 .filter(status -> winner.nodeName().equals(status.getNominatedNodeName())).isPresent());
   }
 
-  /** Passes the winner of an earlier scheduler's request on to the request that resumes it. */
-  private void inherit(Promise resumed) {
-    PodInfo nominee = resumed.room.winners().get(0);
+  /** Passes a winner of an earlier scheduler's request on to the request that resumes it. */
+  private void inherit(Promise resumed, PodInfo nominee) {
     Promise earlier = promises.stream().filter(promise -> promise.excuse() == null && promise.waiting().stream()
         .anyMatch(winner -> winner.uid().equals(nominee.uid()) && winner.nodeName().equals(nominee.nodeName()))).findFirst().orElse(null);
     if (earlier == null) {
       resumed.excuse(Excuse.RESTART);
     } else {
-      count("requests resumed after a restart");
+      count("winners resumed after a restart");
       resumed.inherit(earlier, requireNonNull(earlier.winner(nominee, nominee.nodeName())));
     }
   }
@@ -170,7 +173,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     Room room = promise.room;
     here.story().tell(room.toString());
     if (room.request().isResumed()) {
-      inherit(promise);
+      room.winners().forEach(nominee -> inherit(promise, nominee));
     }
     List<PodInfo> evicted = room.victims().stream().filter(victim -> !victim.terminating()).toList();
     evicted.forEach(victim -> checkVictim(here, room, victim));
@@ -247,8 +250,12 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   }
 
   private void excuseAtStart(World here, Promise promise) {
-    if (mayBeStale()) {
+    Instant now = here.time().now();
+    if (faultyUntil.isAfter(now)) {
       promise.excuse(Excuse.FAULT);
+    }
+    if (now.equals(grownAt) && grown.stream().anyMatch(pod -> !promise.room.isFor(pod.getMetadata().getUid()) && competes(pod, promise))) {
+      promise.excuse(Excuse.CHANGE); // the scheduler may decide before it sees the resize
     }
     for (PodInfo winner : promise.room.winners()) {
       if (!winner.pod().getMetadata().getAnnotations().getOrDefault(PodBeans.HELD, "").isEmpty()
@@ -306,10 +313,29 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         || (action instanceof Action.OfTheme own && own.mayDelayEvents())) {
       faultyUntil = Instant.MAX;
       excuseAll(Excuse.FAULT);
-    } else if (isChange(action) && !(action instanceof Action.Crash || action instanceof Action.Replace)) {
+    } else if (isChange(action)
+        && !(action instanceof Action.Crash || action instanceof Action.Replace || action instanceof WorkloadsTheme.Grow)) {
       excuseAll(Excuse.CHANGE);
       faultyUntil = faultyUntil.isAfter(now) ? faultyUntil : now.plusNanos(1); // the scheduler may decide before it sees the change
     }
+  }
+
+  /** Reports an admitted resize of a running pod. It excuses only the winners whose node or queues it can fill. */
+  void grows(Pod pod) {
+    Instant now = requireNonNull(world).time().now();
+    if (!now.equals(grownAt)) {
+      grown.clear();
+    }
+    grownAt = now;
+    grown.add(pod);
+    promises.stream().filter(promise -> competes(pod, promise)).forEach(promise -> promise.excuse(Excuse.CHANGE));
+  }
+
+  private boolean competes(Pod grower, Promise promise) {
+    var queues = new QueueReader(requireNonNull(world), reader);
+    // A pod outside the queues takes its room from the total that they share.
+    return promise.waiting().stream().anyMatch(winner -> winner.nodeName().equals(grower.getSpec().getNodeName())
+        || (queues.usesQueues(winner.pod()) && (queues.usesQueues(grower) || promise.room.cause() == EvictionCause.RECLAIM)));
   }
 
   /** Returns whether the action can invalidate an earlier decision. New pending pods cannot. */
@@ -324,7 +350,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
 
   /** Returns whether a fault or a change at this instant may have left the scheduler's knowledge behind the cluster. */
   boolean mayBeStale() {
-    return faultyUntil.isAfter(requireNonNull(world).time().now());
+    Instant now = requireNonNull(world).time().now();
+    return faultyUntil.isAfter(now) || now.equals(grownAt);
   }
 
   private void excuseAll(Excuse reason) {
@@ -342,6 +369,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     }
     requireNonNull(holds).afterEvent();
     excuseForLostNeighbour(here);
+    excuseForOtherNominees(here);
     promises.removeIf(promise -> isSettled(here, promise));
   }
 
@@ -357,6 +385,18 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         .filter(promise -> promise.waiting().stream().anyMatch(winner -> countsOn(winner, lost)
             || ThemeRun.areSiblings(themes, winner.pod(), before)))
         .forEach(promise -> promise.excuse(Excuse.CHANGE));
+  }
+
+  /** As upstream, a winner counts each nominated pod of equal or higher priority, also one that a plugin has nominated without a search. */
+  private void excuseForOtherNominees(World here) {
+    List<Promise> held = held();
+    for (PodInfo nominee : held.isEmpty() ? List.<PodInfo>of() : here.nominations()) {
+      if (SlowPlugins.nominates(nominee, nominee.nodeName()) && held.stream().noneMatch(promise -> promise.room.isFor(nominee.uid()))) {
+        held.stream().filter(promise -> promise.waiting().stream()
+            .anyMatch(winner -> winner.nodeName().equals(nominee.nodeName()) && winner.priority() <= nominee.priority()))
+            .forEach(promise -> promise.excuse(Excuse.OUTRANKED));
+      }
+    }
   }
 
   private static boolean countsOn(PodInfo winner, PodInfo other) {
@@ -438,8 +478,17 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   @Override
   public boolean protectsVictim(Question question) {
     return question.surely() && (lastRelease.equals(requireNonNull(world).time().now()) || yieldsToPreemptor(question)
+        || isHeldForLowerPriority(question)
         || promises.stream().anyMatch(promise -> promise.isHeld() && promise.room.holdsAgainstAll()
             && promise.room.winners().stream().anyMatch(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))));
+  }
+
+  /** A preemption is held up to the priorities of its victims, which after a restart can be those of a reclaim or plan. */
+  private boolean isHeldForLowerPriority(Question question) {
+    int priority = requireNonNullElse(question.pod().getSpec().getPriority(), 0);
+    return held().stream().filter(promise -> promise.room.victims().stream().anyMatch(victim -> victim.priority() >= priority))
+        .flatMap(promise -> promise.waiting().stream())
+        .anyMatch(winner -> winner.priority() < priority && winner.nodeName().equals(question.node().getMetadata().getName()));
   }
 
   /** The winner of a reclaim or plan leaves the room of an earlier preemptor of any priority alone. */

@@ -3,6 +3,7 @@ package io.berth.conformance.histories;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.QueueAccounting;
+import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
@@ -85,6 +86,16 @@ final class QueueReader {
 
   private static Instant overrunAt(Pod pod) {
     return Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(pod.getMetadata().getDeletionGracePeriodSeconds());
+  }
+
+  /** Returns whether the pod's queue comes from an owner that the scheduler has not been told of yet. A kind is watched on demand. */
+  boolean awaitsOwner(Pod pod, KnownCluster known) {
+    if (pod.getMetadata().getOwnerReferences().isEmpty() || NaiveQueues.groupName(pod) != null || label(pod, QUEUE).isEmpty()) {
+      return false;
+    }
+    HasMetadata top = topOwner(pod);
+    return !(top instanceof Pod) && known.all(ResourceKind.metadataOf(top.getApiVersion(), top.getKind())).stream()
+        .noneMatch(told -> told.getMetadata().getUid().equals(top.getMetadata().getUid()));
   }
 
   private Map<String, String> labels(Pod pod) {

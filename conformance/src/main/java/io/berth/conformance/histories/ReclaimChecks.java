@@ -102,7 +102,10 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     count(victims.isEmpty() ? "reclaims of room that is being released" : "reclaims with evictions");
     boolean resumed = evictions.held().stream()
         .anyMatch(promise -> promise.room.request().isResumed() && promise.room.isFor(reclaim.pod().uid()));
-    judged = NaiveReclaim.uids(reclaimed);
+    // The members of a gang are reported in the order of their search, in which the victims of later members were still running.
+    judged = evictions.held().stream().filter(promise -> promise.room.isFor(reclaim.pod().uid()))
+        .flatMap(promise -> promise.room.request().victims().stream()).filter(victim -> victim.cause() == EvictionCause.RECLAIM)
+        .map(victim -> victim.pod().uid()).collect(Collectors.toSet());
     named.addAll(NaiveReclaim.uids(victims));
     if (!resumed && isCertain(known) && others.stream().noneMatch(ThemeRun::keepsRoom)) { // an earlier scheduler has decided, on other facts
       count("reclaims compared with the rules");
@@ -132,6 +135,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   private boolean isCertain(KnownCluster known) {
     boolean alone = evictions.held().stream().allMatch(promise -> promise.room.cause() == EvictionCause.RECLAIM);
     return alone && !hasResizedChoice(known) && new NaiveGpus(Seen.by(known)).areExact() && !known.isAhead() && known.leaving().isEmpty()
+        && known.pods().stream().noneMatch(pod -> reader.awaitsOwner(pod, known))
         && known.pods().stream().noneMatch(pod -> pod.isMarkedForDeletion()
             ? !Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(30).isAfter(world.time().now())
                 || reader.mayBeWrittenOff(pod)

@@ -139,6 +139,11 @@ final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugi
     return done;
   }
 
+  /** Returns whether this plugin nominates the pod to the node, whatever room is there. */
+  static boolean nominates(PodInfo pod, String node) {
+    return node.equals(word(pod, "nominate"));
+  }
+
   private PostFilterResult nomination(PodInfo pod) {
     String node = word(pod, "nominate");
     int earlier = calls.merge(pod.uid() + "nominate", 1, Integer::sum) - 1;

@@ -196,6 +196,7 @@ record WorkloadsTheme() implements Theme {
         boolean admitted = history.themes().stream().allMatch(theme -> theme.admits(pod, resized));
         history.world().story().tell("pod " + pod.getMetadata().getName() + (admitted ? " grows to " : " may not grow to ") + cpu + "m");
         if (admitted) {
+          history.themes().stream().filter(EvictionChecks.class::isInstance).forEach(checks -> ((EvictionChecks) checks).grows(pod));
           history.cluster().update(resized);
         }
       });

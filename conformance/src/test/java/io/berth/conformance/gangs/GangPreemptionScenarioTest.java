@@ -179,7 +179,10 @@ class GangPreemptionScenarioTest {
   void aRestartedSchedulerWaitsForTheVictimsOfTheLastOne() {
     upstream(nodes(1, 1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(group("g", 2))
         .running(running("v0", 1, "n0"), running("v1", 1, "n1"), running("v2", 5, "n2")).arrives(high("g", 2)).after(Duration.ofSeconds(5))
-        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler()).after(GONE).then(evicted("v0", "v1"))
+        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler())
+        .then(stage -> assertThat(stage.world().scheduler().room().reservations()).singleElement()
+            .matches(held -> held.placements().size() == 2 && held.request().isAllOrNothing()))
+        .after(GONE).then(evicted("v0", "v1"))
         .then(bound("g", 2)).run();
   }
 

@@ -160,6 +160,38 @@ class GangQueuesScenarioTest {
         .run();
   }
 
+  @Test
+  void aGangThatNeedsOneOfItsSubgroupsIsAdmittedWithTheSmallest() {
+    List<Map<String, Object>> subGroups = List.of(Map.of("name", "s0", "minMember", 2), Map.of("name", "s1", "minMember", 1));
+    kai(nodes(4)).with(KaiQueue.of("a", "").withLimit("cpu", 1000))
+        .with(gang("g", "a", 1).withSpec(new KaiPodGroup.Spec("a", null, null, null, 1, subGroups, null)))
+        .arrives(kaiMembers("g", 3, (pod, i) -> pod.label("kai.scheduler/subgroup-name", "s" + i / 2))).after(SETTLE)
+        .then(bound("g", 1)).then(bound("g-2", 1)).run();
+  }
+
+  @Test
+  void aRestartedSchedulerResumesTheReclaimOfAGangAsOneRequest() {
+    fair(0, nodes(1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofSeconds(25)))
+        .when("b gets a quota", stage -> stage.update(KaiQueue.of("b", "").withQuota("cpu", 2000)))
+        .with(gang("g", "b", 2)).running(single("a", "n0"), single("a", "n1")).arrives(kaiMembers("g", 2)).after(SETTLE)
+        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler())
+        .then(stage -> assertThat(stage.world().scheduler().room().reservations()).singleElement().satisfies(held -> {
+          assertThat(held.request())
+              .hasToString("resumed reclaim for default/g-0 on n0, default/g-1 on n1, waiting for default/a-on-n0, default/a-on-n1");
+          assertThat(held.request().isAllOrNothing()).isTrue();
+        }))
+        .after(GONE).then(evicted("a-on-n0", "a-on-n1")).then(bound("g", 2)).run();
+  }
+
+  @Test
+  void theReclaimOfAGangEndsWholeWhenOneMemberIsDeleted() {
+    fair(0, nodes(1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofSeconds(25)))
+        .when("b gets a quota", stage -> stage.update(KaiQueue.of("b", "").withQuota("cpu", 2000)))
+        .with(gang("g", "b", 2)).running(single("a", "n0"), single("a", "n1")).arrives(kaiMembers("g", 2)).after(SETTLE)
+        .then(stage -> assertThat(stage.world().nominations()).hasSize(2))
+        .when("a member is deleted", stage -> stage.delete("g-1")).then(stage -> assertThat(stage.world().nominations()).isEmpty()).run();
+  }
+
   private static Scenario withGracePeriod(KaiPodGroup group, PodFixture... running) {
     return kai(nodes(4)).profile(it -> it.replace(KaiPodGroups.NAME, KaiPodGroups.factory(Map.of("stalenessGracePeriod", "2m"))))
         .with(group).running(running);

@@ -25,6 +25,7 @@ import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroupBuilder;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -237,5 +238,29 @@ class GangPlansScenarioTest {
   void aPodWhoseGroupIsMissingIsNotMoved() {
     racks().workload(pod("orphan").cpu("1").podGroupName("missing"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4")).settle();
     assertThat(installed()).isEmpty();
+  }
+
+  @Test
+  void aTreeThatLacksOneChildHasNoElasticMemberToMove() {
+    racks().world.cluster().create(Gangs.composite("top", 2));
+    List.of("full", "lost").forEach(name -> world.world.cluster().create(Gangs.child("top", group(name, 1))));
+    world.workload(pod("train").cpu("1").podGroupName("full"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4")).after(60);
+    assertThat(installed()).isEmpty();
+  }
+
+  @Test
+  void aGangThatIsBoundWhileTheNextOneIsPlannedFailsNoRun() {
+    world.args.mode(Mode.PERIODIC);
+    world.solvingTime = Duration.ofSeconds(2);
+    world.observer = event -> {
+      if (event.state() == PlanState.SOLVING && Collections.frequency(world.states(), PlanState.SOLVING) == 2) {
+        List.of("c0", "c1").forEach(name -> world.world.cluster().create(node(name).label("rack", "c").cpu("4").obj()));
+      }
+    };
+    fragmented();
+    gang(inOneRack(group("g", 2)), 2, pod("first").cpu("4"));
+    gang(inOneRack(group("h", 2)), 2, pod("second").cpu("4").priority(-1)).after(120);
+    assertThat(world.nodesOf("first")).containsExactly("c0", "c1");
+    assertThat(world.states()).doesNotContain(PlanState.FAILED);
   }
 }

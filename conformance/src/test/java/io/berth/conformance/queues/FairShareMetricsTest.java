@@ -7,6 +7,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
@@ -96,6 +97,22 @@ final class FairShareMetricsTest {
       cluster.remove(claim);
       time.advance(SharedCluster.SETTLE);
       assertThat(metrics.value("queue_fair_share_gpu", "a")).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void aClaimThatIsGeneratedForAPodOnANodeLeavesTheTotalToo() {
+    ResourceClaim claim = new ResourceClaimBuilder().withNewMetadata().withNamespace("default").withName("u-c").endMetadata()
+        .withNewSpec().withNewDevices().addNewRequest().withName("r").withNewExactly().withDeviceClassName("gpu").withCount(2L)
+        .endExactly().endRequest().endDevices().endSpec().build();
+    Pod user = new PodBuilder(pod("u").obj()).editSpec().withNodeName("n")
+        .addNewResourceClaim().withName("c").withResourceClaimTemplateName("t").endResourceClaim().endSpec().build();
+    try (Scheduler ignored = start(node("n").obj(), slice("s", 1, "d0", "d1", "d2"), user, queue("a", "", 0), in("a", "a0", 5).obj())) {
+      cluster.create(claim);
+      cluster.updateStatus(ResourceKind.PODS,
+          cluster.pod("u").edit().editStatus().addNewResourceClaimStatus("c", "u-c").endStatus().build());
+      time.advance(SharedCluster.SETTLE);
+      assertThat(metrics.value("queue_fair_share_gpu", "a")).isOne();
     }
   }
 

@@ -73,4 +73,42 @@ class TakeoverScenarioTest {
         .when("a scheduler starts", Stage::startScheduler)
         .after(SETTLE).then(evicted("b1")).after(TERMINATION).then(stage -> assertThat(stage.pod("winner")).isOn("n0")).run();
   }
+
+  /** Schedulers of earlier releases wrote the same text, so it must not change. */
+  @Test
+  void aPreemptedPodIsMarkedWithTheTextByWhichTheNextSchedulerKnowsIt() {
+    slowly(cluster(1)).running(pod("low").request(SharedCluster.GPU, "1").on("n0"))
+        .arrives(pod("high").request(SharedCluster.GPU, "1").priority(9)).after(SETTLE)
+        .then(stage -> assertThat(stage.cluster().pod("low").getStatus().getConditions()).anySatisfy(condition -> assertThat(
+            condition.getType() + " " + condition.getReason() + " " + condition.getMessage())
+            .isEqualTo("DisruptionTarget PreemptionByScheduler default-scheduler: preempting to accommodate a higher priority pod")))
+        .run();
+  }
+
+  /** A nominee of priority 1 on a node of two GPUs, where a pod of priority 5 terminates with this condition. */
+  private static Scenario nomineeBeside(String reason, String message, int gpusOfNominee) {
+    return slowly(cluster(2)).running(pod("leaving").request(SharedCluster.GPU, "1").priority(5).on("n0")).after(SETTLE)
+        .when("no scheduler runs", Stage::crashScheduler)
+        .when("the victim was marked", stage -> stage.cluster().updateStatus(ResourceKind.PODS, stage.cluster().pod("leaving").edit()
+            .editStatus().addNewCondition().withType("DisruptionTarget").withStatus("True").withReason(reason).withMessage(message)
+            .endCondition().endStatus().build()))
+        .when("the victim was deleted", stage -> stage.cluster().delete(stage.cluster().pod("leaving")))
+        .arrives(pod("nominee").request(SharedCluster.GPU, "" + gpusOfNominee).priority(1).nominatedNodeName("n0"),
+            pod("higher").request(SharedCluster.GPU, "1").priority(3).preemptionPolicy("Never"))
+        .when("a scheduler starts", Stage::startScheduler);
+  }
+
+  @Test
+  void aNomineeHoldsTheRoomOfAPlanAgainstThePriorityOfItsVictim() {
+    nomineeBeside("EvictionByEvictionAPI", "Eviction API: evicting", 2)
+        .then(stage -> assertThat(stage.pod("higher")).isPendingBecause("room reserved for a preemption"))
+        .after(TERMINATION).after(SETTLE).then(stage -> assertThat(stage.pod("nominee")).isOn("n0")).run();
+  }
+
+  @Test
+  void aNomineeAdoptsNoVictimThatItCannotHavePreemptedAndNoneIfItDoesNotFit() {
+    nomineeBeside("PreemptionByScheduler", "other: preempting to accommodate a higher priority pod", 2)
+        .then(stage -> assertThat(stage.pod("higher")).isOn("n0")).run();
+    nomineeBeside("EvictionByEvictionAPI", "Eviction API: evicting", 3).then(stage -> assertThat(stage.pod("higher")).isOn("n0")).run();
+  }
 }

@@ -1,11 +1,16 @@
 package io.berth.framework.disruption;
 
 import io.berth.framework.model.PodInfo;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Running pods that can only work together. The group may lose members down to its minimum, and then all or none.
+ *
+ * <p>{@link #isBrokenWithout} is that rule. For example, a group of five with a minimum of three and one leader may lose any two members
+ * other than the leader. A search that needs a third, or the leader, evicts all five.
  *
  * @param name identifies the group within the cluster
  * @param members the members that have a node and are not leaving it, leaders first and then oldest first
@@ -39,9 +44,14 @@ public record VictimGroup(String name, List<PodInfo> members, int minimum, int l
     return members.stream().limit(leaders).anyMatch(member -> member.uid().equals(pod.uid()));
   }
 
+  /** Returns whether the loss of these members leaves the others unable to work, so that all must leave. */
+  public boolean isBrokenWithout(Collection<PodInfo> lost) {
+    return lost.size() > surplus() || lost.stream().anyMatch(this::isLeader);
+  }
+
   /** Returns the member alone, or with all remaining members if the group would fall below its minimum after the earlier victims. */
   public List<PodInfo> leavingWith(PodInfo member, Predicate<PodInfo> earlierVictims) {
-    List<PodInfo> rest = members.stream().filter(earlierVictims.negate()).toList();
-    return rest.size() > minimum && !isLeader(member) ? List.of(member) : rest;
+    List<PodInfo> lost = Stream.concat(members.stream().filter(earlierVictims), Stream.of(member)).toList();
+    return isBrokenWithout(lost) ? members.stream().filter(earlierVictims.negate()).toList() : List.of(member);
   }
 }

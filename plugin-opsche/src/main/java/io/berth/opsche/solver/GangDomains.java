@@ -106,7 +106,9 @@ final class GangDomains {
       Stream.concat(movable, earlier.victims().stream().map(Step::pod)).distinct()
           .filter(pod -> Stream.ofNullable(trial.snapshot().node(pod.node())).anyMatch(node -> node.pod(pod.uid()) != null))
           .forEach(pod -> trial.remove(pod.info()));
-      earlier.placements().stream().filter(step -> step.pod().gang() != null).forEach(step -> trial.place(step.pod().info(), step.to()));
+      // The scheduler goes on between two turns, and may have placed an earlier gang itself.
+      earlier.placements().stream().filter(step -> step.pod().gang() != null && isPending(step.pod().info()))
+          .forEach(step -> trial.place(step.pod().info(), step.to()));
       List<Placement> placements = group.placements(trial);
       Map<String, Long> costs = costs(placements, Math.max(1, group.missingCore().size()));
       PodGroupFit fit = group.search(trial, pending, node -> costs.getOrDefault(node, MANY * MANY));
@@ -119,6 +121,11 @@ final class GangDomains {
       tried.addAll(placement);
       return core(group.root(), fit.placed(), placement);
     });
+  }
+
+  private boolean isPending(PodInfo member) {
+    PodGroupState group = handle.podGroups().of(member);
+    return group != null && group.pending().stream().anyMatch(pod -> pod.uid().equals(member.uid()));
   }
 
   private static Stream<SnapshotPod> movable(SnapshotNode node) {

@@ -26,6 +26,7 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -257,10 +258,14 @@ public final class FairShare
 
   @Override
   public void resumeRequest(PodInfo nominee, String nodeName, List<PodInfo> leaving) {
-    QueuePod counted = pending(nominee);
-    if (counted != null && shared.args.reclaim()) {
+    resumeRequest(List.of(new RoomRequest.Placement(nominee, nodeName, false)), leaving);
+  }
+
+  @Override
+  public void resumeRequest(List<RoomRequest.Placement> nominees, List<PodInfo> leaving) {
+    if (shared.args.reclaim() && nominees.stream().allMatch(nominee -> pending(nominee.pod()) != null)) {
       shared.ensureDivided();
-      shared.reclaims.resume(counted, nodeName, leaving, handle);
+      shared.reclaims.resume(nominees, leaving, handle);
     }
   }
 

@@ -17,6 +17,7 @@ import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,7 +64,7 @@ final class Reclaims {
   Status open(List<Reclaim> reclaims, Set<String> overBudget, Handle handle) {
     RoomRequest.Builder request =
         RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits())
-            .respectBudgets(shared.args.respectBudgets());
+            .respectBudgets(shared.args.respectBudgets()).allOrNothing(reclaims.size() > 1);
     for (Reclaim reclaim : reclaims) {
       request.place(reclaim.pod(), reclaim.node());
       leavingUnderItsLimit(reclaim).forEach(request::await);
@@ -84,17 +85,25 @@ final class Reclaims {
     return Status.SUCCESS;
   }
 
-  /** Holds the room that an earlier scheduler has reclaimed for a pod, if the pod is still within the share of its queue. */
-  void resume(QueuePod pod, String node, List<PodInfo> leaving, Handle handle) {
-    Membership member = queues.accounting().membership(pod);
+  /** Holds the room that an earlier scheduler has reclaimed for a pod or a gang, if all of it is still within the share of its queue. */
+  void resume(List<RoomRequest.Placement> nominees, List<PodInfo> leaving, Handle handle) {
+    Membership member = queues.job(nominees.get(0).pod()).membership();
     QueueShare share = shared.shares.byName().get(member.queue());
-    ShareAmounts demand = ShareAmounts.of(queues.accounting().demand(pod, node));
-    if (share != null && ReclaimCheck.of(share, demand, member.preemptible(), queues.planned()::of).entryRefusal() == null) {
-      var reclaim = new Reclaim(queues.info(pod), member.queue(), node, List.of());
-      RoomRequest.Builder request = RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).resumed().place(reclaim.pod(), node);
-      Stream.concat(leaving.stream(), leavingUnderItsLimit(reclaim).stream()).forEach(request::await);
-      handle.room().open(request.build(), new Reporter(List.of(reclaim), handle));
+    ShareAmounts demand = ShareAmounts.of(nominees.stream()
+        .map(nominee -> queues.accounting().demand(requireNonNull(queues.counted(nominee.pod())), nominee.node()))
+        .reduce(QueueAmounts.ZERO, QueueAmounts::plus));
+    if (share == null || ReclaimCheck.of(share, demand, member.preemptible(), queues.planned()::of).entryRefusal() != null) {
+      return;
     }
+    List<Reclaim> reclaims =
+        nominees.stream().map(nominee -> new Reclaim(nominee.pod(), member.queue(), nominee.node(), List.of())).toList();
+    RoomRequest.Builder request = RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).resumed().allOrNothing(reclaims.size() > 1);
+    leaving.forEach(request::await);
+    for (Reclaim reclaim : reclaims) {
+      request.place(reclaim.pod(), reclaim.node());
+      leavingUnderItsLimit(reclaim).forEach(request::await);
+    }
+    handle.room().open(request.build(), new Reporter(reclaims, handle));
   }
 
   /** Returns the leaving pods, on any nodes, below a queue whose limit holds the winner. */

@@ -22,6 +22,7 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,11 +62,13 @@ final class SharedFairShare implements QueueListener {
   private boolean inRound;
   private boolean pathsChanged;
 
-  /** The key of a pod in the usage books, which report each change of it. */
-  private record PodState(boolean queued, boolean terminating, boolean gated, String unqueuedOn) {
+  /** The key of a pod in the usage books, which report each change of it. A pod that was created on a node gets its claims later. */
+  private record PodState(boolean queued, boolean terminating, boolean gated, String unqueuedOn, int generatedClaims) {
     static PodState of(PodInfo pod, boolean queued) {
+      PodStatus status = queued ? null : pod.pod().getStatus();
       return new PodState(queued, pod.terminating(), pod.nodeName().isEmpty() && !pod.schedulingGates().isEmpty(),
-          queued || SharedGpus.isReservation(pod.pod()) ? "" : pod.nodeName());
+          queued || SharedGpus.isReservation(pod.pod()) ? "" : pod.nodeName(),
+          status == null || status.getResourceClaimStatuses() == null ? 0 : status.getResourceClaimStatuses().size());
     }
   }
 

@@ -2,6 +2,7 @@ package io.berth.conformance.histories.dra;
 
 import io.berth.conformance.histories.PodRules;
 import io.berth.conformance.histories.PodStates;
+import io.berth.conformance.histories.QueueBounds;
 import io.berth.conformance.histories.Seen;
 import io.berth.conformance.histories.dra.Decision.Cause;
 import io.berth.framework.cluster.ResourceKind;
@@ -66,6 +67,7 @@ final class Spoilers {
     KnownCluster.Told now = known.told();
     if (now != null && now != told) {
       decisions.values().forEach(decision -> look(now, decision));
+      decisions.values().forEach(decision -> lookAtQueues(world, now, decision));
     }
     told = now;
     for (PodInfo nominee : world.nominations()) {
@@ -84,6 +86,15 @@ final class Spoilers {
           decision.because(Cause.NOMINEE);
         }
       }
+    }
+  }
+
+  /** A running pod that is resized, on any node, spoils a decision only if the preemptor then passes a bound of its queues. */
+  private static void lookAtQueues(World world, KnownCluster.Told change, Decision decision) {
+    if (change.before() instanceof Pod before && change.after() instanceof Pod after && PodStates.hasNode(after)
+        && !before.getSpec().getContainers().equals(after.getSpec().getContainers())
+        && QueueBounds.keepOut(world, decision.known, decision.preemptor.pod(), decision.victims)) {
+      decision.because(Cause.QUEUE);
     }
   }
 
@@ -190,9 +201,6 @@ final class Spoilers {
                 || !Objects.equals(before.getMetadata().getLabels(), after.getMetadata().getLabels()));
     if (decision.nominees.contains(after.getMetadata().getUid()) && changed) {
       decision.because(Cause.NOMINEE);
-    }
-    if (changed && PodStates.hasNode(after) && !decision.known.all(KaiQueue.KIND).isEmpty()) {
-      decision.because(Cause.QUEUE); // a pod that grows on any node may fill a queue
     }
     if (decision.node.equals(after.getSpec().getNodeName())) {
       boolean isNew = before == null || !PodStates.hasNode(before);

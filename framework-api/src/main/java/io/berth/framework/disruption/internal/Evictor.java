@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Evictor {
   private static final String DISRUPTION_TARGET = "DisruptionTarget";
   private static final String PREEMPTION_BY_SCHEDULER = "PreemptionByScheduler";
+  /** A stored format: the next scheduler, of whichever version, tells a preemption from a reclaim by this end of the condition's message. */
   private static final String PREEMPTING = "preempting to accommodate a higher priority pod";
 
   private final Handle handle;

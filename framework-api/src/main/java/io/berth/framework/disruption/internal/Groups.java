@@ -34,13 +34,15 @@ final class Groups {
 
   /** Splits victims into the units that leave together: all victims of a group that falls below its minimum, and single pods. */
   List<List<RoomRequest.Victim>> units(List<RoomRequest.Victim> victims) {
-    Map<String, Integer> losses = new HashMap<>();
-    victims.forEach(victim -> Optional.ofNullable(of(victim.pod())).ifPresent(group -> losses.merge(group.name(), 1, Integer::sum)));
+    Map<String, List<PodInfo>> losses = new HashMap<>();
+    victims.forEach(victim -> Optional.ofNullable(of(victim.pod()))
+        .ifPresent(group -> losses.computeIfAbsent(group.name(), name -> new ArrayList<>()).add(victim.pod())));
     Map<String, List<RoomRequest.Victim>> units = new LinkedHashMap<>();
     for (RoomRequest.Victim victim : victims) {
       VictimGroup group = of(victim.pod());
-      boolean whole = group != null && losses.getOrDefault(group.name(), 0) > group.surplus();
-      units.computeIfAbsent(group != null && whole ? group.name() : victim.pod().uid(), key -> new ArrayList<>()).add(victim);
+      String unit =
+          group != null && group.isBrokenWithout(losses.getOrDefault(group.name(), List.of())) ? group.name() : victim.pod().uid();
+      units.computeIfAbsent(unit, key -> new ArrayList<>()).add(victim);
     }
     return List.copyOf(units.values());
   }

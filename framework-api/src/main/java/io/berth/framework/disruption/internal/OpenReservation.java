@@ -123,6 +123,12 @@ final class OpenReservation implements Reservation {
     return ownVictims.contains(pod.uid());
   }
 
+  /** Returns whether the watch has yet to show that one of this request's victims on the node is leaving. */
+  boolean hasRunningVictimOn(String node) {
+    return leaving.values().stream().filter(pod -> evicts(pod) && pod.nodeName().equals(node) && room.isVictim(pod))
+        .flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod))).anyMatch(pod -> !pod.terminating());
+  }
+
   /** Gives up on the victim of another request, which stays after all. */
   void stopAwaiting(PodInfo pod) {
     leaving.remove(pod.uid());

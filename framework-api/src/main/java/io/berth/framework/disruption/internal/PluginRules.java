@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class PluginRules implements VictimRules {
   private static final PreemptionEligibility HAS_ROOM = PreemptionEligibility.notEligible("not eligible while room is held for the pod.");
   private static final PreemptionEligibility ARRIVING = PreemptionEligibility.notEligible("pods are being bound to room held for them");
+  private static final PreemptionEligibility NEIGHBOUR_EVICTS =
+      PreemptionEligibility.notEligible("not eligible while pods are being evicted from the nominated node.");
 
   private final RoomTracker room;
   private final List<PreemptionExtensions> plugins;
@@ -61,7 +63,25 @@ final class PluginRules implements VictimRules {
         return noted(plugin, not);
       }
     }
-    return room.isManaged(preemptor) ? HAS_ROOM : PreemptionEligibility.ELIGIBLE;
+    if (room.isManaged(preemptor)) {
+      return HAS_ROOM;
+    }
+    OpenReservation neighbour = cause == EvictionCause.PREEMPTION ? evictingNeighbour() : null;
+    if (neighbour != null) {
+      neighbour.exclude(preemptor);
+      return NEIGHBOUR_EVICTS;
+    }
+    return PreemptionEligibility.ELIGIBLE;
+  }
+
+  /**
+   * Returns another request on the preemptor's node whose victims there do not show as terminating yet. Its winner is counted on the node
+   * already, so the preemptor's room seems to be taken, and it would evict further pods.
+   */
+  private @Nullable OpenReservation evictingNeighbour() {
+    OpenReservation.Slot own = room.slotOf(preemptor);
+    return own == null ? null : room.slotsOn(own.placement.node()).stream().map(slot -> slot.reservation)
+        .filter(other -> other.number > own.reservation.number && other.hasRunningVictimOn(own.placement.node())).findFirst().orElse(null);
   }
 
   @Override

@@ -10,9 +10,13 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,11 +30,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Rebuilds, before the first cycle, the holds of an earlier scheduler from the nominations and the terminating pods that it has left.
  *
+ * <p>The nominated members of a gang are resumed as one request, all or nothing; any other pod as a request of its own. If two members
+ * were resumed apart, for example, one could keep its room and evict for it after the other has lost its own.
+ *
  * <table>
- *   <caption>The first row that applies to a nominated pod decides</caption>
+ *   <caption>The first row that applies to a pod or gang decides</caption>
  *   <tr><th>state of the cluster</th><th>hold</th></tr>
- *   <tr><td>a pod that it may preempt terminates on its node, marked as preempted</td><td>a preemption, which its cycles end</td></tr>
- *   <tr><td>it would not fit without the terminating pods, because evictions were missing</td><td>the same</td></tr>
+ *   <tr><td>it would not fit without the terminating pods, because evictions were missing</td><td>a preemption, which its cycles end</td></tr>
+ *   <tr><td>a pod that it may preempt terminates on its node, marked as preempted</td><td>the same; for a gang, kept until it is free</td></tr>
  *   <tr><td>a plugin {@linkplain PreemptionExtensions#resumeRequest resumes} its own request</td><td>that request</td></tr>
  *   <tr><td>the victim of a reclaim or plan terminates on its node</td><td>a preemption that is kept until the room is free</td></tr>
  *   <tr><td>any other</td><td>a preemption, which its cycles end</td></tr>
@@ -51,6 +58,10 @@ public final class Takeover {
     List<PodInfo> leaving() {
       return Stream.concat(terminating.stream(), departed.stream()).toList();
     }
+
+    RoomRequest.Placement placement() {
+      return new RoomRequest.Placement(pod, node.name(), false);
+    }
   }
 
   /**
@@ -64,7 +75,7 @@ public final class Takeover {
     this.departedPods = departedPods;
   }
 
-  /** Opens a request for each nominated pod among all pods of the cluster, the highest priority first. */
+  /** Opens a request for each nominated pod or gang among all pods of the cluster, the highest priority first. */
   public void resume(Collection<PodInfo> pods) {
     if (handle.nominator().isEmpty()) {
       return;
@@ -72,33 +83,61 @@ public final class Takeover {
     try {
       List<Nominee> nominees = nominees(pods);
       Set<String> fitting = fitting(nominees, pods);
-      nominees.forEach(nominee -> resume(nominee, fitting.contains(nominee.pod.uid())));
+      for (List<Nominee> job : byGang(nominees)) {
+        resume(job, job.stream().allMatch(nominee -> fitting.contains(nominee.pod.uid())));
+      }
     } catch (RuntimeException e) {
       PluginExceptions.report(e);
       LOG.error("a plugin failed while the holds of nominated pods were rebuilt; the remaining pods keep only their nominations", e);
     }
   }
 
-  private void resume(Nominee nominee, boolean fits) {
-    PodInfo pod = nominee.pod;
-    VictimRules rules = room.victimRules(EvictionCause.PREEMPTION, pod);
-    List<PodInfo> victims = nominee.terminating.stream().filter(Evictor::isEvicted).toList();
-    List<PodInfo> preempted = victims.stream().filter(Evictor::isPreempted)
-        .filter(victim -> rules.mayEvict(victim, nominee.node) instanceof PreemptionEligibility.Eligible).toList();
-    boolean preempts = !preempted.isEmpty();
-    if (fits && !preempts) {
-      for (PreemptionExtensions plugin : room.pluginsOf(pod)) {
-        plugin.resumeRequest(pod, nominee.node.name(), nominee.leaving());
-        if (room.reservationOf(pod) != null) {
-          return;
-        }
+  private Collection<List<Nominee>> byGang(List<Nominee> nominees) {
+    Map<Object, List<Nominee>> jobs = new LinkedHashMap<>();
+    for (Nominee nominee : nominees) {
+      PodGroupState gang = handle.podGroups().of(nominee.pod);
+      jobs.computeIfAbsent(gang == null || gang.hasMinimum() ? nominee.pod.uid() : gang, key -> new ArrayList<>()).add(nominee);
+    }
+    return jobs.values();
+  }
+
+  private void resume(List<Nominee> job, boolean fits) {
+    List<PodInfo> leaving = job.stream().flatMap(nominee -> nominee.leaving().stream()).distinct().toList();
+    List<PodInfo> preempted = job.stream().flatMap(this::preemptedFor).distinct().toList();
+    List<Nominee> rest = fits && preempted.isEmpty() ? notResumedByPlugins(job, leaving) : job;
+    if (rest.isEmpty()) {
+      return;
+    }
+    // The room is held up to the victims' priorities, so the request names only pods that can have been evicted for it.
+    List<PodInfo> victims = fits && preempted.isEmpty()
+        ? leaving.stream().filter(pod -> Evictor.isEvicted(pod) && !Evictor.isPreempted(pod)).toList()
+        : preempted;
+    RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().allOrNothing(rest.size() > 1);
+    rest.forEach(nominee -> request.place(nominee.pod, nominee.node.name()));
+    victims.forEach(victim -> request.evict(victim, ""));
+    leaving.forEach(request::await);
+    boolean kept = fits && !victims.isEmpty() && (preempted.isEmpty() || rest.size() > 1);
+    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Policy.OPENED_PREEMPTION : Policy.PREEMPTION);
+  }
+
+  /** Returns the preempted pods on the nominee's node that it could have chosen. */
+  private Stream<PodInfo> preemptedFor(Nominee nominee) {
+    VictimRules rules = room.victimRules(EvictionCause.PREEMPTION, nominee.pod);
+    return nominee.terminating.stream().filter(pod -> Evictor.isEvicted(pod) && Evictor.isPreempted(pod))
+        .filter(victim -> rules.rankOf(victim).priority() < rules.rankOf(nominee.pod).priority())
+        .filter(victim -> rules.mayEvict(victim, nominee.node) instanceof PreemptionEligibility.Eligible);
+  }
+
+  /** Offers the nominees to each plugin in turn, and returns those for which none has opened a request. */
+  private List<Nominee> notResumedByPlugins(List<Nominee> job, List<PodInfo> leaving) {
+    List<Nominee> rest = new ArrayList<>(job);
+    for (PreemptionExtensions plugin : room.pluginsOf(job.get(0).pod)) {
+      if (!rest.isEmpty()) {
+        plugin.resumeRequest(rest.stream().map(Nominee::placement).toList(), leaving);
+        rest.removeIf(nominee -> room.reservationOf(nominee.pod) != null);
       }
     }
-    RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().place(pod, nominee.node.name());
-    (preempts ? preempted : victims).forEach(victim -> request.evict(victim, "")); // room is held up to the victims' priorities
-    nominee.leaving().forEach(request::await);
-    boolean kept = fits && !preempts && !victims.isEmpty();
-    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Policy.OPENED_PREEMPTION : Policy.PREEMPTION);
+    return rest;
   }
 
   private List<Nominee> nominees(Collection<PodInfo> pods) {
@@ -120,7 +159,14 @@ public final class Takeover {
       return false;
     }
     PodWait wait = handle.podWait(pod.uid());
-    return wait != null && !wait.isHeld();
+    return wait != null && (!wait.isHeld() || awaitsOnlyWakeUp(pod, wait));
+  }
+
+  /** The members that were listed first are held for their siblings, and are released in a later task. */
+  private boolean awaitsOnlyWakeUp(PodInfo member, PodWait wait) {
+    PodGroupState gang = handle.podGroups().of(member);
+    return wait.holds().keySet().equals(Set.of(PodGroupSource.GANG_SCHEDULING)) && gang != null
+        && (gang.hasMinimum() || !gang.missingCore().isEmpty());
   }
 
   /** Returns the UIDs of the pods that fit once the leaving pods are gone. A trial cannot release the resources of departed pods. */

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /** One pod group with its members, counted by leaf. Owned by the scheduler's thread. */
 public final class IndexedGroup implements PodGroupState {
-  private static final Comparator<PodInfo> SMALLEST_FIRST = Comparator.comparingLong(IndexedGroup::otherResources)
-      .thenComparingLong(pod -> pod.resources().onNode().get(ResourceName.CPU))
-      .thenComparingLong(pod -> pod.resources().onNode().get(ResourceName.MEMORY));
+  private static final Comparator<Resources> LEAST_FIRST = Comparator.comparingLong(IndexedGroup::otherResources)
+      .thenComparingLong(requests -> requests.get(ResourceName.CPU)).thenComparingLong(requests -> requests.get(ResourceName.MEMORY));
+  private static final Comparator<PodInfo> SMALLEST_FIRST = Comparator.comparing(pod -> pod.resources().onNode(), LEAST_FIRST);
 
   final String id;
   final PodGroupSource source;
@@ -301,8 +301,9 @@ public final class IndexedGroup implements PodGroupState {
   private void complete(PodGroupInfo node, Map<PodGroupInfo, List<PodInfo>> pending, Map<PodGroupInfo, Integer> taken, List<PodInfo> core) {
     ToIntFunction<PodGroupInfo> pods = leaf -> placedIn(leaf) + taken.getOrDefault(leaf, 0);
     long missing = node.minChildren() - node.children().stream().filter(child -> child.hasMinimum(pods)).count();
-    node.children().stream().filter(child -> !child.hasMinimum(pods) && child.hasMinimum(this::existingIn)).limit(Math.max(0, missing))
-        .toList().forEach(child -> complete(child, pending, taken, core));
+    List<PodGroupInfo> candidates =
+        node.children().stream().filter(child -> !child.hasMinimum(pods) && child.hasMinimum(this::existingIn)).toList();
+    smallest(candidates, missing, pending).forEach(child -> complete(child, pending, taken, core));
     int lacking = node.minPods() - node.count(pods);
     for (PodGroupInfo leaf : node.tree().toList()) {
       List<PodInfo> waiting = pending.getOrDefault(leaf, List.of());
@@ -313,8 +314,22 @@ public final class IndexedGroup implements PodGroupState {
     }
   }
 
-  private static long otherResources(PodInfo pod) {
-    Resources requests = pod.resources().onNode();
+  /** Returns so many of the subgroups: those whose missing members request the least, and among equals the first. */
+  private List<PodGroupInfo> smallest(List<PodGroupInfo> subgroups, long count, Map<PodGroupInfo, List<PodInfo>> pending) {
+    if (count <= 0 || count >= subgroups.size()) {
+      return count <= 0 ? List.of() : subgroups;
+    }
+    Map<PodGroupInfo, Resources> needs = new HashMap<>();
+    for (PodGroupInfo subgroup : subgroups) {
+      List<PodInfo> core = new ArrayList<>();
+      complete(subgroup, pending, new HashMap<>(), core);
+      needs.put(subgroup, core.stream().map(pod -> pod.resources().onNode()).reduce(Resources.EMPTY, Resources::plus));
+    }
+    return subgroups.stream().sorted(Comparator.comparing(subgroup -> needs.getOrDefault(subgroup, Resources.EMPTY), LEAST_FIRST))
+        .limit(count).toList();
+  }
+
+  private static long otherResources(Resources requests) {
     return requests.names().stream().filter(name -> !name.equals(ResourceName.CPU) && !name.equals(ResourceName.MEMORY))
         .mapToLong(requests::get).sum();
   }

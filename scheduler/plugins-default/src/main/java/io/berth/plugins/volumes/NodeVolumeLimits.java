@@ -4,8 +4,10 @@ import io.berth.framework.CycleState;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
+import io.berth.framework.VictimExtensions;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.volumes.ClassInfo;
 import io.berth.framework.internal.volumes.Disk;
@@ -35,7 +37,7 @@ import java.util.stream.Stream;
  *
  * <p>Source: pkg/scheduler/framework/plugins/nodevolumelimits/csi.go, v1.38.0-rc.0.
  */
-final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions {
+final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions, VictimExtensions {
   private static final Status EXCEEDED = Status.unschedulable("node(s) exceed max volume count");
   private static final StateKey.Immutable<Demand> KEY = StateKey.ofImmutable("PreFilterNodeVolumeLimits");
 
@@ -193,6 +195,12 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions {
       }
     }
     return causes;
+  }
+
+  /** As upstream, a single pod does not wait for the attachments of its victims. A gang does, because this plugin has the interface. */
+  @Override
+  public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
+    return PreemptionEligibility.ELIGIBLE;
   }
 
   @Override

@@ -118,6 +118,9 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     int leaders = ordered.size();
     ordered.addAll(running);
     int minimum = whole ? running.size() : Math.max(leaders, needed.applyAsInt(unit));
+    if (!unit.children().isEmpty() && !unit.hasMinimum(group::placedIn)) {
+      minimum = Math.max(minimum, running.size()); // a tree that lacks one leaf has no surplus in another
+    }
     return minimum > (whole ? 0 : 1) || leaders > 0
         ? new VictimGroup(group.sourceName() + " " + unit, List.copyOf(ordered), minimum, leaders, !unit.children().isEmpty())
         : null;

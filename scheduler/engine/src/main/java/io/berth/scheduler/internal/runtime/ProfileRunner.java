@@ -15,6 +15,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.VictimExtensions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -224,6 +225,11 @@ public final class ProfileRunner implements PluginsRunner {
   @Override
   public List<PreemptionExtensions> preemptionExtensions() {
     return plugins.preemptionExtensions;
+  }
+
+  @Override
+  public List<VictimExtensions> victimExtensions() {
+    return plugins.victimExtensions();
   }
 
   @Override
