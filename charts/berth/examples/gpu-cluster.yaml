@@ -9,6 +9,7 @@ config:
             - name: FairShare # lends unused GPUs, and reclaims them
             - name: KaiPodGroups # gangs
             - name: Backfill # keeps room for the first waiting job, and for the lost member of a gang
+            - name: StaleGangEviction # evicts broken gangs, in every format
             - name: GpuPacking
           disabled:
             - name: PrioritySort # FairShare orders the pods
@@ -20,7 +21,7 @@ config:
           args: # a job runs at least this long before it can be evicted
             defaultReclaimMinRuntime: 2m
             defaultPreemptMinRuntime: 2m
-        - name: KaiPodGroups
+        - name: StaleGangEviction
           args:
             stalenessGracePeriod: 5m # a gang that stays below its minimum gives its GPUs back
 featureGates: {DRAPreemption: true} # preemption and reclaim for GPUs in claims

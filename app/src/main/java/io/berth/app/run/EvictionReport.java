@@ -9,8 +9,10 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class EvictionReport implements RoomListener {
   /** Users configure this logger by name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.berth.scheduler.Evictions");
+  private static final String STALE_GANG = "stale_gang";
 
   private final Counter evictions;
   private final Gauge brakes;
@@ -30,6 +33,7 @@ final class EvictionReport implements RoomListener {
     for (EvictionCause cause : EvictionCause.values()) {
       evictions.add(0, label(cause));
     }
+    evictions.add(0, STALE_GANG);
   }
 
   @Override
@@ -37,6 +41,13 @@ final class EvictionReport implements RoomListener {
     evictions.increment(label(victim.cause()));
     LOG.info("evicted pod {} from node {} by {} for {}", victim.pod().key(), victim.pod().nodeName(), victim.cause(),
         reservation.request().placements().stream().map(RoomRequest.Placement::toString).collect(joining(", ")));
+  }
+
+  @Override
+  public void evictedWithoutRequest(PodInfo victim, @Nullable PodInfo preemptor, String message) {
+    evictions.increment(preemptor == null ? STALE_GANG : label(EvictionCause.ofPreemptor(preemptor)));
+    LOG.info("evicted pod {} from node {} {}", victim.key(), victim.nodeName(),
+        preemptor == null ? "as a member of a stale gang" : "by " + EvictionCause.ofPreemptor(preemptor) + " for " + preemptor.key());
   }
 
   @Override

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,9 +144,36 @@ class GangCasesTest {
     assertThat(simulate("stale-gang-opt-out", "staleness").tree.path("preempted")).isEmpty();
   }
 
+  private static Result withKubernetesGangs(String name, String... options) {
+    Ran ran = run(name, "", Stream.concat(Stream.of(options),
+        Stream.of("--feature-gates", "GenericWorkload=true,TopologyAwareWorkloadScheduling=true", "-o", "json")).toArray(String[]::new));
+    return new Result(new KubernetesSerialization().unmarshal(ran.out(), JsonNode.class), ran.err());
+  }
+
+  private static List<String> victims(Result result) {
+    return result.tree.path("preempted").valueStream().map(entry -> Stream.of("pod", "node", "for", "why")
+        .map(field -> entry.path(field).asString()).collect(Collectors.joining("|"))).toList();
+  }
+
+  @Test
+  void theGpuClusterMovesAGangThatADrainHasBrokenToAnotherRack() {
+    Result result =
+        withKubernetesGangs("broken-gang-stays", "--config", Path.of("../examples/config/gpu-cluster.yaml").toAbsolutePath().toString());
+
+    assertThat(result.nodes("train")).containsExactlyInAnyOrder("b1", "b2");
+    assertThat(victims(result)).singleElement().asString().endsWith("|a2||gang default/train has been below its minimum for 300s");
+  }
+
+  @Test
+  void eachVictimOfAGangIsReportedOnItsOwnNode() {
+    assertThat(victims(withKubernetesGangs("victim-gang")))
+        .containsExactlyInAnyOrder("batch-0|g1|default/urgent|priority 10 over 0", "batch-1|g2|default/urgent|priority 10 over 0");
+  }
+
   @Test
   void aGangAtTheLimitPreemptsNoMoreThanItNeeds() {
-    assertThat(simulate("gang-at-limit", "preempt-at-limit").tree.path("preempted")).hasSize(2);
+    assertThat(simulate("gang-at-limit", "preempt-at-limit").tree.path("preempted")).hasSize(2)
+        .allMatch(victim -> victim.path("node").asString().matches("[a-z]+-?\\d+"));
   }
 
   @Test

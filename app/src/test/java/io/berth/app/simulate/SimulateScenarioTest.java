@@ -118,8 +118,8 @@ class SimulateScenarioTest {
     assertThat(ran.err()).isEmpty();
     assertThat(ran.out()).contains(
         """
-                0s  default/low preempted on n1 for default/a (priority 1000 over 0)
                 0s  default/a nominated to n1
+                0s  default/low preempted on n1 for default/a (priority 1000 over 0)
                30s  default/low is gone, leaves n1
                30s  default/a is ready (AssignedPodDelete: default/low left n1)
                30s  default/a cycle 2

@@ -82,6 +82,6 @@ public final class PreemptionExecutor {
    * @return completes on the scheduler's thread: empty if the victim is leaving, else the least pause before another attempt
    */
   public CompletionStage<Optional<Duration>> evict(PodInfo victim, PodInfo preemptor, String message) {
-    return RoomTracker.evict(handle, plugin, victim, preemptor, message);
+    return room.evict(handle, plugin, victim, preemptor, message);
   }
 }

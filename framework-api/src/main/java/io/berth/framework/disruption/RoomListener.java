@@ -1,6 +1,8 @@
 package io.berth.framework.disruption;
 
+import io.berth.framework.model.PodInfo;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A listener for requests for room. Called on the scheduler's thread, also inside scheduling cycles; it must not throw. Only the
@@ -18,6 +20,15 @@ public interface RoomListener {
 
   /** Called when the cluster has accepted a victim's eviction, or when a victim that was not bound yet is back in the queue. */
   default void evicted(Reservation reservation, RoomRequest.Victim victim) {}
+
+  /**
+   * Called when a pod is evicted that no request names: the member of a gang that has stayed broken, or a victim of
+   * {@link PreemptionExecutor#evict}. No victim rule is asked for these, and no room is held.
+   *
+   * @param preemptor {@code null} for the member of a broken gang
+   * @param message the text of the pod's event
+   */
+  default void evictedWithoutRequest(PodInfo victim, @Nullable PodInfo preemptor, String message) {}
 
   /**
    * Called when a victim stays after all.

@@ -15,6 +15,9 @@ public interface PodGroupSource extends Plugin {
   /** The name of the engine's plugin that holds members, and applies the {@linkplain PodGroupInfo#disruptionMode rules for evictions}. */
   String GANG_SCHEDULING = "GangScheduling";
 
+  /** The annotation, on a PodGroup or its pods, with the gang's own {@linkplain #stalenessGracePeriodOf grace period}. It is KAI's. */
+  String STALENESS_GRACE_PERIOD = "kai.scheduler/staleness-grace-period";
+
   /** A source's answer for one pod. */
   sealed interface Resolution {
     /** The answer for a pod that is in no group. */
@@ -53,6 +56,15 @@ public interface PodGroupSource extends Plugin {
    * Must not block.
    */
   default void statusChanged(PodGroupInfo group, Status status) {}
+
+  /**
+   * Returns how long the member's gang may stay below its minimum before its running members are evicted, as its objects declare it: a
+   * duration such as {@code 90s}, negative for never. If this is empty, the pod's annotation {@value #STALENESS_GRACE_PERIOD} applies,
+   * and then the period of the plugin {@code StaleGangEviction}.
+   */
+  default String stalenessGracePeriodOf(PodInfo member) {
+    return "";
+  }
 
   /** Called in a task of its own after members of a group have been created, placed, changed or deleted, or its tree has changed. */
   default void membersChanged(PodGroupState group) {}

@@ -7,6 +7,7 @@ import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupSource.Resolution;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.HashMap;
@@ -88,6 +89,12 @@ final class GroupObjects<T extends HasMetadata> {
   @Nullable ObjectRef<T> ref(@Nullable String key) {
     T object = get(key);
     return object == null ? null : ObjectRef.of(kind, object);
+  }
+
+  /** Returns the period in the annotation of the object with this {@code namespace/name}, or the empty string. */
+  String stalenessGracePeriod(@Nullable String key) {
+    T object = get(key);
+    return object == null ? "" : text(object.getMetadata().getAnnotations(), PodGroupSource.STALENESS_GRACE_PERIOD);
   }
 
   /** Must be called when the scheduler starts. */

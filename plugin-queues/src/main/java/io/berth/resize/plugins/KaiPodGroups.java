@@ -16,13 +16,11 @@ import io.berth.framework.config.GoDurations;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.fabric8.kubernetes.api.model.OwnerReference;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +42,6 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   public static final String NAME = "KaiPodGroups";
 
   private static final String SUBGROUP = "kai.scheduler/subgroup-name";
-  private static final String GRACE_PERIOD = "kai.scheduler/staleness-grace-period";
   private static final String SKIP_POD_GROUPER = "kai.scheduler/skip-podgrouper";
   private static final String OWNER_LINK = "owner ";
   private static final int MAX_DEPTH = 32;
@@ -57,16 +54,14 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   private final GroupObjects<KaiPodGroup> groups;
   /** The links of the owners that name a Topology. */
   private final Set<String> ownersWithTopology = new TreeSet<>();
-  private final StaleGangs stale;
   private final JobSets jobSets;
   private final GroupWarnings warnings;
-  private final Duration gracePeriod;
+  private final String gracePeriod;
   private final boolean waitForPodGrouper;
 
-  private KaiPodGroups(Handle handle, Duration gracePeriod, boolean waitForPodGrouper) {
+  private KaiPodGroups(Handle handle, String gracePeriod, boolean waitForPodGrouper) {
     this.gracePeriod = gracePeriod;
     this.waitForPodGrouper = waitForPodGrouper;
-    stale = new StaleGangs(handle, this::gracePeriodOf);
     jobSets = new JobSets(handle, job -> handle.podGroups().changed(NAME, OWNER_LINK + job));
     warnings = new GroupWarnings(handle);
     queues = SchedulerQueues.of(handle);
@@ -92,21 +87,21 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
 
   /**
    * Returns the plugin's factory. The argument {@code stalenessGracePeriod} is the time after which the running members of a gang or
-   * subgroup below its minimum are evicted. By default, or if it is negative, they never are. A gang's own period comes first. With
-   * {@code waitForPodGrouper}, the pods of operators such as Kubeflow's and KubeRay wait until KAI's pod-grouper gives them a PodGroup.
+   * subgroup below its minimum are evicted, never if it is negative. A gang's own period comes first, and that of the plugin
+   * {@code StaleGangEviction} last. With {@code waitForPodGrouper}, the pods of operators such as Kubeflow's and KubeRay wait until KAI's
+   * pod-grouper gives them a PodGroup.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
-    String text = requireNonNullElse(reader.string("stalenessGracePeriod"), "-1s");
-    Duration gracePeriod = GoDurations.parse(text);
-    if (gracePeriod == null) {
+    String text = reader.string("stalenessGracePeriod");
+    if (text != null && GoDurations.parse(text) == null) {
       reader.problems().add(reader.path("stalenessGracePeriod"), "is \"" + text + "\"; use a duration such as 60s");
     }
     boolean waitForPodGrouper = reader.bool("waitForPodGrouper", false);
     reader.finish();
-    return handle -> new KaiPodGroups(handle, requireNonNull(gracePeriod), waitForPodGrouper);
+    return handle -> new KaiPodGroups(handle, requireNonNullElse(text, ""), waitForPodGrouper);
   }
 
   /** Returns the argument {@code waitForPodGrouper}. */
@@ -147,11 +142,6 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
       }
       return leaf;
     });
-  }
-
-  @Override
-  public void membersChanged(PodGroupState group) {
-    stale.changed(group);
   }
 
   @Override
@@ -209,18 +199,15 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   }
 
   /** Returns the period of the member's PodGroup, or else of its owner's or its own annotation, or else the plugin's. */
-  private Duration gracePeriodOf(PodInfo member) {
+  @Override
+  public String stalenessGracePeriodOf(PodInfo member) {
     KaiPodGroup group = namesGroup(member) ? groups.get(groupKeyOf(member)) : null;
     PodJob job = queues.job(member);
-    String own = Stream.of(group == null ? "" : GroupObjects.text(group.otherSettings(), "stalenessGracePeriod"),
-        GroupObjects.text(job.topOwnerAnnotations(), GRACE_PERIOD), GroupObjects.text(job.gangAnnotations(), GRACE_PERIOD),
-        GroupObjects.annotation(member, GRACE_PERIOD)).filter(text -> !text.isEmpty()).findFirst().orElse("");
-    Duration parsed = own.isEmpty() ? gracePeriod : GoDurations.parse(own);
-    if (parsed == null) {
-      warnings.warn(requireNonNullElse(objectOf(member), GroupWarnings.subjectOf(member)),
-          "its staleness grace period is invalid, so it is not evicted; use a duration such as 60s");
-    }
-    return requireNonNullElse(parsed, Duration.ofSeconds(-1));
+    return Stream.of(group == null ? "" : GroupObjects.text(group.otherSettings(), "stalenessGracePeriod"),
+        groups.stalenessGracePeriod(namesGroup(member) ? groupKeyOf(member) : null),
+        GroupObjects.text(job.topOwnerAnnotations(), STALENESS_GRACE_PERIOD),
+        GroupObjects.text(job.gangAnnotations(), STALENESS_GRACE_PERIOD),
+        GroupObjects.annotation(member, STALENESS_GRACE_PERIOD)).filter(text -> !text.isEmpty()).findFirst().orElse(gracePeriod);
   }
 
   private Resolution ofOwner(PodInfo pod) {

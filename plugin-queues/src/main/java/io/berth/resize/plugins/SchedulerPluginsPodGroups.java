@@ -94,6 +94,11 @@ public final class SchedulerPluginsPodGroups
     return groups.ref(groupKeyOf(pod));
   }
 
+  @Override
+  public String stalenessGracePeriodOf(PodInfo member) {
+    return groups.stalenessGracePeriod(groupKeyOf(member));
+  }
+
   /** Rejects the first pod of a group while the cluster lacks room for its {@code minResources}. */
   @Override
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {

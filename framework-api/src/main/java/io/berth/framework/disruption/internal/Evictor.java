@@ -76,7 +76,7 @@ final class Evictor {
   }
 
   /** Deletes the victim, with the given texts for its condition and for its event. */
-  CompletionStage<Eviction> delete(PodInfo victim, PodInfo preemptor, String cause, String note) {
+  CompletionStage<Eviction> delete(PodInfo victim, @Nullable PodInfo preemptor, String cause, String note) {
     PodInfo latest = handle.pod(victim.key());
     PodInfo known = latest != null && latest.uid().equals(victim.uid()) ? latest : victim;
     CompletionStage<Eviction> takenBack =
@@ -86,7 +86,7 @@ final class Evictor {
       return takenBack;
     }
     ObjectRef<Pod> ref = ObjectRef.of(ResourceKind.PODS, victim.pod());
-    return mark(ref, known, preemptor.schedulerName() + ": " + cause)
+    return mark(ref, known, Objects.requireNonNullElse(preemptor, victim).schedulerName() + ": " + cause)
         .thenCompose(
             marked -> marked instanceof Eviction.Accepted
                 ? handle.writes().delete(ref).thenApply(Evictor::eviction)
@@ -175,7 +175,7 @@ final class Evictor {
     return new Eviction.Refused(outcome.describe(), retryAfter, outcome instanceof WriteOutcome.Throttled);
   }
 
-  private void tell(PodInfo victim, PodInfo preemptor, String note) {
+  private void tell(PodInfo victim, @Nullable PodInfo preemptor, String note) {
     handle.eventRecorder().event(victim, preemptor, EventNote.normal("Preempted", "Preempting", note, handle.profileName()));
   }
 }

@@ -315,16 +315,25 @@ public final class RoomTracker implements RoomService {
     pods.forEach(victims.onChange);
   }
 
-  /** Evicts one victim without a reservation; see {@link PreemptionExecutor#evict}. */
-  public static CompletionStage<Optional<Duration>> evict(Handle handle, String plugin, PodInfo victim, PodInfo preemptor, String message) {
+  /**
+   * Evicts one victim without a reservation; see {@link PreemptionExecutor#evict}.
+   *
+   * @param preemptor {@code null} if the eviction makes room for no pod
+   */
+  public CompletionStage<Optional<Duration>> evict(
+      Handle handle, String plugin, PodInfo victim, @Nullable PodInfo preemptor, String message) {
     return new Evictor(handle, plugin).delete(victim, preemptor, message, message)
         .exceptionally(thrown -> new Eviction.Refused(thrown.toString(), Duration.ZERO, false))
         .thenApplyAsync(eviction -> {
           if (eviction instanceof Eviction.Refused refused) {
-            LOG.warn("pod {} could not be evicted for pod {}: {}", victim.key(), preemptor.key(), refused.message());
+            String purpose = preemptor == null ? "" : " for pod " + preemptor.key();
+            LOG.warn("pod {} could not be evicted{}: {}", victim.key(), purpose, refused.message());
             return Optional.of(refused.retryAfter());
           }
           handle.runner().runVictimExtensionsAssumeVictim(victim);
+          if (!(eviction instanceof Eviction.AlreadyGone)) {
+            notify(listener -> listener.evictedWithoutRequest(victim, preemptor, message));
+          }
           return Optional.empty();
         }, handle.schedulingExecutor());
   }

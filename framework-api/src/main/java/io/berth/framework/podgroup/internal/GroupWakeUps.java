@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** Retries the pending members of groups whose tree or members have changed. No cluster event shows these changes. */
 final class GroupWakeUps {
@@ -25,6 +26,7 @@ final class GroupWakeUps {
   private final Set<IndexedGroup> withOldReasons = new LinkedHashSet<>();
   private final List<PodInfo> regrouped = new ArrayList<>();
   private PodActivator activator = pods -> {};
+  private Consumer<IndexedGroup> observer = group -> {};
   private boolean posted;
 
   /** A group before its changes, and the kinds of those. */
@@ -48,6 +50,10 @@ final class GroupWakeUps {
 
   void activateBy(PodActivator queue) {
     activator = queue;
+  }
+
+  void alsoReportTo(Consumer<IndexedGroup> callback) {
+    observer = callback;
   }
 
   void post() {
@@ -84,6 +90,7 @@ final class GroupWakeUps {
     changes.clear();
     changed.forEach((group, change) -> {
       group.reportChange();
+      observer.accept(group);
       if (group.hasQuorum() && mayHelp(group, change)) {
         woken.addAll(group.pending());
       } else if (!group.hasQuorum() || !group.root().children().isEmpty()) {

@@ -352,7 +352,7 @@ public final class IndexedGroup implements PodGroupState {
   @Override
   public List<PodInfo> stranded() {
     Set<PodGroupInfo> lacking = root.tree().filter(node -> !node.hasMinimum(this::placedIn)).collect(Collectors.toSet());
-    return lacking.isEmpty() || runs.anyHasSucceeded()
+    return lacking.isEmpty() || runs.anyHasSucceeded() || root.count(leaf -> count(leaf, Member.Phase.BOUND)) == 0
         ? List.of()
         : pods(member -> member.phase == Member.Phase.BOUND && pathOf(member.pod).stream().anyMatch(lacking::contains));
   }
@@ -360,6 +360,17 @@ public final class IndexedGroup implements PodGroupState {
   @Override
   public List<Placement> placements(Trial trial) {
     return index.searcher().placements(this, trial);
+  }
+
+  /** Returns {@link PodGroupSource#stalenessGracePeriodOf}. If the source fails, the gang is not evicted. */
+  String stalenessGracePeriodOf(PodInfo member) {
+    try {
+      return requireNonNull(source.stalenessGracePeriodOf(member), "it returned null");
+    } catch (RuntimeException e) {
+      PluginExceptions.report(e);
+      LoggerFactory.getLogger(IndexedGroup.class).error("plugin {} failed to name the grace period of {}", source.name(), root, e);
+      return "-1s";
+    }
   }
 
   /** Returns the members that fitted together in the last failed cycle, with their nodes. */

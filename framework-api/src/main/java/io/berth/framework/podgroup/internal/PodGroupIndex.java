@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -111,6 +112,11 @@ public final class PodGroupIndex implements PodGroups {
   public void connect(PodActivator activator, Searcher groupSearch) {
     wakeUps.activateBy(activator);
     searcher = groupSearch;
+  }
+
+  /** Sets a callback that follows each call of {@link PodGroupSource#membersChanged}. */
+  void onMembersChanged(Consumer<IndexedGroup> callback) {
+    wakeUps.alsoReportTo(callback);
   }
 
   /** Counts victims as leaving from the moment of their request. A member that relied on them would be left without its gang. */

@@ -13,6 +13,7 @@ import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
+import io.berth.resize.plugins.StaleGangEviction;
 import io.berth.resize.plugins.VolcanoPodGroups;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,7 +45,8 @@ public final class PluginRegistry {
     registry = registry.with(FairShare.NAME, FairShare::factory).offByDefault(FairShare.NAME);
     registry = registry.with(KaiPodGroups.NAME, KaiPodGroups::factory).offByDefault(KaiPodGroups.NAME)
         .with(VolcanoPodGroups.NAME, VolcanoPodGroups::factory).offByDefault(VolcanoPodGroups.NAME)
-        .withoutArgs(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
+        .withoutArgs(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory())
+        .with(StaleGangEviction.NAME, StaleGangEviction::factory).offByDefault(StaleGangEviction.NAME);
     registry = registry.with(Backfill.NAME, Backfill::factory).offByDefault(Backfill.NAME);
     registry = registry.with(GpuPacking.NAME, GpuPacking::factory).offByDefault(GpuPacking.NAME);
     return registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);

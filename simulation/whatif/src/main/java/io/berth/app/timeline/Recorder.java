@@ -206,7 +206,7 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
    * A pod is evicted for another one.
    *
    * @param uid of the pod
-   * @param preemptor {@code namespace/name} of the other
+   * @param preemptor {@code namespace/name} of the other; empty if no pod gets the room
    * @param why why it may be; empty when that is not known
    */
   public void preempted(String uid, String node, String preemptor, String why) {
@@ -214,7 +214,7 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
     if (victim >= 0) {
       String note = why.isEmpty() ? "" : " (" + why + ")";
       int other = latestPods.getOrDefault(preemptor, -1);
-      add(What.PREEMPTED, victim, nodes.getOrDefault(node, -1), other, "for " + preemptor + note);
+      add(What.PREEMPTED, victim, nodes.getOrDefault(node, -1), other, preemptor.isEmpty() ? "because " + why : "for " + preemptor + note);
     }
   }
 

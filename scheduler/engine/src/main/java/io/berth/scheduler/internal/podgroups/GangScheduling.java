@@ -18,6 +18,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.internal.BrokenGangs;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import java.util.LinkedHashSet;
@@ -48,6 +49,7 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
   public GangScheduling(Handle handle, PodGroupIndex index) {
     this.handle = handle;
     this.index = index;
+    BrokenGangs.of(handle).follow(index);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.CompositePodGroup;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.internal.BrokenGangs;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -299,6 +300,15 @@ public final class UpstreamPodGroups implements PodGroupSource {
   public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
     PodGroup group = leaves.get(pod.namespace(), requireNonNull(groupName(pod)));
     return group == null ? null : ObjectRef.of(POD_GROUPS, group);
+  }
+
+  /** The annotation that is nearest to the pod decides. */
+  @Override
+  public String stalenessGracePeriodOf(PodInfo member) {
+    return pathUp(new Ref(false, member.namespace(), requireNonNull(groupName(member)))).stream()
+        .map(ref -> BrokenGangs.annotationOf(
+            ref.composite ? requireNonNull(composites).get(ref.namespace, ref.name) : leaves.get(ref.namespace, ref.name)))
+        .filter(period -> !period.isEmpty()).findFirst().orElse("");
   }
 
   @Override

@@ -98,13 +98,12 @@ public final class World implements AutoCloseable {
     evictionLoops = new EvictionLoops(loops);
     loopGuard = new LoopGuard(loops, assembly);
     controllers = assembly.join(new Controllers(assembly, loops, evictionLoops));
-    preemptions = assembly.join(new Preemptions(cluster, time));
+    preemptions = assembly.join(new Preemptions(time));
     heldDevices = assembly.join(new HeldDevices());
     room = assembly.join(new SimulatedRoom(time, evictionLoops));
     assembly.join(new SimulatedVolumes(cluster));
     plans = new SimulatedPlans(cluster, time, loops, controllers);
     resizes = new ResizeSimulation(cluster, time, requests);
-    cluster.watch(ResourceKind.PODS, preemptions);
     if (!watching) {
       assembly.join(plans);
       assembly.join(loopGuard);

@@ -157,6 +157,7 @@ public final class TableReport {
     leftOut(text, counts.unknownNode(), "on unknown nodes, left out");
     leftOut(text, counts.gone(), "deleted again");
     leftOut(text, report.preempted().size(), "preempted");
+    leftOut(text, counts.evictedByPlans(), "evicted by plans");
     leftOut(text, counts.volumesIgnored(), "with volumes that were ignored");
     return text.toString();
   }

@@ -1,0 +1,3 @@
+- {at: 30s, uncordon: b1}
+- {at: 30s, uncordon: b2}
+- {at: 1m, drain: a1}

@@ -1,0 +1,183 @@
+package io.berth.framework.podgroup.internal;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.config.GoDurations;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.metrics.Gauge;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the gangs and subgroups, of any source, that have running members and lack their minimum. It counts them, warns of them, and
+ * evicts the stranded members after a grace period, without asking the victim rules. The times are kept in memory.
+ *
+ * <p>For example, a gang of two in one rack loses a node. The survivor ties the gang to that rack, where the replacement finds no room. Once
+ * the survivor is evicted, both replacements can start in another rack.
+ */
+public final class BrokenGangs {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokenGangs.class);
+  private static final Duration RETRY = Duration.ofSeconds(10);
+  /** Longer than a controller usually needs to replace a member, or to delete all of them. */
+  private static final Duration WARNING_DELAY = Duration.ofSeconds(30);
+  private static final Duration NEVER = Duration.ofSeconds(-1);
+
+  private final Handle handle;
+  private final GroupWarnings warnings;
+  private final Gauge count;
+  private final Map<String, Duration> periodByProfile = new HashMap<>();
+  private final Map<IndexedGroup, Outage> broken = new HashMap<>();
+  private final Set<String> evicting = new HashSet<>();
+  private @Nullable PodGroupIndex groups;
+
+  /** One gang's time below its minimum. */
+  private static final class Outage {
+    Duration gracePeriod = NEVER;
+    /** Since when each member has been stranded under this grace period, by UID. */
+    Map<String, Instant> since = Map.of();
+  }
+
+  private BrokenGangs(Handle handle) {
+    this.handle = handle;
+    this.warnings = new GroupWarnings(handle);
+    this.count = handle.metrics().gauge("berth_broken_gangs", "Gangs that have running members and are below their minimum.");
+  }
+
+  /** Returns the instance that the profiles of a scheduler share. */
+  public static BrokenGangs of(Handle handle) {
+    return handle.shared(BrokenGangs.class, () -> new BrokenGangs(handle));
+  }
+
+  /** Sets the grace period of the profile's gangs that declare none. */
+  public void setGracePeriod(String profile, Duration period) {
+    periodByProfile.put(profile, period);
+  }
+
+  /** Starts to follow the groups. Further calls change nothing. */
+  public void follow(PodGroupIndex index) {
+    groups = index;
+    count.set(broken.size());
+    index.onMembersChanged(this::changed);
+  }
+
+  private void changed(IndexedGroup gang) {
+    List<PodInfo> pods = gang.stranded();
+    Outage outage = broken.get(gang);
+    if (pods.isEmpty()) {
+      if (broken.remove(gang) != null) {
+        count.set(broken.size());
+      }
+      return;
+    }
+    if (outage == null) {
+      var begun = new Outage();
+      broken.put(gang, begun);
+      count.set(broken.size());
+      after(WARNING_DELAY, () -> warn(gang, begun));
+      outage = begun;
+    }
+    Duration gracePeriod = gracePeriodOf(gang, pods.get(0));
+    Map<String, Instant> earlier = gracePeriod.equals(outage.gracePeriod) ? outage.since : Map.of();
+    Instant now = handle.timers().now();
+    outage.gracePeriod = gracePeriod;
+    outage.since = pods.stream().collect(Collectors.toMap(PodInfo::uid, pod -> earlier.getOrDefault(pod.uid(), now)));
+    if (!gracePeriod.isNegative() && !earlier.keySet().containsAll(outage.since.keySet())) {
+      after(gracePeriod, () -> evictOverdue(gang));
+    }
+  }
+
+  private Duration gracePeriodOf(IndexedGroup gang, PodInfo member) {
+    String ofGroup = gang.stalenessGracePeriodOf(member);
+    String own = ofGroup.isEmpty() ? annotationOf(member.pod()) : ofGroup;
+    Duration period = own.isEmpty() ? periodByProfile.getOrDefault(member.schedulerName(), NEVER) : GoDurations.parse(own);
+    if (period == null) {
+      warnings.warn(subjectOf(member), "its staleness grace period is invalid, so it is not evicted; use a duration such as 60s");
+    }
+    return requireNonNullElse(period, NEVER);
+  }
+
+  /** Returns the grace period in the annotation of a pod or PodGroup, or the empty string. */
+  public static String annotationOf(@Nullable HasMetadata object) {
+    Map<String, String> annotations = object == null ? null : object.getMetadata().getAnnotations();
+    return annotations == null ? "" : requireNonNullElse(annotations.get(PodGroupSource.STALENESS_GRACE_PERIOD), "");
+  }
+
+  private ObjectRef<?> subjectOf(PodInfo member) {
+    return requireNonNullElse(requireNonNull(groups).objectOf(member), GroupWarnings.subjectOf(member));
+  }
+
+  private void warn(IndexedGroup gang, Outage outage) {
+    List<PodInfo> pods = requireNonNull(groups).current(gang).stranded();
+    if (pods.isEmpty() || !outage.equals(broken.get(gang))) {
+      return;
+    }
+    if (!handle.planning().isRunning()) { // a standby writes nothing
+      after(RETRY, () -> warn(gang, outage));
+      return;
+    }
+    String message = "gang " + gang.root().name() + " is below its minimum, and keeps " + podsInWords(pods) + " running"
+        + (outage.gracePeriod.isNegative() ? "" : "; it is evicted after " + outage.gracePeriod.toSeconds() + "s in this state");
+    LOG.warn("{}", message);
+    record(pods.get(0), "GangBroken", message);
+  }
+
+  private void evictOverdue(IndexedGroup gang) {
+    changed(requireNonNull(groups).current(gang));
+    Outage outage = broken.get(gang);
+    if (outage == null || outage.gracePeriod.isNegative()) {
+      return;
+    }
+    Instant limit = handle.timers().now().minus(outage.gracePeriod);
+    List<PodInfo> due = gang.stranded().stream()
+        .filter(pod -> !outage.since.getOrDefault(pod.uid(), Instant.MAX).isAfter(limit) && !evicting.contains(pod.uid())).toList();
+    if (due.isEmpty()) {
+      return;
+    }
+    // A gang for which room is being made is about to be whole again.
+    if (!handle.planning().isRunning() || gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null)) {
+      after(RETRY, () -> evictOverdue(gang));
+      return;
+    }
+    String cause = "gang " + gang.root().name() + " has been below its minimum for " + outage.gracePeriod.toSeconds() + "s";
+    record(due.get(0), "GangEvicted", cause + "; evicting " + podsInWords(due));
+    due.forEach(pod -> evict(pod, "Evicted because " + cause, () -> evictOverdue(gang)));
+  }
+
+  /** The pod is not tried again before its pause is over, nor before the watch has had time to show an accepted deletion. */
+  private void evict(PodInfo pod, String message, Runnable retry) {
+    evicting.add(pod.uid());
+    var unused = RoomTracker.of(handle).evict(handle, PodGroupSource.GANG_SCHEDULING, pod, null, message)
+        .thenAccept(refusal -> after(refusal.orElse(Duration.ZERO).plus(RETRY), () -> {
+          evicting.remove(pod.uid());
+          refusal.ifPresent(pause -> retry.run());
+        }));
+  }
+
+  private void record(PodInfo member, String reason, String message) {
+    handle.eventRecorder().event(subjectOf(member), EventNote.warning(reason, "Scheduling", message, member.schedulerName()));
+  }
+
+  private static String podsInWords(List<PodInfo> pods) {
+    return pods.size() + (pods.size() == 1 ? " pod" : " pods");
+  }
+
+  private void after(Duration delay, Runnable task) {
+    handle.timers().schedule(delay, () -> handle.schedulingExecutor().execute(task));
+  }
+}

@@ -1,0 +1,51 @@
+package io.berth.resize.plugins;
+
+import io.berth.framework.Plugin;
+import io.berth.framework.PluginFactory;
+import io.berth.framework.config.ArgsReader;
+import io.berth.framework.config.GoDurations;
+import io.berth.framework.podgroup.internal.BrokenGangs;
+import java.time.Duration;
+import java.util.Map;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+/**
+ * Evicts the running members of a gang or subgroup that stays below its minimum, whatever its format, so that it can start again as a whole.
+ * A gang's {@linkplain io.berth.framework.podgroup.PodGroupSource#stalenessGracePeriodOf own period} comes first. A gang with a member that
+ * has succeeded is never evicted.
+ */
+public final class StaleGangEviction implements Plugin {
+  /** The plugin's name in a profile. */
+  public static final String NAME = "StaleGangEviction";
+
+  private static final String GRACE_PERIOD = "stalenessGracePeriod";
+
+  private StaleGangEviction() {}
+
+  /**
+   * Returns the plugin's factory. The argument {@code stalenessGracePeriod} is the time for which a gang may stay below its minimum:
+   * {@code 5m} by default, and for ever if it is negative.
+   *
+   * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
+   */
+  public static PluginFactory factory(Map<String, ?> args) {
+    ArgsReader reader = ArgsReader.of(NAME + "Args", args);
+    String text = requireNonNullElse(reader.string(GRACE_PERIOD), "5m");
+    Duration gracePeriod = GoDurations.parse(text);
+    if (gracePeriod == null) {
+      reader.problems().add(reader.path(GRACE_PERIOD), "is \"" + text + "\"; use a duration such as 60s");
+    }
+    reader.finish();
+    return handle -> {
+      BrokenGangs.of(handle).setGracePeriod(handle.profileName(), requireNonNull(gracePeriod));
+      return new StaleGangEviction();
+    };
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+}
