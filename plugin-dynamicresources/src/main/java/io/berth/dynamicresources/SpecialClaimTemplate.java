@@ -34,7 +34,7 @@ final class SpecialClaimTemplate {
   static final String NAME = ClaimRelease.UNWRITTEN;
 
   /** Marks special claims. */
-  static final String ANNOTATION = "resource.kubernetes.io/extended-resource-claim";
+  static final String ANNOTATION = ClaimRelease.EXTENDED_RESOURCES;
 
   /** What a claim that an earlier attempt left means on every node. */
   static final OnNode LEFT_OVER =

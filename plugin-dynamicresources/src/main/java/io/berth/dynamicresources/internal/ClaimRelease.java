@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReferenc
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClaimRelease {
   /** The name of a claim for extended resources while it is in memory only. Its UID is that of the pod, followed by this name. */
   public static final String UNWRITTEN = "<extended-resources>";
+
+  /** The annotation that marks a claim for extended resources. */
+  public static final String EXTENDED_RESOURCES = "resource.kubernetes.io/extended-resource-claim";
 
   private final ClaimTracker tracker;
   private final Function<PodInfo, @Nullable ClaimInfo> writtenSpecialClaims;
@@ -61,6 +65,12 @@ public final class ClaimRelease {
   /** Returns whether the pod's spec names claims, or the pod has devices for extended resources. */
   public boolean mayHoldClaims(PodInfo pod) {
     return hasClaims(pod) || !specialClaimsOf(pod).isEmpty();
+  }
+
+  /** Returns whether the scheduler has made the claim for a pod's extended resources. */
+  public static boolean isForExtendedResources(ClaimInfo claim) {
+    Map<String, String> annotations = claim.claim().getMetadata().getAnnotations();
+    return annotations != null && "true".equals(annotations.get(EXTENDED_RESOURCES));
   }
 
   /** Returns whether this is a claim for extended resources that is in memory only. */

@@ -2,7 +2,10 @@ package io.berth.dynamicresources.nomination;
 
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.claims.ClaimListener;
+import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.framework.NodeChanges;
+import io.berth.framework.internal.OwnerReferences;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,6 +123,19 @@ final class VictimClaims implements ClaimListener {
   @Override
   public void changed(@Nullable ClaimInfo before, @Nullable ClaimInfo after) {
     recheck(Objects.requireNonNull(after != null ? after : before).uid());
+    if (after != null && !byClaim.isEmpty()) {
+      followWrite(after);
+    }
+  }
+
+  /** A victim that is being bound may still write its claim for extended resources. That claim settles as the one in flight does. */
+  private void followWrite(ClaimInfo claim) {
+    OwnerReference owner = OwnerReferences.controllerOf(claim.claim());
+    Entry inFlight = owner == null ? null : byClaim.get(owner.getUid() + ClaimRelease.UNWRITTEN);
+    if (inFlight != null && !byClaim.containsKey(claim.uid()) && ClaimRelease.isForExtendedResources(claim)
+        && rule.isSettling(claim.uid(), inFlight.node, inFlight.leavingPods)) {
+      inFlight.preemptors.forEach(preemptor -> add(inFlight.node, claim.uid(), inFlight.leavingPods, preemptor));
+    }
   }
 
   @Override

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of the pods that found no node ask autoscalers for one: those for which their queues have room together, by priority and
- * then by age. The missing core of a gang is one job, and its other members follow it.
+ * then by age. A job for which room is held comes first. The missing core of a gang is one job, and its other members follow it.
  *
  * <p>For example, a queue with a limit of 4 GPUs uses one, and pods of 2, 2 and 1 GPUs wait in this order. Each of them is within the limit
  * alone. The first and the third ask for nodes, and the second is reported as held.
@@ -135,15 +135,16 @@ final class NodeDemand {
     PodInfo first = core != null && inCore ? core.pods.get(0) : pod;
     var shape = new Shape(member.queue(), member.preemptible(), demand, inCore ? "" : coreKey);
     String key = inCore ? coreKey : pod.uid();
+    int priority = QueueHolds.of(handle).holdFor(first).isPresent() ? Integer.MAX_VALUE : queues.priority(first);
     Job known = byKey.get(key);
-    if (known != null && known.shape.equals(shape) && known.priority == queues.priority(first)) {
+    if (known != null && known.shape.equals(shape) && known.priority == priority) {
       return known;
     }
     if (known != null) {
       List.copyOf(known.pods.keySet()).forEach(this::remove);
     }
     String created = requireNonNullElse(first.pod().getMetadata().getCreationTimestamp(), "");
-    var job = new Job(key, shape, queues.priority(first), created, known == null ? nextSequence++ : known.sequence);
+    var job = new Job(key, shape, priority, created, known == null ? nextSequence++ : known.sequence);
     byKey.put(key, job);
     Scope scope = enter(job);
     job.asks = scope == null || (shape.follows.isEmpty() && hasRoom(scope, job));

@@ -283,13 +283,18 @@ final class QueueHolds {
         .plusGpus(part.apply(QueueResource.GPU));
   }
 
+  /** Returns the hold that keeps room for this pod. */
+  Optional<JobHolds.Entry> holdFor(PodInfo pod) {
+    return claims.keySet().stream()
+        .filter(entry -> entry.hold().placements().stream().anyMatch(member -> member.pod().uid().equals(pod.uid()))).findFirst();
+  }
+
   /** Returns what a pod that a bound holds is told about held room, beginning with a semicolon; or the empty string. */
   String noteFor(PodInfo pod, Hold hold) {
     if (claims.isEmpty() || !hold.isOverBound()) {
       return "";
     }
-    Optional<JobHolds.Entry> own = claims.keySet().stream()
-        .filter(entry -> entry.hold().placements().stream().anyMatch(member -> member.pod().uid().equals(pod.uid()))).findFirst();
+    Optional<JobHolds.Entry> own = holdFor(pod);
     if (own.isPresent()) {
       return "; " + Turns.describe(own.get().hold());
     }
