@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -177,6 +178,25 @@ class PlanCommandTest {
         """);
     assertThat(plan(EXAMPLE, pod, "--empty", "worker-4", "--also-move", "standalone").out())
         .contains("default/gpu has a resource claim that is missing", "Not moved without their resourceclaims in the input: 1 pod");
+  }
+
+  @Test
+  void podsOfAHigherPriorityAreNamedAsTheCause() throws IOException {
+    String cluster = """
+        {apiVersion: v1, kind: Node, metadata: {name: a}, status: {allocatable: {cpu: 4, pods: 9}}}
+        ---
+        {apiVersion: v1, kind: Node, metadata: {name: b}, status: {allocatable: {cpu: 4, pods: 9}}}
+        ---
+        {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 50}
+        """;
+    String running = Stream.of("a", "b").map(node -> """
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: on-%1$s}, spec: {nodeName: %1$s, priorityClassName: high,
+          containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}
+        """.formatted(node)).collect(Collectors.joining());
+
+    assertThat(plan(file(cluster + running + workload("Deployment", "big", "replicas: 1", 4, "")), "--also-move", "standalone").out())
+        .startsWith("No plan found").contains("Not moved for a pending pod of the lower priority 0: 2 pods");
   }
 
   private static String workload(String kind, String name, String specField, int cpu, String podField) {

@@ -90,6 +90,7 @@ final class Gangs {
   /**
    * Returns a test for the pods whose queues may have to give up room if the pod's job needs these amounts. Such a queue is above its quota,
    * and the job stays within its own queue's quota or below the other's usage. Shares cannot tell, as they omit pods that do not exist yet.
+   * A queue that is gone or has no root gives up its preemptible pods in any case.
    */
   Predicate<PodInfo> borrowersFrom(PodInfo pod, Resources needed) {
     QueueTree tree = queues.accounting().tree();
@@ -100,7 +101,11 @@ final class Gangs {
     QueueAmounts amounts = QueueAmounts.of(needed);
     QueueAmounts after = tree.usage(own.name()).allocated().plus(amounts);
     return other -> {
-      QueueInfo theirs = queues.counted(other) == null ? null : tree.queue(queues.job(other).membership().queue());
+      Membership member = queues.counted(other) == null ? null : queues.job(other).membership();
+      if (member != null && !member.queue().isEmpty() && tree.defect(member.queue()) != null) {
+        return member.preemptible();
+      }
+      QueueInfo theirs = member == null ? null : tree.queue(member.queue());
       return theirs != null && !theirs.equals(own) && Stream.of(QueueResource.values()).anyMatch(resource -> {
         BigDecimal used = tree.usage(theirs.name()).allocated().get(resource);
         return amounts.get(resource).signum() > 0 && isAboveQuota(theirs, resource, used)

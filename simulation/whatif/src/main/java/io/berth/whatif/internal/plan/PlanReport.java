@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -196,6 +197,7 @@ public record PlanReport(
 
   private void addLimits(List<String> notes) {
     List<SnapshotPod> relevant = snapshot.pods().stream().filter(pod -> goal.nodes().isEmpty() || kept.containsKey(pod.node())).toList();
+    addHigherPriorities(notes);
     long withoutClaim = relevant.stream().filter(pod -> Pin.MISSING_CLAIM.equals(pod.pin())).count();
     if (withoutClaim > 0) {
       notes.add("Not moved without their resourceclaims in the input: " + count(withoutClaim, "pod"));
@@ -217,6 +219,16 @@ public record PlanReport(
     left.values().removeIf(evictions -> evictions > 0);
     if (!left.isEmpty() && kept.isEmpty()) {
       notes.add("Budgets that allow no further eviction: " + String.join(", ", left.keySet()));
+    }
+  }
+
+  private void addHigherPriorities(List<String> notes) {
+    Set<SnapshotPod> placed = plan().placements().stream().map(Step::pod).collect(Collectors.toSet());
+    int lowest = snapshot.pending().stream().filter(pod -> !placed.contains(pod)).mapToInt(pod -> pod.info().priority()).min()
+        .orElse(Integer.MAX_VALUE);
+    long higher = snapshot.pods().stream().filter(pod -> !pod.isPending() && pod.pin() == null && pod.info().priority() > lowest).count();
+    if (goal.equals(Goal.PLACE_PENDING) && higher > 0) {
+      notes.add("Not moved for a pending pod of the lower priority " + lowest + ": " + count(higher, "pod"));
     }
   }
 
