@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,6 +29,9 @@ final class QueueReader {
   static final String JOB_CLASS = "priorityClassName";
   static final List<ResourceKind<?>> OWNER_KINDS =
       List.of(ResourceKind.of(Deployment.class), ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, ResourceKind.of(Job.class));
+
+  /** Longer than any watch lags, and than the pause before the scheduler looks at lost pods. */
+  private static final Duration WRITE_OFF_LAG = Duration.ofSeconds(30);
 
   private final World world;
   private final NaiveFit fit;
@@ -79,8 +83,8 @@ final class QueueReader {
   /** Returns whether the scheduler has had time to see that the pod's node is lost, and that its time is over. */
   boolean isWrittenOff(Pod pod) {
     Node node = mayBeWrittenOff(pod) ? world.cluster().node(pod.getSpec().getNodeName()) : null;
-    return node != null && node.getSpec().getTaints().stream().anyMatch(taint -> taint.getKey().equals(LostNodes.TAINT)
-        && Collections.max(List.of(Instant.parse(taint.getTimeAdded()), overrunAt(pod))).plus(LostNodes.LONGEST_LAG)
+    return node != null && node.getSpec().getTaints().stream().anyMatch(taint -> taint.getKey().equals(QuotasTheme.UNREACHABLE)
+        && Collections.max(List.of(Instant.parse(taint.getTimeAdded()), overrunAt(pod))).plus(WRITE_OFF_LAG)
             .isBefore(world.time().now()));
   }
 

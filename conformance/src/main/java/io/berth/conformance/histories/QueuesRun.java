@@ -59,8 +59,9 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   public void configure(long seed) {
     fairShare = seed % 8 != 0;
     preempts = fairShare && seed % 4 == 3;
-    preemptsAtLimit = seed % 3 == 1;
-    reclaimsForResizes = seed % 5 < 2;
+    boolean quotas = others.stream().anyMatch(QuotasTheme.Run.class::isInstance);
+    preemptsAtLimit = quotas && seed % 3 == 1;
+    reclaimsForResizes = quotas && seed % 5 < 2;
   }
 
   /** Without fair share, {@link QueueOrder} judges the turns by the pods' own priorities. */

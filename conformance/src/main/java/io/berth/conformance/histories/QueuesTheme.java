@@ -4,7 +4,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,6 @@ record QueuesTheme() implements Theme {
   private static final Map<String, String> USUAL_PARENTS = Map.of("top", "", "mid", "top", "a", "mid", "b", "mid", "c", "top");
   private static final List<String> LEAVES = List.of("a", "b", "c");
   private static final List<String> GROUPS = List.of("g0", "g1", "g2", "g3");
-  private static final Map<String, Integer> JOB_CLASSES = new TreeMap<>(Map.of("small", 5, "large", 25, "service", 120));
   private static final List<String> MODES = List.of("", "preemptible", "non-preemptible", "semi-preemptible");
 
   @Override
@@ -47,7 +45,6 @@ record QueuesTheme() implements Theme {
     /** True if another theme shapes the pods and replicates them. */
     private boolean templates;
     private int pods;
-    private @Nullable String lostNode;
 
     Draft(RandomGenerator random) {
       this.random = random;
@@ -70,7 +67,7 @@ record QueuesTheme() implements Theme {
 
     @Override
     public List<Action> opening(Names there) {
-      List<Action> actions = new ArrayList<>(List.of(new AddJobClasses()));
+      List<Action> actions = new ArrayList<>();
       QUEUES.forEach(name -> actions.add(queue(name, USUAL_PARENTS.getOrDefault(name, ""))));
       GROUPS.forEach(name -> actions.add(group("default", name, there)));
       actions.add(group(HistoryGenerator.OTHER_NAMESPACE, pick(GROUPS), there));
@@ -79,11 +76,6 @@ record QueuesTheme() implements Theme {
 
     @Override
     public PodSpec pod(PodSpec pod) {
-      PodSpec queued = inQueue(pod);
-      return chance(25) ? queued.plus(new OfClass(chance(15) ? "service" : chance(50) ? "small" : "large")) : queued;
-    }
-
-    private PodSpec inQueue(PodSpec pod) {
       if (templates) {
         boolean early = pods++ < 3 && chance(80);
         if (chance(45)) {
@@ -112,18 +104,6 @@ record QueuesTheme() implements Theme {
     public Action next(Names there) {
       if (contended && !templates && chance(20)) {
         return new Action.Rest();
-      }
-      String lost = lostNode;
-      if (lost != null && chance(35)) {
-        lostNode = null;
-        return new LostNodes.RecoverNode(lost);
-      }
-      if (lost == null && !there.nodes().isEmpty() && chance(8)) {
-        lostNode = pick(there.nodes());
-        return new LostNodes.LoseNode(lostNode);
-      }
-      if (chance(8)) {
-        return new RemoveQueue(chance(60) ? "a" : pick(QUEUES));
       }
       int draw = random.nextInt(100);
       String queue = pick(QUEUES);
@@ -207,25 +187,6 @@ record QueuesTheme() implements Theme {
         var meta = pod.editMetadata();
         (onOwner ? meta.addToAnnotations(OwnerExists.LABEL + key, value) : meta.addToLabels(key, value)).endMetadata();
       });
-    }
-  }
-
-  /** The class of the pod's job, which differs from the pod's own priority. */
-  record OfClass(String name) implements PodTrait {
-    @Override
-    public void applyTo(PodBuilder pod) {
-      pod.editMetadata().addToLabels(QueueReader.JOB_CLASS, name).endMetadata();
-    }
-  }
-
-  record AddJobClasses() implements Action.OfTheme {
-    @Override
-    public void happen(RunningHistory history) {
-      if (history.theme(QueuesRun.class).hasJobClasses()) {
-        JOB_CLASSES.forEach(
-            (name, value) -> history
-                .put(new PriorityClassBuilder().withNewMetadata().withName(name).endMetadata().withValue(value).build()));
-      }
     }
   }
 

@@ -25,6 +25,7 @@ final class Themes {
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
     ALL.put(ProfilesTheme.NAME, ProfilesTheme::new);
     ALL.put(QueuesTheme.NAME, QueuesTheme::new);
+    ALL.put(QuotasTheme.NAME, QuotasTheme::new);
     ALL.put(VolumesTheme.NAME, VolumesTheme::new);
     ALL.put(WorkloadsTheme.NAME, WorkloadsTheme::new);
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A few histories with queues; {@code conformance/histories --with queues} runs any number. */
 final class QueueHistoriesPropertyTest {
   @ParameterizedTest
-  @ValueSource(strings = {"queues", "preemption,queues"})
+  @ValueSource(strings = {"queues", "preemption,queues", "queues,quotas"})
   void everyRuleHolds(String themes) {
     var histories = new FailureSearch(themes);
     for (long seed = 1; seed <= 5; seed++) {

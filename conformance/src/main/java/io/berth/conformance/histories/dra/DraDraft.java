@@ -23,8 +23,6 @@ final class DraDraft implements ThemeDraft {
   private final PoolDraft pools;
   private boolean network;
   private final boolean standsForGpus;
-  /** The share of the pods of a contended history that request the extended resource. */
-  private final int extendedPercent;
   private boolean contended;
   private boolean everyForm;
 
@@ -34,7 +32,6 @@ final class DraDraft implements ThemeDraft {
     this.pools = new PoolDraft(random, alpha);
     this.network = chance(35);
     this.standsForGpus = chance(40);
-    this.extendedPercent = standsForGpus ? 40 : 0;
   }
 
   @Override
@@ -112,10 +109,6 @@ final class DraDraft implements ThemeDraft {
 
   @Override
   public PodSpec pod(PodSpec pod) {
-    if (contended && chance(extendedPercent)) {
-      PodSpec.Size size = pod.size();
-      return pod.with(new PodSpec.Size(size.milliCpu(), size.memoryMi(), 1, size.port()));
-    }
     if (contended && chance(85)) {
       return chance(40) ? pod.plus(chance(75) ? ScarceDevices.gpuWish(random, everyForm) : ScarceDevices.wish(random)) : pod;
     }

@@ -107,6 +107,7 @@ final class NominationChecks implements WorldObserver {
         .forEach(claim -> consumers.addAll(NaiveBooks.users(claim, inFlight)));
     List<String> nominees = world.nominations().stream().filter(pod -> pod.nodeName().equals(node)).map(PodInfo::uid).toList();
     var decision = new Decision(known, preemptor, node, victims, claims, consumers, nominees);
+    decision.wantsDevices = wantsDevices;
     if (mayFail) {
       decision.because(Decision.Cause.OWN);
     }
@@ -168,7 +169,10 @@ final class NominationChecks implements WorldObserver {
     List<InFlight> inFlight = DynamicResourcesInvariants.inFlight(handle);
     List<String> open = new ArrayList<>();
     for (ResourceClaim claim : DynamicResourcesInvariants.claims(handle)) {
-      if (decision.claims.contains(claim.getMetadata().getUid())
+      // A victim that is being bound may write its claim for extended resources after the decision.
+      boolean isOfVictim = Devices.isSpecial(claim)
+          && claim.getMetadata().getOwnerReferences().stream().anyMatch(owner -> decision.victims.contains(owner.getUid()));
+      if ((decision.claims.contains(claim.getMetadata().getUid()) || (isOfVictim && decision.wantsDevices))
           && isBooked(claim, inFlight)
           && NaiveBooks.isLeft(Seen.by(decision.known), claim, inFlight, decision.node, decision.leaving())) {
         open.add(claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName());
