@@ -109,6 +109,12 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
       }
 
       @Override
+      public void evictedWithoutRequest(PodInfo victim, @Nullable PodInfo preemptor, String message) {
+        lastEviction = here.time().now();
+        evictedSinceChange.clear();
+      }
+
+      @Override
       public void brakeApplied(String workload, Instant until) {
         braked(here, workload);
       }
@@ -147,6 +153,11 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     return held().stream().filter(promise -> promise.room.cause() == cause)
         .flatMap(promise -> promise.room.winners().stream())
         .anyMatch(winner -> winner.uid().equals(pod.uid()) && winner.nodeName().equals(node));
+  }
+
+  /** Allows the eviction of the pod with this name, whose gang has been broken for its grace period. */
+  void mayLeaveWithoutRequest(String name) {
+    victimNames.add(name);
   }
 
   /** Returns whether a request of this scheduler has named the pod as a victim. */

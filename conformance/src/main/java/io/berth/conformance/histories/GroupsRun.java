@@ -10,11 +10,13 @@ import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
+import io.berth.resize.plugins.StaleGangEviction;
 import io.berth.resize.plugins.VolcanoPodGroups;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
+import io.berth.whatif.internal.plan.Question;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,8 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   private final Set<String> kaiProfiles = new HashSet<>();
   private List<ThemeRun> others = List.of();
   private boolean kai;
+  private boolean staleSeed;
+  private @Nullable StaleGangChecks stale;
   private @Nullable World world;
   private @Nullable GangEvictionChecks evictions;
 
@@ -43,6 +47,11 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   @Override
   public void configure(long seed) {
     kai = GroupsTheme.hasKaiSource(seed);
+    staleSeed = Math.floorMod(seed, 11) < 2;
+  }
+
+  private boolean evictsStaleGangs() {
+    return staleSeed && others.stream().anyMatch(ThemeRun::evicts);
   }
 
   @Override
@@ -55,6 +64,10 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   public void complete(Profile.Builder profile) {
     profile.enable(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
         .enable(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());
+    if (evictsStaleGangs()) {
+      profile.enable(StaleGangEviction.NAME,
+          StaleGangEviction.factory(Map.of("stalenessGracePeriod", StaleGangChecks.GRACE_PERIOD.toSeconds() + "s")));
+    }
     if (kai && profile.isEnabled(QueueCapacity.NAME)) {
       profile.enable(KaiPodGroups.NAME, KaiPodGroups.factory());
       kaiProfiles.add(profile.build().schedulerName());
@@ -75,6 +88,15 @@ final class GroupsRun implements ThemeRun, WorldObserver {
     begun.observe(new GangRestChecks(this, others));
     evictions = new GangEvictionChecks(this);
     begun.observe(evictions);
+    if (evictsStaleGangs()) {
+      stale = new StaleGangChecks(this, EvictionChecks.among(others));
+      begun.observe(stale);
+    }
+  }
+
+  @Override
+  public boolean needsLongerRest() {
+    return stale != null && stale.isBusy(requireNonNull(world).time().now());
   }
 
   @Override
