@@ -184,6 +184,15 @@ class GangQueuesScenarioTest {
   }
 
   @Test
+  void aRestartedSchedulerHoldsNoRoomForAPartOfAGang() {
+    fair(0, nodes(1, 1)).when("b gets a quota", stage -> stage.update(KaiQueue.of("b", "").withQuota("cpu", 2000)))
+        .with(gang("g", "b", 2)).running(single("a", "n1")).when("no scheduler runs", stage -> stage.crashScheduler())
+        .arrives(kaiMembers("g", 2, (pod, i) -> i == 1 ? pod.nominatedNodeName("n0") : pod))
+        .when("a scheduler starts", stage -> stage.startScheduler()).after(SETTLE).then(evicted("a-on-n1"))
+        .after(GONE).then(bound("g", 2)).run();
+  }
+
+  @Test
   void theReclaimOfAGangEndsWholeWhenOneMemberIsDeleted() {
     fair(0, nodes(1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofSeconds(25)))
         .when("b gets a quota", stage -> stage.update(KaiQueue.of("b", "").withQuota("cpu", 2000)))

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <table>
  *   <caption>The first row that applies to a pod or gang decides</caption>
  *   <tr><th>state of the cluster</th><th>hold</th></tr>
- *   <tr><td>it would not fit without the terminating pods, because evictions were missing</td><td>a preemption, which its cycles end</td></tr>
+ *   <tr><td>it would not fit without the terminating pods, or a needed member has no nomination</td><td>a preemption, which its cycles end</td></tr>
  *   <tr><td>a pod that it may preempt terminates on its node, marked as preempted</td><td>the same; for a gang, kept until it is free</td></tr>
  *   <tr><td>a plugin {@linkplain PreemptionExtensions#resumeRequest resumes} its own request</td><td>that request</td></tr>
  *   <tr><td>the victim of a reclaim or plan terminates on its node</td><td>a preemption that is kept until the room is free</td></tr>
@@ -84,7 +84,7 @@ public final class Takeover {
       List<Nominee> nominees = nominees(pods);
       Set<String> fitting = fitting(nominees, pods);
       for (List<Nominee> job : byGang(nominees)) {
-        resume(job, job.stream().allMatch(nominee -> fitting.contains(nominee.pod.uid())));
+        resume(job, isComplete(job) && job.stream().allMatch(nominee -> fitting.contains(nominee.pod.uid())));
       }
     } catch (RuntimeException e) {
       PluginExceptions.report(e);
@@ -99,6 +99,12 @@ public final class Takeover {
       jobs.computeIfAbsent(gang == null || gang.hasMinimum() ? nominee.pod.uid() : gang, key -> new ArrayList<>()).add(nominee);
     }
     return jobs.values();
+  }
+
+  /** Returns whether the nominees are as many as their gang lacks. Room for fewer is of no use, and must not delay a new search. */
+  private boolean isComplete(List<Nominee> job) {
+    PodGroupState gang = handle.podGroups().of(job.get(0).pod);
+    return gang == null || gang.hasMinimum() || (!gang.missingCore().isEmpty() && job.size() >= gang.missingCore().size());
   }
 
   private void resume(List<Nominee> job, boolean fits) {
