@@ -51,7 +51,7 @@ final class NaivePlan {
   }
 
   /** Checks, at installation, that the plan is current, evicts only what it may, and fits. */
-  void checkValid() {
+  void checkValid(NaiveFit fit) {
     for (Step step : plan.steps()) {
       Pod pod = current(step);
       if (pod == null || !(step.isPlacement() ? PodStates.waits(world, pod) : step.from().equals(pod.getSpec().getNodeName()))) {
@@ -60,11 +60,12 @@ final class NaivePlan {
         world.violated("validation", "a step is accepted for a pod that must be left alone: " + step);
       }
     }
-    checkCapacity();
+    checkCapacity(fit);
     known.all(ResourceKind.POD_DISRUPTION_BUDGETS).forEach(this::checkBudget);
   }
 
-  private void checkCapacity() {
+  /** An extended resource that devices stand for is no part of the node's capacity. The rules about winners judge those devices. */
+  private void checkCapacity(NaiveFit fit) {
     NaiveWorld after = new NaiveFit(List.of()).see(known);
     for (Step step : plan.victims()) {
       after = after.without(step.pod().uid());
@@ -75,7 +76,7 @@ final class NaivePlan {
           step.isPlacement() ? Objects.requireNonNullElse(current(step), step.pod().info().pod())
               : step.pod().replacement().pod(),
           "arrival"));
-      String lack = node == null ? "its node" : after.lacks(pod, NaiveNode.of(node));
+      String lack = node == null ? "its node" : after.lacks(fit.asking(Seen.by(known), pod, node), NaiveNode.of(node));
       if (lack != null) {
         world.violated("I7", "the accepted step to " + step + " lacks " + lack);
       }

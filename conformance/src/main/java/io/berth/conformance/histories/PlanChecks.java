@@ -106,7 +106,7 @@ final class PlanChecks implements WorldObserver {
     check(state == PlanState.VALIDATING, "I1", "a plan is installed");
     count.accept("plans: " + args.mode() + (args.blocking() ? ", blocking" : ", non-blocking") + ", hold " + args.hold());
     plan = new NaivePlan(world, known, announced, args.hold());
-    plan.checkValid();
+    plan.checkValid(fit);
     lastEviction = null;
     refused = false;
   }
