@@ -90,10 +90,10 @@ public final class Fabric8Cluster implements ClusterSession {
     this.transport = transport;
     this.probe = new ServerProbe(transport);
     int most = client.getConfiguration().getMaxConcurrentRequests();
-    this.writeCalls = new RestCalls(transport, answers, waiting -> most, fence);
-    this.writes = new RestWrites(writeCalls, client.getKubernetesSerialization());
     // Events have a way of their own, so that no write waits behind them.
-    this.eventCalls = new RestCalls(transport, answers, waiting -> eventsAtOnce(waiting, most), fence);
+    this.eventCalls = new RestCalls(transport, answers, waiting -> eventsAtOnce(waiting, most), fence, () -> {});
+    this.writeCalls = new RestCalls(transport, answers, waiting -> most, fence, eventCalls::sendWhatMay);
+    this.writes = new RestWrites(writeCalls, client.getKubernetesSerialization());
     this.events = new RestEvents(eventCalls, transport, client.getKubernetesSerialization(), clock, instance);
   }
 

@@ -28,6 +28,7 @@ final class RestCalls {
   private final SendGuard guard;
   private final Executor answers;
   private final IntUnaryOperator most;
+  private final Runnable onIdle;
   private final Object lock = new Object();
   private final ArrayDeque<Call> waiting = new ArrayDeque<>(); // guarded by lock
   private final Map<Call, Watchdog> pausing = new HashMap<>(); // guarded by lock
@@ -42,10 +43,13 @@ final class RestCalls {
    * Shares the client's connections.
    *
    * @param answers runs what follows an answer, so that the client's own threads are free for the next one
-   * @param most given the number of waiting calls, returns how many may be under way at once; asked when a call is added or ends
+   * @param most given the number of waiting calls, returns how many may be under way at once; asked when a call is added or ends,
+   *     and by {@link #sendWhatMay}
    * @param fence returns why no call may leave now, or {@code null}; asked before each attempt, and after any wait in the client
+   * @param onIdle called without a lock when the last call under way has ended
    */
-  RestCalls(Transport shared, Executor answers, IntUnaryOperator most, Supplier<@Nullable String> fence) {
+  RestCalls(Transport shared, Executor answers, IntUnaryOperator most, Supplier<@Nullable String> fence, Runnable onIdle) {
+    this.onIdle = onIdle;
     this.guard = shared.newGuard(() -> stopped ? CLOSED : fence.get());
     this.transport = shared.guardedBy(guard);
     this.answers = answers;
@@ -125,10 +129,6 @@ final class RestCalls {
     }
   }
 
-  boolean isStopped() {
-    return stopped;
-  }
-
   private void send(Call call) {
     String refusal = guard.refusal();
     CompletionStage<Answer> sent = refusal == null
@@ -150,6 +150,9 @@ final class RestCalls {
       }
     }
     sendWhatMay();
+    if (!isBusy()) {
+      onIdle.run();
+    }
     if (repeats) {
       transport.listener().retried(call.request().method(), transport.host(), result.code());
     } else {
@@ -168,7 +171,7 @@ final class RestCalls {
   }
 
   /** One thread at a time, so that calls leave in order, and calls that end at once do not nest. */
-  private void sendWhatMay() {
+  void sendWhatMay() {
     synchronized (lock) {
       if (sending) {
         return; // whoever sends sees what has changed

@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes events of {@code events.k8s.io/v1}. Best effort: what does not get through, or comes too fast, is dropped and counted.
+ * Writes events of {@code events.k8s.io/v1}. Best effort: what does not get through, comes too fast or still waits at the end is
+ * dropped and counted.
  *
  * <p>Equal events become a series. Its second occurrence is written at once. Later ones are only counted, and the count is written every
  * half hour and when the series has ended. Unlike upstream's, events with different notes are not equal. Thread-safe.
@@ -187,7 +188,7 @@ final class RestEvents implements EventRecorder {
         : Map.of("series", Map.of("count", series.count, "lastObservedTime", MICRO_TIME.format(series.last)));
     order.after(series.name, () -> change.isEmpty() ? create(series, change) : patch(series, change)).thenAccept(answer -> {
       underWay.decrementAndGet();
-      if (!answer.isSuccess() && answer.wasSent() && !calls.isStopped()) {
+      if (!answer.isSuccess()) {
         drop(statuses.message(answer));
       }
     });

@@ -20,7 +20,7 @@ final class RestCallsTest {
 
   @Test
   void sendsNoMoreAtOnceThanItMayAndTheRestInOrder() throws InterruptedException {
-    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, waiting -> 1, () -> null);
+    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, waiting -> 1, () -> null, () -> {});
     server.answer("GET /x", request -> PlayedApiServer.response(200, request.getPath()));
 
     List<CompletionStage<Answer>> answers =
@@ -34,7 +34,7 @@ final class RestCallsTest {
 
   @Test
   void thousandsOfCallsThatFailAtOnceAllEnd() {
-    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, waiting -> 2, () -> null);
+    RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, waiting -> 2, () -> null, () -> {});
     server.client().close();
 
     List<CompletionStage<Answer>> answers = new ArrayList<>();
@@ -54,7 +54,7 @@ final class RestCallsTest {
               throw new RejectedExecutionException();
             },
             waiting -> 2,
-            () -> null);
+            () -> null, () -> {});
     server.answer("GET /x", request -> PlayedApiServer.response(200, "here"));
 
     assertThat(Answers.of(calls.call("GET", "/x", "application/json", null)).body()).isEqualTo("here");

@@ -10,14 +10,19 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -107,11 +112,55 @@ final class RestEventsTest {
     assertThat(requestsInFlight(1, RestEvents.MAX_DEFERRED + 100)).isEqualTo(1 + 16);
   }
 
+  @Test
+  void waitingEventsLeaveWhenTheLastBindingEndsAlthoughOneEventHangs() throws IOException, InterruptedException {
+    try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1")); var client = clientOf(silent)) {
+      var sent = new Semaphore(0);
+      Fabric8Cluster session = new Fabric8Cluster(client, clock, Runnable::run, "host1", new ManualDelays()).fencedBy(() -> {
+        sent.release();
+        return null;
+      });
+      session.bind(new ObjectRef<>(ResourceKind.PODS, "default", "p", ""), "n1");
+      try (Socket binding = silent.accept()) {
+        IntStream.range(0, 5).forEach(i -> session.event(POD, null, EventNote.normal("Scheduled", "Binding", "note " + i, "berth")));
+        assertThat(sent.drainPermits()).isEqualTo(1 + 1);
+
+        assertThat(binding.getInputStream().read()).as("the request has begun").isEqualTo('P');
+        binding.getOutputStream().write("HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\n{}".getBytes(StandardCharsets.US_ASCII));
+
+        assertThat(sent.tryAcquire(4, 30, TimeUnit.SECONDS)).isTrue();
+      }
+      session.stopWrites();
+    }
+  }
+
+  @Test
+  void eventsThatStillWaitAtTheEndAreCountedAsDropped() throws IOException {
+    try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1")); var client = clientOf(silent)) {
+      var dropped = new AtomicInteger();
+      var session = new Fabric8Cluster(client, clock, Runnable::run, "host1", new ManualDelays());
+      session.setRequestListener(new RequestListener() {
+        @Override
+        public void eventDropped() {
+          dropped.incrementAndGet();
+        }
+      });
+      IntStream.range(0, 20).forEach(i -> session.event(POD, null, EventNote.normal("Scheduled", "Binding", "note " + i, "berth")));
+
+      session.stopWrites();
+
+      assertThat(dropped).as("16 are under way").hasValue(20 - 16);
+    }
+  }
+
+  private static KubernetesClient clientOf(ServerSocket server) {
+    return new KubernetesClientBuilder()
+        .withConfig(new ConfigBuilder(Config.empty()).withMasterUrl("http://127.0.0.1:" + server.getLocalPort()).build()).build();
+  }
+
   /** Returns how many requests leave for a server that never answers. Each asks the fence once, on the caller's thread. */
   private int requestsInFlight(int bindings, int events) throws IOException {
-    try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
-        var client = new KubernetesClientBuilder()
-            .withConfig(new ConfigBuilder(Config.empty()).withMasterUrl("http://127.0.0.1:" + silent.getLocalPort()).build()).build()) {
+    try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1")); var client = clientOf(silent)) {
       var sent = new AtomicInteger();
       Fabric8Cluster session = new Fabric8Cluster(client, clock, Runnable::run, "host1", new ManualDelays()).fencedBy(() -> {
         sent.incrementAndGet();
