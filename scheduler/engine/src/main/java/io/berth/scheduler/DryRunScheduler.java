@@ -1,5 +1,6 @@
 package io.berth.scheduler;
 
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
@@ -40,6 +41,11 @@ public final class DryRunScheduler {
   /** Returns the scopes that are watched. Any thread, before the start. */
   public Set<WatchScope<?>> watches() {
     return parts.stores().scopes();
+  }
+
+  /** Returns the scheduler's clock, which its plugins read too. Any thread. */
+  public Timers timers() {
+    return parts.timers();
   }
 
   /** Opens the watches. After their first lists it starts the plugins and runs the callback. Any thread. */

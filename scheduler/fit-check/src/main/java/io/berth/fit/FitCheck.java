@@ -56,7 +56,7 @@ public final class FitCheck implements AutoCloseable {
     dryRun = new DryRunScheduler(scheduler);
     FitAdmission admission = new FitAdmission(dryRun);
     watches = dryRun.watches();
-    context = new Evaluation.Context(scheduler, dryRun, admission, new GivenObjects(watches),
+    context = new Evaluation.Context(scheduler, dryRun, admission, new GivenObjects(watches, dryRun.timers()),
         builder.profiles.stream().map(Profile::schedulerName).toList(), random, gaps);
   }
 

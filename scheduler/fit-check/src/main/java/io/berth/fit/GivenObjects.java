@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.defaults.internal.DeviceDefaults;
 import io.berth.defaults.internal.NodeDefaults;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.internal.Beans;
@@ -16,7 +17,6 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
@@ -28,9 +28,11 @@ import tools.jackson.databind.DeserializationFeature;
 /** Turns the objects of a program into those that a watch would deliver: of the plugins' classes, with an identity and with defaults. */
 final class GivenObjects {
   private final List<ResourceKind<?>> kinds;
+  private final Timers time;
   private final AtomicLong identities = new AtomicLong();
 
-  GivenObjects(Set<WatchScope<?>> watches) {
+  GivenObjects(Set<WatchScope<?>> watches, Timers time) {
+    this.time = time;
     kinds = watches.stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
   }
 
@@ -94,7 +96,7 @@ final class GivenObjects {
     meta.setUid(String.format(Locale.ROOT, "fit-check-%012d", identities.incrementAndGet()));
     meta.setResourceVersion("1");
     if (Beans.isEmpty(meta.getCreationTimestamp())) {
-      meta.setCreationTimestamp(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+      meta.setCreationTimestamp(time.now().truncatedTo(ChronoUnit.SECONDS).toString());
     }
   }
 

@@ -27,6 +27,7 @@ import io.berth.testkit.AffinityKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -42,6 +43,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class FitCheckTest {
   @Test
@@ -232,6 +235,32 @@ final class FitCheckTest {
       assertThat(anywhere.reason().orElseThrow()).contains("exceed max volume count");
       assertThat(inOneZone.reason().orElseThrow()).contains("unbound immediate PersistentVolumeClaims");
       assertThat(inOneZone.notChecked()).anyMatch(gap -> gap.startsWith("where StorageClass zonal puts a new volume"));
+    }
+  }
+
+  /** No object shows which zone the provisioner will choose, so no count can be right before the volume exists. */
+  @ParameterizedTest
+  @CsvSource({"a, 1", "b, 0"})
+  void theProvisionersChoiceOfAZoneDecidesWhetherAPodFits(String chosen, int fitting) throws InterruptedException {
+    String zone = "topology.kubernetes.io/zone";
+    var storageClass = parse(StorageClass.class, """
+        {'metadata': {'name': 'zonal'}, 'provisioner': 'zonal.example.com', 'volumeBindingMode': 'Immediate',
+         'allowedTopologies': [{'matchLabelExpressions': [{'key': '%s', 'values': ['a', 'b']}]}]}""".formatted(zone));
+    var claim = parse(PersistentVolumeClaim.class, """
+        {'metadata': {'name': 'data', 'annotations': {'pv.kubernetes.io/bind-completed': 'yes'}},
+         'spec': {'storageClassName': 'zonal', 'volumeName': 'new'}}""");
+    var volume = parse(PersistentVolume.class,
+        """
+        {'metadata': {'name': 'new'}, 'spec': {'storageClassName': 'zonal', 'csi': {'driver': 'zonal.example.com', 'volumeHandle': 'new'},
+         'nodeAffinity': {'required': {'nodeSelectorTerms': [{'matchExpressions': [{'key': '%s', 'operator': 'In', 'values': ['%s']}]}]}}}}"""
+            .formatted(zone, chosen));
+    try (var check = load(node("roomy", "4").edit().editMetadata().addToLabels(zone, "a").endMetadata().build(),
+        node("full", "1").edit().editMetadata().addToLabels(zone, "b").endMetadata().build(), storageClass)) {
+      Volume data = new VolumeBuilder().withName("data").withNewPersistentVolumeClaim("data", false).build();
+
+      assertThat(check.ask(about(newPod("db", "2").volumes(ephemeral("zonal")))).notChecked())
+          .anyMatch(gap -> gap.startsWith("where StorageClass zonal puts a new volume"));
+      assertThat(check.ask(about(newPod("db", "2").volumes(data)).with(List.of(claim, volume))).fitting()).isEqualTo(fitting);
     }
   }
 
