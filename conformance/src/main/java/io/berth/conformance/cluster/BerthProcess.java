@@ -5,11 +5,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -125,6 +128,17 @@ final class BerthProcess implements AutoCloseable {
     Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(Files.readString(histogram));
     Checks.expect(total.find(), "jcmd gave no histogram");
     return Long.parseLong(total.group(1)) / 1048576.0;
+  }
+
+  /** Returns the names of the Java threads by their IDs, which are never used again. */
+  Map<Long, String> threads() throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    Process dump = new ProcessBuilder(jcmd, String.valueOf(process.pid()), "Thread.print").start();
+    Map<Long, String> threads = new TreeMap<>();
+    Pattern.compile("(?m)^\"(.*)\" #(\\d+) ").matcher(new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8)).results()
+        .forEach(thread -> threads.put(Long.valueOf(thread.group(2)), thread.group(1)));
+    Checks.expect(!threads.isEmpty(), "jcmd gave no threads");
+    return threads;
   }
 
   /** Sends SIGTERM and waits; the exit status. */

@@ -4,6 +4,8 @@ import io.berth.simulator.KubeletOptions;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The command behind {@code conformance/cluster --soak}: 20 minutes of arrivals, departures, node flaps and resizes, with all features. */
@@ -16,7 +18,7 @@ public final class SoakChecks {
   private int flaps;
   private int resizes;
 
-  private record Sample(double heap, double threads) {}
+  private record Sample(double heap, List<String> threads) {}
 
   private SoakChecks(ControlledCluster stage, Load load) {
     this.stage = stage;
@@ -48,12 +50,13 @@ public final class SoakChecks {
 
     TimeUnit.MINUTES.sleep(5);
     Sample early = sample(scheduler, "5");
-    TimeUnit.MINUTES.sleep(15);
+    TimeUnit.MINUTES.sleep(14);
     Sample late = sample(scheduler, "20");
 
     checks.check("soak: the heap after a collection has grown by at most a quarter since minute 5",
         () -> Checks.expect(late.heap <= early.heap * MAX_HEAP_GROWTH, "see the histograms, which --keep leaves"));
-    checks.check("soak: there are at most ten more threads", () -> Checks.expect(late.threads <= early.threads + MAX_MORE_THREADS, "more"));
+    checks.check("soak: at most ten more threads stay", () -> Checks.expect(late.threads.size() <= early.threads.size() + MAX_MORE_THREADS,
+        "minute 5 had " + early.threads + ", minute 20 " + late.threads));
     checks.check("soak: resizes have preempted",
         () -> Checks.expect(scheduler.metric("scheduler_resize_preemption_victims_count") > 0, "none did"));
     checks.check("soak: no node, device or limit was given twice", () -> load.expectNothingTwice(300));
@@ -80,9 +83,20 @@ public final class SoakChecks {
   }
 
   private Sample sample(BerthProcess scheduler, String minute) throws IOException, InterruptedException {
-    double threads = scheduler.metric("jvm_threads_live_threads");
+    List<String> threads = lastingThreads(scheduler);
     double heap = scheduler.liveMebibytes(stage.berth().folder().resolve("heap-" + minute + ".txt"));
-    System.out.printf("        minute %s: %.1f MiB after a collection, %.0f threads%n", minute, heap, threads);
+    System.out.printf("        minute %s: %.1f MiB after a collection, %d lasting threads%n", minute, heap, threads.size());
     return new Sample(heap, threads);
+  }
+
+  /**
+   * Returns the names of the threads that are there both now and 45 s later. Each watch has a thread only for 5 s after an event, so one
+   * count is up to 25 higher when the API server has just sent its bookmarks. Idle workers end after 30 s.
+   */
+  private static List<String> lastingThreads(BerthProcess scheduler) throws IOException, InterruptedException {
+    Map<Long, String> threads = scheduler.threads();
+    TimeUnit.SECONDS.sleep(45);
+    threads.keySet().retainAll(scheduler.threads().keySet());
+    return threads.values().stream().sorted().toList();
   }
 }
