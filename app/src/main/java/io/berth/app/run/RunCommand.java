@@ -14,11 +14,13 @@ import io.berth.app.manifest.Problems;
 import io.berth.cluster.LeaseOptions;
 import io.berth.framework.Profile;
 import io.berth.framework.config.GoDurations;
+import io.berth.whatif.internal.engine.World;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -48,10 +50,11 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  berth run --kubeconfig ~/.kube/config --scheduler-name berth",
+      "  berth run --check --config scheduler.yaml",
       "  curl http://127.0.0.1:10251/readyz",
       "",
-      "Exit status: 0 when it was told to stop; 2 when the command line, the kubeconfig, the API server or the Lease cannot be used; "
-          + "1 when it lost the Lease, lost the cluster for good, or something else failed."
+      "Exit status: 0 when it was told to stop, or --check finds no fault; 2 when the command line, the configuration, the kubeconfig, "
+          + "the API server or the Lease cannot be used; 1 when it lost the Lease, lost the cluster for good, or something else failed."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -75,6 +78,9 @@ public final class RunCommand implements Callable<Integer> {
 
   @Option(names = "--config", paramLabel = "FILE", description = "A KubeSchedulerConfiguration with the profiles to use.")
   private @Nullable Path config;
+
+  @Option(names = "--check", description = "Only check the configuration and the feature gates, without a cluster, and exit.")
+  private boolean check;
 
   @Mixin private FeatureGatesOption featureGates = new FeatureGatesOption();
 
@@ -113,12 +119,29 @@ public final class RunCommand implements Callable<Integer> {
     if (configuration == null) {
       return ExitCodes.UNUSABLE;
     }
+    if (check) {
+      return check(configuration);
+    }
     try (Termination termination = Termination.listen()) {
       int status = run(configuration, termination);
       console.err().flush();
       termination.finish(status);
       return status;
     }
+  }
+
+  /** Builds the scheduler and its plugins on an empty cluster in memory. */
+  private int check(SchedulerConfiguration configuration) {
+    preBindTimeout();
+    try {
+      lease(configuration);
+      World.watching(configuration).close();
+    } catch (UnusableException | IllegalArgumentException e) {
+      console.err().println(Printable.line("error: " + Objects.toString(config, "the default profile") + ": " + e.getMessage()));
+      return ExitCodes.UNUSABLE;
+    }
+    say("the configuration for " + names(configuration) + " is valid");
+    return ExitCodes.OK;
   }
 
   private int run(SchedulerConfiguration configuration, Termination termination) throws InterruptedException {

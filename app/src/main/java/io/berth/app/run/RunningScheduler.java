@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -39,6 +40,7 @@ final class RunningScheduler implements AutoCloseable {
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final MicrometerSchedulerMetrics metrics = new MicrometerSchedulerMetrics(registry);
   private final KaiWarnings kaiWarnings = new KaiWarnings(text -> LoggerFactory.getLogger(KaiWarnings.class).warn("{}", text));
+  private final WaitingJobs waitingJobs = new WaitingJobs();
   private final String where;
   private final Scheduler scheduler;
   private final @Nullable Leadership leadership;
@@ -54,6 +56,7 @@ final class RunningScheduler implements AutoCloseable {
     this.scheduler = scheduler(configuration, preBindTimeout, leadership == null ? cluster : leadership.cluster());
     closing.push(this::closeScheduler);
     WatchMetrics.register(scheduler, registry);
+    waitingJobs.register(scheduler, registry, Clock.systemUTC());
     String server = client.getMasterUrl().toString();
     this.where = endpoint == null ? server : server + "; " + listen(endpoint, client);
   }
@@ -105,7 +108,7 @@ final class RunningScheduler implements AutoCloseable {
                     .podMaxBackoff(configuration.podMaxBackoff())
                     .build());
     try {
-      configuration.profiles().forEach(builder::profile);
+      configuration.profiles().stream().map(waitingJobs::watching).forEach(builder::profile);
       Scheduler built = builder.build();
       built.room().addListener(new EvictionReport(metrics));
       return built;
@@ -116,7 +119,7 @@ final class RunningScheduler implements AutoCloseable {
   }
 
   private String listen(Endpoint endpoint, KubernetesClient client) throws UnusableException {
-    var waiting = new WaitingPodsEndpoint(scheduler);
+    var waiting = new WaitingPodsEndpoint(scheduler, waitingJobs);
     var answers = new Endpoints.Answers(this::problem, this::notReadyReason, registry::scrape, waiting::answer);
     var authorization = DelegatedAuthorization.of(client);
     try {

@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -19,12 +20,14 @@ final class WaitingPodsEndpoint {
   private static final long TIMEOUT_SECONDS = 5;
 
   private final Scheduler scheduler;
+  private final WaitingJobs jobs;
   private final RoomStatus room;
   private final KubernetesSerialization json = new KubernetesSerialization();
 
-  private record Copy(List<PodWait> waits, Map<String, List<?>> room) {}
+  private record Copy(List<WaitingJobs.Entry> waits, Map<String, List<?>> room) {}
 
-  WaitingPodsEndpoint(Scheduler scheduler) {
+  WaitingPodsEndpoint(Scheduler scheduler, WaitingJobs jobs) {
+    this.jobs = jobs;
     this.scheduler = scheduler;
     room = new RoomStatus(scheduler.room());
     scheduler.room().addListener(room);
@@ -36,7 +39,8 @@ final class WaitingPodsEndpoint {
     try {
       Copy copy =
           CompletableFuture
-              .supplyAsync(() -> new Copy(select(filter), room.select(filter, this::isWaiting)), scheduler.schedulingExecutor())
+              .supplyAsync(() -> new Copy(jobs.describe(scheduler, select(filter)), room.select(filter, this::isWaiting)),
+                  scheduler.schedulingExecutor())
               .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .join();
       Map<String, Object> tree = new LinkedHashMap<>();
@@ -58,7 +62,8 @@ final class WaitingPodsEndpoint {
         : scheduler.queue().waits().stream().filter(wait -> filter.isEmpty() || wait.pod().namespace().equals(filter)).toList();
   }
 
-  private static Map<String, Object> entry(PodWait wait) {
+  private static Map<String, Object> entry(WaitingJobs.Entry job) {
+    PodWait wait = job.state();
     Map<String, Object> entry = new LinkedHashMap<>();
     entry.put("namespace", wait.pod().namespace());
     entry.put("name", wait.pod().name());
@@ -67,6 +72,10 @@ final class WaitingPodsEndpoint {
     entry.put("holds", wait.holds());
     entry.put("rejectedBy", wait.rejectedBy());
     entry.put("message", wait.message());
+    entry.put("waitingSince", job.jobSince().truncatedTo(ChronoUnit.SECONDS).toString());
+    Optional.ofNullable(job.queue()).ifPresent(queue -> entry.put("queue", queue));
+    Optional.ofNullable(job.gang()).ifPresent(gang -> entry.put("gang", gang));
+    Optional.ofNullable(job.condition()).ifPresent(message -> entry.put("condition", message));
     return entry;
   }
 }

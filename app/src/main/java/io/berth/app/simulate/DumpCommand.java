@@ -10,13 +10,18 @@ import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.SchedulerPluginsPodGroups;
+import io.berth.resize.plugins.VolcanoPodGroups;
 import io.berth.whatif.internal.engine.PageOutput;
 import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.questions.QueuesQuestion;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TreeWriter;
 import io.berth.whatif.internal.rules.WorkloadRules;
@@ -50,8 +55,9 @@ import picocli.CommandLine.Spec;
     header = "Writes everything that Berth reads of a cluster to one file.",
     description = {
       "",
-      "Lists nodes, pods, workloads, namespaces, services, classes, budgets, quotas, devices, queues and the kinds that enabled plugins "
-          + "watch. Nothing is written to the cluster. Secrets are never read, but pods keep their environment variables.",
+      "Lists nodes, pods, workloads, namespaces, services, classes, budgets, quotas, devices, volumes, queues, pod groups of "
+          + "every format, and the kinds that your own plugins watch. Nothing is written to the cluster. "
+          + "Secrets are never read, but pods keep their environment variables.",
       ""
     },
     footer = {
@@ -115,7 +121,7 @@ public final class DumpCommand implements Callable<Integer> {
     SchedulerConfiguration configuration = config == null
         ? SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME), plugins)
         : SchedulerConfiguration.read(config, plugins, problems);
-    List<WatchScope<?>> scopes = new ArrayList<>(List.of(KaiQueue.KIND.all(), KaiPodGroup.KIND.all(), KaiConfig.KIND.all()));
+    List<WatchScope<?>> scopes = new ArrayList<>(ofBuiltInPlugins());
     try (World world = configuration == null ? null : World.watching(configuration)) {
       scopes.addAll(world == null ? List.of() : world.watches());
     } catch (IllegalArgumentException e) {
@@ -125,6 +131,19 @@ public final class DumpCommand implements Callable<Integer> {
       problems.warning("secrets", new Problem(null, "", "", "a plugin watches Secrets, which are left out", "add them in another file"));
     }
     return scopes;
+  }
+
+  /** Returns what a simulation reads with all feature gates, queues and every format of gangs. */
+  private static List<WatchScope<?>> ofBuiltInPlugins() {
+    PluginRegistry all = QueuesQuestion.withQueues(PluginRegistry.builtIn())
+        .enabled(KaiPodGroups.NAME).enabled(VolcanoPodGroups.NAME).enabled(SchedulerPluginsPodGroups.NAME);
+    FeatureGates gates = FeatureGates.defaults();
+    for (var feature : FeatureGates.known()) {
+      gates = gates.enabled(feature) ? gates : gates.with(feature, true);
+    }
+    try (World world = World.watching(SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME), all).withGates(gates))) {
+      return Stream.concat(Stream.of(KaiQueue.KIND.all(), KaiPodGroup.KIND.all(), KaiConfig.KIND.all()), world.watches().stream()).toList();
+    }
   }
 
   private void write(ClusterDump dump, Problems problems) {

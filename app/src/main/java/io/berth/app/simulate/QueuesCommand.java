@@ -6,6 +6,7 @@ import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.internal.ProfileOptions;
 import io.berth.app.internal.FilenameOption;
 import io.berth.app.internal.Output;
+import io.berth.app.internal.dump.ClusterOption;
 import io.berth.app.manifest.Problems;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
@@ -18,6 +19,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -40,7 +42,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  berth queues examples/manifests/fair-share",
-      "  berth dump --config examples/config/fair-share.yaml | berth queues -",
+      "  berth queues --kubeconfig ~/.kube/config",
       "",
       "Exit status: 0, or 2 when the command line or the input cannot be used."
     },
@@ -48,10 +50,12 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     usageHelpAutoWidth = true)
 public final class QueuesCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE|DIR|-", arity = "1..*", description = "What to read.")
+  @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
   private List<String> inputs = new ArrayList<>();
 
   @Mixin FilenameOption filename = new FilenameOption();
+
+  @Mixin private ClusterOption cluster = new ClusterOption();
 
   @Mixin private Output output = new Output();
 
@@ -70,8 +74,11 @@ public final class QueuesCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     OptionChecks.refuseEmpty(spec);
+    if (cluster.and(inputs).isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "Missing required parameter: 'FILE|DIR|-'");
+    }
     var problems = new Problems();
-    Setup setup = profiles.setup(null, inputs, QueuesQuestion.withQueues(plugins), console, problems);
+    Setup setup = profiles.setup(cluster.kubeconfig(), inputs, QueuesQuestion.withQueues(plugins), console, problems);
     setup.plugins = plugins;
     new Session(setup, problems).queues().ifPresent(answer -> output.print(answer::toString, answer::toMap, console));
     return Output.printProblems(problems, console);

@@ -130,6 +130,35 @@ final class DumpCommandTest {
     assertThat(err.toString()).contains("warning: ", "serving.knative.dev", "that kind is left out");
   }
 
+  @ParameterizedTest
+  @CsvSource({"scheduling.k8s.io/v1beta1, PodGroup, podgroups", "scheduling.k8s.io/v1beta1, CompositePodGroup, compositepodgroups",
+    "scheduling.volcano.sh/v1beta1, PodGroup, podgroups", "scheduling.x-k8s.io/v1alpha1, PodGroup, podgroups",
+    "kai.scheduler/v1alpha1, Topology, topologies"})
+  void dumpHasTheKindsOfGangsWithoutAConfiguration(String apiVersion, String kind, String plural) {
+    server.serve("/apis/" + apiVersion + "/" + plural, object("""
+        {"apiVersion": "%s", "kind": "%s", "metadata": {"name": "train", "namespace": "a"}, "spec": {}}""".formatted(apiVersion, kind)));
+
+    assertThat(berth(0, "dump", kubeconfig)).contains("apiVersion: " + apiVersion, "kind: " + kind);
+  }
+
+  @Test
+  void forbiddenKindsAreNamedOnlyIfTheServerHasTheirGroup() {
+    server.serveObject("/apis", "{\"groups\": [{\"name\": \"ray.io\"}, {\"name\": \"scheduling.volcano.sh\"}]}");
+    server.refuse("/apis/(ray.io|kubeflow.org|scheduling.volcano.sh|scheduling.x-k8s.io)/.*", 403);
+
+    berth(0, "dump", kubeconfig);
+
+    assertThat(err.toString()).contains("rayjobs", "the dump lacks podgroups.scheduling.volcano.sh,").doesNotContain("kubeflow", "x-k8s");
+  }
+
+  @Test
+  void queuesReadsACluster() {
+    server.serve("/apis/scheduling.run.ai/v2/queues", object("""
+        {"apiVersion": "scheduling.run.ai/v2", "kind": "Queue", "metadata": {"name": "research"}, "spec": {}}"""));
+
+    assertThat(berth(0, "queues", kubeconfig)).contains("research");
+  }
+
   @Test
   void dumpRemembersForbiddenKinds() {
     server.refuse(".*/(services|poddisruptionbudgets)", 403);

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RunCommandTest {
   private final StringWriter err = new StringWriter();
@@ -44,6 +46,27 @@ final class RunCommandTest {
 
     assertThat(err.toString())
         .contains("leaderElect is not set", "error: clientConnection.kubeconfig /does/not/exist: does not exist");
+  }
+
+  @Test
+  void checkAcceptsAValidConfigurationWithoutACluster() {
+    assertThat(berth("run", "--check", "--config", "../examples/config/gpu-cluster.yaml", "--kubeconfig", "/does/not/exist")).isZero();
+
+    assertThat(err.toString()).contains("the configuration for berth is valid");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+      "profiles: [{pluginConfig: [{name: FairShare, args: {usageWindow: 7d}}], plugins: {multiPoint: {enabled: [{name: FairShare}]}}}] | 7d",
+      "profiles: [{plugins: {multiPoint: {enabled: [{name: KaiPodGroups}]}}}] | enable QueueCapacity before KaiPodGroups",
+      "leaderElection: {leaderElect: true, leaseDuration: 5s, renewDeadline: 10s} | leaderElection"})
+  void checkFindsWhatWouldStopAScheduler(String setting, String fault, @TempDir Path folder) throws IOException {
+    Path config = Files.writeString(folder.resolve("config.yaml"),
+        "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n" + setting);
+
+    assertThat(berth("run", "--check", "--config", config.toString())).isEqualTo(2);
+
+    assertThat(err.toString()).contains("error: ", fault);
   }
 
   @Test

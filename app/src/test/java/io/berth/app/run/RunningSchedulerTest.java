@@ -5,11 +5,15 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.manifest.Problems;
 import io.berth.app.run.RunCommand.Endpoint;
 import io.berth.cluster.LeaseOptions;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
 import io.berth.webhook.http.ServingCertificate;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -24,6 +28,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +63,38 @@ final class RunningSchedulerTest {
         assertThat(running.end()).isEmpty();
       }
     }
+  }
+
+  @Test
+  void aWaitingGangIsShownWithItsQueueAndTheAgeOfItsOldestMember() throws Exception {
+    try (MockApiServer server = new MockApiServer()) {
+      server.serve("/api/v1/nodes", node("n1").capacity("cpu", "2", "pods", "10").obj());
+      server.serve("/apis/scheduling.run.ai/v2/queues", KaiQueue.of("research", "").withQuota("cpu", KaiQueue.UNLIMITED));
+      server.serve("/apis/scheduling.run.ai/v2alpha2/podgroups", KaiPodGroup.of("default", "train", "research").withMinMember(2));
+      server.serve("/api/v1/pods", member("first", "2020-01-01T00:00:00Z"), member("second", "2021-01-01T00:00:00Z"),
+          pod("gated").schedulerName("berth").obj().edit().editMetadata().withCreationTimestamp("2000-01-01T00:00:00Z").endMetadata()
+              .editSpec().addNewSchedulingGate("later").endSpec().build(),
+          pod("small").schedulerName("berth").obj());
+      var configuration = SchedulerConfiguration.read(Path.of("../examples/config/gpu-cluster.yaml"), new Problems());
+      Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
+
+      try (var running = RunningScheduler.start(configuration, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, endpoint)) {
+        server.nextWrite("/binding");
+        String metrics = running.describe().replaceFirst(".*; ", "");
+
+        assertThat(get(metrics.replace("/metrics", "/waiting/default/second"))).contains("\"waitingSince\":\"2020-01-01T00:00:00Z\"",
+            "\"queue\":\"research\"", "\"gang\":\"PodGroup default/train\"", "\"condition\":\"no room\"");
+        assertThat(Double.valueOf(get(metrics).replaceFirst("(?s).*\nberth_oldest_waiting_job_age_seconds (\\S+).*", "$1")))
+            .isCloseTo(Duration.between(Instant.parse("2020-01-01T00:00:00Z"), Instant.now()).toSeconds(), within(3600.0));
+      }
+    }
+  }
+
+  private static Pod member(String name, String created) {
+    return pod(name).schedulerName("berth").req("cpu", "2").obj().edit()
+        .editMetadata().withCreationTimestamp(created).addToAnnotations(KaiPodGroup.ANNOTATION, "train").endMetadata()
+        .editOrNewStatus().addNewCondition().withType("PodScheduled").withStatus("False").withMessage("no room").endCondition().endStatus()
+        .build();
   }
 
   @Test

@@ -63,7 +63,8 @@ public final class InputGaps {
     found.controllers(scheduled);
     found.kinds(scheduled);
     found.add(found.lacking("poddisruptionbudgets"), "evictions of", evictions ? List.of("running pods") : List.of());
-    var forPlugins = ofPlugins.stream().map(ResourceKind::plural).filter(found.unlisted::contains);
+    var forPlugins = ofPlugins.stream().flatMap(kind -> Stream.of(kind.plural(), kind.plural() + "." + kind.group())).distinct()
+        .filter(found.unlisted::contains);
     found.add(forPlugins.collect(Collectors.joining(", ")), "what plugins decide for", keys(scheduled.stream()));
     if (!found.gaps.isEmpty()) {
       String advice = found.unlisted.isEmpty() ? "berth dump writes a complete input" : "read the cluster as a user who may list them";
