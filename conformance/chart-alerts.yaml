@@ -32,3 +32,37 @@ tests:
           - {labels: '{alertname="BerthManyEvictions"}', value: 1}
           - {labels: '{alertname="BerthWebhookDown"}', value: 1}
           - {labels: '{alertname="BerthCertificateExpiring"}', value: 1}
+  # A leader whose jobs and queues are in trouble from the start. Only the queues "starved" and "cpus" lack their quota.
+  - interval: 1m
+    input_series:
+      - {series: 'leader_election_master_status{namespace="berth-system", job="berth-scheduler", instance="a"}', values: 1x60}
+      - {series: 'berth_oldest_waiting_job_age_seconds{namespace="berth-system", job="berth-scheduler", instance="a"}', values: 42000+60x60}
+      - {series: 'berth_orphan_pods{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="gone"}', values: 3x60}
+      - {series: 'queue_allocated_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="starved"}', values: 2x60}
+      - {series: 'queue_deserved_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="starved"}', values: 8x60}
+      - {series: 'queue_requested_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="starved"}', values: 4x60}
+      - {series: 'queue_allocated_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="served"}', values: 2x60}
+      - {series: 'queue_deserved_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="served"}', values: 8x60}
+      - {series: 'queue_requested_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="served"}', values: 2x60}
+      - {series: 'queue_allocated_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="borrowing"}', values: 8x60}
+      - {series: 'queue_deserved_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="borrowing"}', values: 8x60}
+      - {series: 'queue_requested_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="borrowing"}', values: 20x60}
+      - {series: 'queue_allocated_cpu_cores{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="cpus"}', values: 2x60}
+      - {series: 'queue_quota_cpu_cores{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="cpus"}', values: 8x60}
+      - {series: 'queue_requested_cpu_cores{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="cpus"}', values: 4x60}
+      - {series: 'queue_allocated_cpu_cores{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="borrowing"}', values: 2x60}
+      - {series: 'queue_quota_cpu_cores{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="borrowing"}', values: 8x60}
+      - {series: 'queue_requested_cpu_cores{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="borrowing"}', values: 4x60}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing", alertname!="BerthWebhookDown"}', eval_time: 4m, exp_samples: []}
+      - expr: count by (alertname, queue_name) (ALERTS{alertstate="firing", alertname!="BerthWebhookDown"})
+        eval_time: 24m
+        exp_samples:
+          - {labels: '{alertname="BerthPodsWithoutQueue", queue_name="gone"}', value: 1}
+      - expr: count by (alertname, queue_name) (ALERTS{alertstate="firing", alertname!="BerthWebhookDown"})
+        eval_time: 31m
+        exp_samples:
+          - {labels: '{alertname="BerthPodsWithoutQueue", queue_name="gone"}', value: 1}
+          - {labels: '{alertname="BerthJobWaitsLong"}', value: 1}
+          - {labels: '{alertname="BerthQueueBelowQuota", queue_name="starved"}', value: 1}
+          - {labels: '{alertname="BerthQueueBelowQuota", queue_name="cpus"}', value: 1}

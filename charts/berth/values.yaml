@@ -19,6 +19,9 @@ log:
   format: text # or json
   levels: [] # such as debug, or io.berth.opsche=debug
 
+# The scheduler that places Berth's own pods. It must not be one of Berth's profiles.
+podSchedulerName: default-scheduler
+
 # A PriorityClass for Berth's own pods. Name an existing one, or the chart creates one with this value.
 priorityClass:
   existingName: ""
@@ -41,6 +44,7 @@ scheduler:
     requests: {cpu: 500m, memory: 1Gi}
     limits: {memory: 1Gi}
   javaOptions: -XX:+UseSerialGC -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
+  flowSchemas: true # gives the scheduler's requests and its Lease the API server's priority levels of kube-scheduler
   extraRules: [] # RBAC rules for your own plugins
   extraArgs: []
   extraEnv: []
@@ -57,7 +61,7 @@ scheduler:
 webhook:
   enabled: true
   replicas: 2
-  port: 9443
+  port: 9443 # the firewall of a private GKE cluster admits 10250
   probePort: 8081 # plain HTTP, for probes and /metrics
   failurePolicy: Ignore # or Fail, which refuses resizes while the webhook is unreachable
   ledger: false # keeps concurrent resizes within bounds, and runs one replica
@@ -83,6 +87,9 @@ queues:
   ownerKinds: [] # custom kinds that own pods and may have the queue label, such as {apiGroup: kubeflow.org, resource: pytorchjobs}
   policy: false # a ValidatingAdmissionPolicy that keeps the queue of a bound pod from being changed
   namespaces: {} # the namespaces that may use a queue, such as team-a: [research]; implies the policy
+  requireScheduler: # refuses pods that would pass a limit through another scheduler or a nodeName; implies the policy
+    enabled: false # pods that name a queue
+    namespaces: [] # the tenants' namespaces, in which pods that ask for GPUs are refused too; implies enabled
 
 # One certificate serves the webhook and the scheduler's port.
 certificate:
@@ -94,8 +101,10 @@ certificate:
 
 monitoring:
   serviceMonitor: false # needs the Prometheus Operator
+  authorization: {} # of the ServiceMonitor, in place of Prometheus's token file, such as {credentials: {name: my-secret, key: token}}
   rules: false # a PrometheusRule
   dashboard: false # a ConfigMap for Grafana's sidecar
   labels: {} # for those three, such as release: prometheus
   interval: 30s
   evictionsPerFiveMinutes: 20 # more than this for half an hour raises an alert
+  longestWaitHours: 12 # a job that waits longer raises an alert

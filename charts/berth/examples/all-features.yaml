@@ -11,5 +11,5 @@ config:
           args: {writeQueueStatus: true}
 featureGates: {DRAPreemption: true}
 log: {format: json}
-queues: {policy: true}
+queues: {policy: true, requireScheduler: {namespaces: [research]}}
 monitoring: {serviceMonitor: true, rules: true, dashboard: true}

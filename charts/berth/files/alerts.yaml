@@ -29,6 +29,33 @@ groups:
         annotations:
           summary: $RELEASE-scheduler has been evicting pods by {{ $labels.cause }} for half an hour.
           description: The log has a line for each eviction. FairShare and OPSche take maxEvictionsPerMinute and reportOnly.
+      - alert: BerthJobWaitsLong
+        expr: max(berth_oldest_waiting_job_age_seconds{$SCHEDULER}) > $LONGEST_WAIT * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A job has waited for $RELEASE-scheduler for more than $LONGEST_WAIT hours.
+          description: /waiting names the job's queue, gang and reason; look for the earliest waitingSince.
+      # A queue that asks for no GPUs is judged by its CPUs.
+      - alert: BerthQueueBelowQuota
+        expr: >-
+          count by (queue_name) (
+          (queue_allocated_gpus{$SCHEDULER} < queue_deserved_gpus{$SCHEDULER} < queue_requested_gpus{$SCHEDULER}
+          or (queue_allocated_cpu_cores{$SCHEDULER} < queue_quota_cpu_cores{$SCHEDULER} < queue_requested_cpu_cores{$SCHEDULER}
+          unless queue_requested_gpus{$SCHEDULER} > 0))
+          and on (instance) leader_election_master_status{$SCHEDULER} == 1)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Queue {{ $labels.queue_name }} has had pending pods and less than its quota for half an hour.
+          description: /waiting has each pod's reason, and berth queues shows who holds the room.
+      - alert: BerthPodsWithoutQueue
+        expr: max by (queue_name) (berth_orphan_pods{$SCHEDULER}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Pods are running in queue {{ $labels.queue_name }}, which does not exist or has no root.
+          description: Create the queue or its parent again, or delete the pods. The preemptible ones are the first victims of a reclaim.
   - name: $RELEASE-webhook
     rules:
       # The API server creates its series at the first failure, which increase() does not count.

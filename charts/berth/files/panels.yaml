@@ -37,6 +37,19 @@
   queries:
     - {legend: "{{queue_name}}", expr: 'max by (queue_name) (queue_allocated_gpus{$SCHEDULER})'}
     - {legend: "{{queue_name}} quota", expr: 'max by (queue_name) (queue_deserved_gpus{$SCHEDULER} >= 0)'}
+- title: Oldest waiting job
+  unit: s
+  queries:
+    - {legend: age, expr: 'max(berth_oldest_waiting_job_age_seconds{$SCHEDULER})'}
+- title: Pending GPUs of queues below their quota
+  unit: short
+  queries:
+    - legend: "{{queue_name}}"
+      expr: max by (queue_name) (queue_requested_gpus{$SCHEDULER} - (queue_allocated_gpus{$SCHEDULER} < queue_deserved_gpus{$SCHEDULER}))
+- title: Pods whose queue is gone
+  unit: short
+  queries:
+    - {legend: "{{queue_name}}", expr: 'max by (queue_name) (berth_orphan_pods{$SCHEDULER})'}
 - title: Reviews of resizes
   unit: ops
   queries:

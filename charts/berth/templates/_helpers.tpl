@@ -32,7 +32,17 @@ metadata:
 {{- define "berth.config" -}}
 {{- $election := dict "leaderElect" true "resourceName" (include "berth.name" .) "resourceNamespace" .Release.Namespace }}
 {{- $base := dict "apiVersion" "kubescheduler.config.k8s.io/v1" "kind" "KubeSchedulerConfiguration" "leaderElection" $election }}
-{{- mergeOverwrite $base (deepCopy .Values.config) | toYaml }}
+{{- $config := mergeOverwrite $base (deepCopy .Values.config) }}
+{{- with $tenants := (.Values.queues.requireScheduler | default dict).namespaces }}
+  {{- range $config.profiles }}
+    {{- range .pluginConfig }}
+      {{- if and (eq .name "QueueCapacity") (.args | default dict).requireQueue }}
+        {{- $_ := set .args "tenantNamespaces" (concat (.args.tenantNamespaces | default list) $tenants | uniq) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- toYaml $config }}
 {{- end }}
 
 {{/* A JSON object whose keys are the enabled plugins and gates of files/rights.yaml, and PLUGIN.ARGUMENT for arguments. */}}
@@ -59,6 +69,20 @@ metadata:
   {{- end }}
 {{- end }}
 {{- toJson $found }}
+{{- end }}
+
+{{/* The keys of berth.plugins that files/rights.yaml can name, separated by commas. */}}
+{{- define "berth.rights" -}}
+{{ include "berth.plugins" . | fromJson | keys | sortAlpha | join "," }}
+{{- end }}
+
+{{- define "berth.podSchedulerName" -}}
+{{- $name := .Values.podSchedulerName | default "default-scheduler" }}
+{{- if include "berth.schedulerNames" . | fromJsonArray | has $name }}
+  {{- $why := printf "podSchedulerName: a profile is named %s, so Berth would have to place its own pods, and could not start again" $name }}
+  {{- fail (print $why "; rename the profile, or run kube-scheduler under another profile name and set podSchedulerName to it") }}
+{{- end }}
+{{- $name }}
 {{- end }}
 
 {{- define "berth.hasQueues" -}}

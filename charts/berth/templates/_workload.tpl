@@ -36,8 +36,18 @@ spec:
   template:
     metadata:
       labels: {{ merge (include "berth.selector" $id | fromJson) $own.podLabels | toJson }}
-      annotations: {{ merge (dict "checksum/config" (include "berth.config" $root | sha256sum)) $own.podAnnotations | toJson }}
+      annotations:
+        {{- range $key, $value := omit $own.podAnnotations "berth.io/config" "berth.io/rights" }}
+        {{ quote $key }}: {{ toJson $value }}
+        {{- end }}
+        {{- if eq .component "scheduler" }}
+        berth.io/rights: {{ include "berth.rights" $root | quote }}
+        {{- end }}
+        {{- /* In the pod itself, so that an upgrade neither changes nor deletes the configuration of the old replicas. */}}
+        berth.io/config: |
+          {{- include "berth.config" $root | nindent 10 }}
     spec:
+      schedulerName: {{ include "berth.podSchedulerName" $root | quote }}
       serviceAccountName: {{ $name }}
       priorityClassName: {{ $all.priorityClass.existingName | default (printf "%s-critical" (include "berth.name" $root)) | quote }}
       securityContext: {{ toJson $all.podSecurityContext }}
@@ -122,7 +132,9 @@ spec:
             - {{ toJson . }}
             {{- end }}
       volumes:
-        - {name: config, configMap: {name: {{ include "berth.name" $root }}-config}}
+        - name: config
+          downwardAPI:
+            items: [{path: config.yaml, fieldRef: {fieldPath: "metadata.annotations['berth.io/config']"}}]
         - {name: tls, secret: {secretName: {{ include "berth.tlsSecret" $root }}}}
         - {name: tmp, emptyDir: {}}
         {{- range $own.extraVolumes }}

@@ -15,7 +15,11 @@ spec:
       interval: {{ $.Values.monitoring.interval }}
       {{- if eq . "scheduler" }}
       scheme: https
+      {{- with $.Values.monitoring.authorization }}
+      authorization: {{ toJson . }}
+      {{- else }}
       bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
+      {{- end }}
       tlsConfig:
         serverName: {{ $name }}-scheduler.{{ $.Release.Namespace }}.svc
         ca:
@@ -28,6 +32,7 @@ spec:
 {{- if .Values.monitoring.rules }}
 {{- $rules := .Files.Get "files/alerts.yaml" | replace "$SCHEDULER" $scheduler | replace "$WEBHOOK" $webhook }}
 {{- $rules = replace "$EVICTIONS" (int .Values.monitoring.evictionsPerFiveMinutes | toString) $rules }}
+{{- $rules = replace "$LONGEST_WAIT" (.Values.monitoring.longestWaitHours | default 12 | toString) $rules }}
 {{- $groups := (replace "$HOOK_NAME" (include "berth.webhookName" .) $rules | replace "$RELEASE" $name | fromYaml).groups }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -1,9 +1,14 @@
-{{- /* The two files are those of berth webhook manifests. Their placeholders take CEL expressions, quoted for YAML. */}}
-{{- if and (include "berth.hasQueues" .) (or .Values.queues.policy .Values.queues.namespaces) }}
+{{- /* The first two files are those of berth webhook manifests. The placeholders take CEL expressions, quoted for YAML. */}}
+{{- $required := .Values.queues.requireScheduler | default dict }}
+{{- if and (include "berth.hasQueues" .) (or .Values.queues.policy .Values.queues.namespaces $required.enabled $required.namespaces) }}
 {{- $text := .Files.Get "files/queue-policy.yaml" | replace "${namespaceMatch}" (include "berth.namespaceMatch" .) }}
 {{- with .Values.queues.namespaces }}
   {{- $text = print $text ($.Files.Get "files/queue-namespaces.yaml" | replace "${allowed}" (toJson . | quote)) }}
   {{- $text = replace "${namespaceMatch}" "[{key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}]" $text }}
+{{- end }}
+{{- if or $required.enabled $required.namespaces }}
+  {{- $tenants := $required.namespaces | default list | toJson | quote }}
+  {{- $text = print $text (.Files.Get "files/queue-scheduler.yaml" | replace "${tenants}" $tenants) }}
 {{- end }}
 {{- $label := get (include "berth.plugins" . | fromJson) "QueueCapacity.queueLabel" | default "kai.scheduler/queue" }}
 {{- $text = replace "${queueLabel}" (quote $label | quote) $text | replace "${schedulers}" (include "berth.schedulerNames" . | quote) }}

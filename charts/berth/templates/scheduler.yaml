@@ -1,13 +1,13 @@
 {{- $id := list . "scheduler" }}
 {{- $own := .Values.scheduler }}
-{{- $plugins := include "berth.plugins" . | fromJson }}
 {{- $lease := (include "berth.config" . | fromYaml).leaderElection }}
-apiVersion: v1
-kind: ConfigMap
-{{ include "berth.metadata" (list . "config") }}
-data:
-  config.yaml: |
-    {{- include "berth.config" . | nindent 4 }}
+{{- /* Replicas of earlier revisions keep their rights for as long as an upgrade finds them, since the new ones may never get ready. */}}
+{{- $rights := include "berth.rights" . | splitList "," }}
+{{- range (lookup "apps/v1" "ReplicaSet" .Release.Namespace "").items }}
+  {{- if and .spec.replicas (eq (dig "serviceAccountName" "" .spec.template.spec) (printf "%s-scheduler" (include "berth.name" $))) }}
+    {{- $rights = dig "metadata" "annotations" "berth.io/rights" "" .spec.template | splitList "," | concat $rights }}
+  {{- end }}
+{{- end }}
 {{- if not .Values.priorityClass.existingName }}
 ---
 apiVersion: scheduling.k8s.io/v1
@@ -23,12 +23,12 @@ kind: ClusterRole
 rules:
 {{- range .Files.Get "files/rights.yaml" | fromYamlArray }}
   {{- $needed := not .for }}
-  {{- range .for }}{{ $needed = or $needed (hasKey $plugins .) }}{{ end }}
+  {{- range .for }}{{ $needed = or $needed (has . $rights) }}{{ end }}
   {{- range $needed | ternary .rules list }}
   - {{ toJson . }}
   {{- end }}
 {{- end }}
-{{- if $plugins.QueueCapacity }}{{ include "berth.ownerRules" . }}{{ end }}
+{{- if has "QueueCapacity" $rights }}{{ include "berth.ownerRules" . }}{{ end }}
 {{- if include "berth.schedulerNames" . | fromJsonArray | has "default-scheduler" }}
   # To warn if kube-scheduler is running too.
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [kube-scheduler], verbs: [get]}
@@ -52,6 +52,34 @@ kind: RoleBinding
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ include "berth.name" . }}-lease}
 subjects:
   - {kind: ServiceAccount, name: {{ include "berth.name" . }}-scheduler, namespace: {{ quote .Release.Namespace }}}
+{{- if dig "flowSchemas" true $own }}
+{{- $account := dict "name" (printf "%s-scheduler" (include "berth.name" .)) "namespace" .Release.Namespace }}
+---
+# The API server gives kube-scheduler these two priority levels. Other service accounts share workload-low.
+apiVersion: flowcontrol.apiserver.k8s.io/v1
+kind: FlowSchema
+{{ include "berth.clusterMetadata" (list . "lease") }}
+spec:
+  priorityLevelConfiguration: {name: leader-election}
+  matchingPrecedence: 200
+  distinguisherMethod: {type: ByUser}
+  rules:
+    - subjects: [{kind: ServiceAccount, serviceAccount: {{ toJson $account }}}]
+      resourceRules:
+        - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update], namespaces: [{{ quote $lease.resourceNamespace }}]}
+---
+apiVersion: flowcontrol.apiserver.k8s.io/v1
+kind: FlowSchema
+{{ include "berth.clusterMetadata" $id }}
+spec:
+  priorityLevelConfiguration: {name: workload-high}
+  matchingPrecedence: 800
+  distinguisherMethod: {type: ByNamespace}
+  rules:
+    - subjects: [{kind: ServiceAccount, serviceAccount: {{ toJson $account }}}]
+      resourceRules: [{apiGroups: ["*"], resources: ["*"], verbs: ["*"], namespaces: ["*"], clusterScope: true}]
+      nonResourceRules: [{nonResourceURLs: ["*"], verbs: ["*"]}]
+{{- end }}
 ---
 {{- $workload := dict "root" . "component" "scheduler" "replicas" $own.replicas "strategy" "RollingUpdate" }}
 {{- $_ := set $workload "args" (list "run" (printf "--secure-port=%v" $own.port)) }}

@@ -9,10 +9,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,15 +78,18 @@ public final class ChartChecks {
     checks.check("a preemption is carried out, logged and counted", this::preempt);
     checks.check("the default profile has no rights of queues or plans, and no webhook", this::hasLeastRights);
     checks.check("the secure port serves those whom the API server authorizes", this::authorizes);
+    checks.check("the Lease and the scheduler's other requests have kube-scheduler's priority levels", this::usesFlowSchemas);
     int failed = checks.failed();
     checks.check("upgrade to all features: the pods are replaced, and the certificate is kept", this::upgrade);
     if (checks.failed() == failed) {
       checks.check("the pod of a queue's Job is bound, and the queue's status is written", workloads::fillQueue);
       checks.check("a resize beyond the queue's limit is refused", this::refusesResize);
       checks.check("a plan moves a pod", workloads::movePod);
+      checks.check("the policy refuses the pods that would pass a limit, and no others", this::requiresScheduler);
       checks.check("an upgrade renews a due certificate without a restart or an unchecked resize", this::renew);
       checks.check("the logs are JSON, without errors", this::logsJson);
       checks.check("promtool accepts the rules, and every metric of rules and dashboard is in a live scrape", this::metricsExist);
+      checks.check("after an upgrade with wrong values, a restarted old replica still schedules, and a rollback works", this::wrongUpgrade);
     }
     checks.check("the values for a GPU cluster: small pods share a node, and the guide's gang gets a rack", this::runGpuGuide);
     checks.check("the roles let berth dump read everything, and tenants write PodGroups but no Queues", this::rolesSuffice);
@@ -202,6 +210,7 @@ public final class ChartChecks {
   }
 
   private void metricsExist() throws IOException, InterruptedException {
+    runPodWithoutQueue();
     var scrapes = new StringBuilder(scrape(leader())).append(release.pods("webhook").get(1).get("metrics", "http", "/metrics", ""));
     release.stop("webhook");
     release.requireRoute();
@@ -225,6 +234,89 @@ public final class ChartChecks {
     expectEquals(Set.of(), names, "missing metrics");
     String series = "apiserver_admission_webhook_fail_open_count{name=\"podresize.berth-webhook.berth-system.svc\"";
     expect(scrapes.indexOf(series) >= 0 && rules.findValuesAsString("expr").toString().contains(series), "no alert matches " + series);
+  }
+
+  /** The gauge of such pods has a series only while one runs. Berth would hold the pod, so it is bound from here. */
+  private void runPodWithoutQueue() throws IOException, InterruptedException {
+    client.resource("""
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: orphan, namespace: default, labels: {kai.scheduler/queue: gone}}
+        spec: {schedulerName: berth, containers: [{name: c, image: c}]}""").create();
+    client.raw("/api/v1/namespaces/default/pods/orphan/binding", "POST",
+        Map.of("apiVersion", "v1", "kind", "Binding", "metadata", Map.of("name", "orphan"), "target", Map.of("name", "tight")));
+    ChartPod leader = leader();
+    long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+    while (!scrape(leader).contains("queue_name=\"gone\"") && System.nanoTime() < deadline) {
+      Checks.pause();
+    }
+  }
+
+  private void usesFlowSchemas() {
+    String metrics = client.raw("/metrics");
+    for (String labels : List.of("\"berth-lease\",priority_level=\"leader-election\"",
+        "\"berth-scheduler\",priority_level=\"workload-high\"")) {
+      expect(metrics.contains("apiserver_flowcontrol_dispatched_requests_total{flow_schema=" + labels), "no request of " + labels);
+    }
+  }
+
+  private void requiresScheduler() throws InterruptedException {
+    client.resource("{\"apiVersion\": \"v1\", \"kind\": \"Namespace\", \"metadata\": {\"name\": \"research\"}}").create();
+    String queue = "labels: {kai.scheduler/queue: team}";
+    String daemon = queue + ", ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: d, uid: d, controller: true}]";
+    String gpu = "nvidia.com/gpu: 1";
+    Checks.await(ChartPod.TIMEOUT, "the policy", () -> !tryPod("default", queue, "", "").isEmpty());
+    String wrongScheduler = "must be placed by Berth; set spec.schedulerName to berth";
+    for (String refusal : List.of(tryPod("default", queue, "", ""), tryPod("research", "", "", gpu), tryPod("research", daemon, "", ""),
+        tryPod("default", daemon, "", gpu), tryPod("default", "annotations: {pod-group-name: g}", "", ""),
+        tryPod("research", "", "resourceClaims: [{name: gpu, resourceClaimTemplateName: one}]", ""))) {
+      expect(refusal.contains(wrongScheduler), "a pod was not refused for its scheduler: " + refusal);
+    }
+    expect(tryPod("default", queue, "schedulerName: berth, nodeName: n", gpu).contains("replace spec.nodeName"), "a nodeName passes");
+    expectEquals("",
+        tryPod("research", queue, "schedulerName: berth", gpu) + tryPod("research", "", "", "") + tryPod("default", "", "", gpu)
+            + tryPod("research", "", "", "nvidia.com/gpu: 0") + tryPod("default", daemon, "", "")
+            + tryPod("kube-system", queue, "priorityClassName: system-node-critical", ""),
+        "refusals of harmless pods");
+  }
+
+  /** Returns why the API server would refuse a pod with these fields, or an empty text. */
+  private String tryPod(String namespace, String metadata, String spec, String limits) {
+    try {
+      client.resource("""
+          apiVersion: v1
+          kind: Pod
+          metadata: {name: trial, namespace: %s, %s}
+          spec: {containers: [{name: c, image: c, resources: {limits: {%s}}}], %s}
+          """.formatted(namespace, metadata, limits, spec)).dryRun().create();
+      return "";
+    } catch (KubernetesClientException refused) {
+      return String.valueOf(refused.getMessage());
+    }
+  }
+
+  /** The misspelled plugin would also take the rights on queues from the old replicas. */
+  private void wrongUpgrade() throws IOException, InterruptedException {
+    DeploymentSpec old = release.pods("scheduler").get(0).deployment().getSpec();
+    ReplicaSet running = client.resource(new ReplicaSetBuilder().withNewMetadata().withNamespace(NAMESPACE).withName("old").endMetadata()
+        .withNewSpec().withReplicas(2).withSelector(old.getSelector()).withTemplate(old.getTemplate()).endSpec().build()).create();
+    release.helm("upgrade", chart, "--values", chart + "/examples/all-features.yaml", "--set-json",
+        "config.profiles=[{\"schedulerName\": \"berth\", \"plugins\": {\"multiPoint\": {\"enabled\": [{\"name\": \"QueueCapacty\"}]}}}]");
+    try (ChartPod wrong = release.start(client.apps().deployments().inNamespace(NAMESPACE).withName("berth-scheduler").require())) {
+      expect(wrong.awaitEnd() == 2 && wrong.log().contains("QueueCapacty"), "the new replica does not name the fault: " + wrong.log());
+    }
+    release.restartSchedulers();
+    client.resource("""
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: after-wrong-upgrade, namespace: default, labels: {kai.scheduler/queue: team}}
+        spec: {schedulerName: berth, containers: [{name: c, image: c}]}""").create();
+    Checks.await(ChartPod.TIMEOUT, "a binding by the old replica",
+        () -> client.pods().inNamespace("default").withName("after-wrong-upgrade").require().getSpec().getNodeName() != null);
+    release.helm("rollback");
+    client.resource(running).delete();
+    expectEquals(old.getTemplate(), client.apps().deployments().inNamespace(NAMESPACE).withName("berth-scheduler").require().getSpec()
+        .getTemplate(), "the pods after the rollback");
   }
 
   private void runGpuGuide() throws IOException, InterruptedException {

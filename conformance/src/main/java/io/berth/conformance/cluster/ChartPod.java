@@ -80,6 +80,17 @@ final class ChartPod implements AutoCloseable {
     return deployment.getSpec().getTemplate();
   }
 
+  /** Returns the Deployment as it was when this replica was created. */
+  Deployment deployment() {
+    return deployment;
+  }
+
+  /** Waits until the process has ended by itself, and returns its status. */
+  int awaitEnd() throws InterruptedException {
+    Checks.expect(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), deploymentName() + " goes on: " + log());
+    return process.exitValue();
+  }
+
   String deploymentName() {
     return deployment.getMetadata().getName();
   }
@@ -99,6 +110,10 @@ final class ChartPod implements AutoCloseable {
       Map<String, String> files = new HashMap<>();
       if (volume.getConfigMap() != null) {
         files.putAll(client.configMaps().inNamespace(namespace()).withName(volume.getConfigMap().getName()).require().getData());
+      } else if (volume.getDownwardAPI() != null) {
+        volume.getDownwardAPI().getItems()
+            .forEach(item -> files.put(item.getPath(), requireNonNull(template().getMetadata().getAnnotations()
+                .get(item.getFieldRef().getFieldPath().replaceFirst("metadata\\.annotations\\['(.*)']", "$1")))));
       } else if (volume.getSecret() != null) {
         client.secrets().inNamespace(namespace()).withName(volume.getSecret().getSecretName()).require().getData()
             .forEach((name, content) -> files.put(name, new String(Base64.getDecoder().decode(content), UTF_8)));

@@ -55,9 +55,7 @@ final class ChartRelease implements AutoCloseable {
           .editMetadata().withName("trial").endMetadata().build()).dryRun().create();
       outdated.removeIf(pod -> pod.template().equals(template));
       for (long i = pods.stream().filter(pod -> pod.template().equals(template)).count(); i < deployment.getSpec().getReplicas(); i++) {
-        // The process ID keeps the addresses of concurrent runs apart.
-        String address = "127." + (1 + ProcessHandle.current().pid() % 250) + ".0." + ++started;
-        pods.add(new ChartPod(client, deployment, berth, address));
+        pods.add(start(deployment));
       }
     }
     pods.removeAll(outdated);
@@ -67,6 +65,21 @@ final class ChartRelease implements AutoCloseable {
     for (ChartPod pod : outdated) {
       pod.terminate();
     }
+  }
+
+  /** Starts a replica that the caller closes. */
+  ChartPod start(Deployment deployment) throws IOException {
+    // The process ID keeps the addresses of concurrent runs apart.
+    return new ChartPod(client, deployment, berth, "127." + (1 + ProcessHandle.current().pid() % 250) + ".0." + ++started);
+  }
+
+  /** Replaces all replicas of the scheduler by one of the same revision, as its ReplicaSet does when a rollout is stuck. */
+  void restartSchedulers() throws IOException, InterruptedException {
+    Deployment revision = pods("scheduler").get(0).deployment();
+    stop("scheduler");
+    ChartPod pod = start(revision);
+    pods.add(pod);
+    pod.awaitReady();
   }
 
   List<ChartPod> pods(String component) {
