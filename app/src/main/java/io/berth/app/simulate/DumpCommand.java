@@ -16,7 +16,6 @@ import io.berth.framework.cluster.WatchScope;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
 import io.berth.whatif.internal.engine.PageOutput;
@@ -135,8 +134,8 @@ public final class DumpCommand implements Callable<Integer> {
 
   /** Returns what a simulation reads with all feature gates, queues and every format of gangs. */
   private static List<WatchScope<?>> ofBuiltInPlugins() {
-    PluginRegistry all = QueuesQuestion.withQueues(PluginRegistry.builtIn())
-        .enabled(KaiPodGroups.NAME).enabled(VolcanoPodGroups.NAME).enabled(SchedulerPluginsPodGroups.NAME);
+    PluginRegistry all = QueuesQuestion.likeKai(PluginRegistry.builtIn())
+        .enabled(VolcanoPodGroups.NAME).enabled(SchedulerPluginsPodGroups.NAME);
     FeatureGates gates = FeatureGates.defaults();
     for (var feature : FeatureGates.known()) {
       gates = gates.enabled(feature) ? gates : gates.with(feature, true);

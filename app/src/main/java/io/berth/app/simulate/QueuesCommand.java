@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     description = {
       "",
       "Reads manifests or a dump as berth simulate does, and simulates a scheduler with QueueCapacity and FairShare until it rests. "
-          + "Without --config it also schedules the pods of kai-scheduler.",
+          + "Without --config it also schedules the pods of kai-scheduler, and KAI's gangs whole.",
       ""
     },
     footer = {
@@ -78,7 +78,8 @@ public final class QueuesCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "Missing required parameter: 'FILE|DIR|-'");
     }
     var problems = new Problems();
-    Setup setup = profiles.setup(cluster.kubeconfig(), inputs, QueuesQuestion.withQueues(plugins), console, problems);
+    PluginRegistry defaults = profiles.file() == null ? QueuesQuestion.likeKai(plugins) : QueuesQuestion.withQueues(plugins);
+    Setup setup = profiles.setup(cluster.kubeconfig(), inputs, defaults, console, problems);
     setup.plugins = plugins;
     new Session(setup, problems).queues().ifPresent(answer -> output.print(answer::toString, answer::toMap, console));
     return Output.printProblems(problems, console);

@@ -26,6 +26,23 @@ final class QueuesCommandTest {
   }
 
   @Test
+  void withoutAConfigurationAGangIsPlacedWholeOrNotAtAll() {
+    Ran ran = Ran.withStdin("""
+        {apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {cpu: '4', pods: '10'}}}
+        ---
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q}, spec: {resources: {cpu: {quota: -1, limit: -1}}}}
+        ---
+        {apiVersion: batch/v1, kind: Job,
+          metadata: {name: train, labels: {kai.scheduler/queue: q}, annotations: {kai.scheduler/batch-min-member: '2'}},
+          spec: {parallelism: 2, template: {spec: {schedulerName: kai-scheduler, restartPolicy: Never,
+            containers: [{name: c, image: c, resources: {requests: {cpu: '3'}}}]}}}}
+        """, "queues", "-", "-o", "json");
+
+    assertThat(ran.err()).isEmpty();
+    assertThat(new JsonMapper().readTree(ran.out()).at("/queues/0/cpu/allocatedAfterwards").asString()).isEqualTo("0m");
+  }
+
+  @Test
   void anInputWithoutQueuesIsRefusedWithAWayOut() {
     Ran ran = Ran.berth("queues", EXAMPLE + "/cluster.yaml");
     assertThat(ran.status()).isEqualTo(2);

@@ -13,6 +13,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.queues.JobRules;
@@ -54,6 +55,11 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
   /** Returns the registry in which queues and fair share are on by default. */
   public static PluginRegistry withQueues(PluginRegistry plugins) {
     return plugins.enabled(QueueCapacity.NAME).enabled(FairShare.NAME).offByDefault(PrioritySort.NAME);
+  }
+
+  /** Returns the registry for a caller without a configuration. It stands for KAI-Scheduler, which also places gangs whole. */
+  public static PluginRegistry likeKai(PluginRegistry plugins) {
+    return withQueues(plugins).enabled(KaiPodGroups.NAME);
   }
 
   /** Returns the configuration with a profile for KAI's pods, if the caller has given none. */
