@@ -3,6 +3,7 @@ package com.example;
 import io.berth.fit.FitAnswer;
 import io.berth.fit.FitCheck;
 import io.berth.fit.FitQuestion;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -44,10 +45,11 @@ class Workers extends CRUDKubernetesDependentResource<Deployment, Pool> {
 
   private int replicas(Pool pool, PodTemplateSpec template, int current) throws InterruptedException {
     int wanted = pool.getSpec().workers();
+    ObjectMeta meta = pool.getMetadata();
     // Ask about all workers, in place of those that exist: pending and running ones then count once.
-    FitAnswer answer = check.ask(FitQuestion.ofReplicas(pool.getMetadata().getNamespace(), template, wanted)
-        .withoutPods(pod -> pool.getMetadata().getUid().equals(pod.getMetadata().getLabels().get("pool"))));
-    answer.reason().ifPresent(why -> LOG.info("only {} of {} workers fit: {}", answer.fitting(), wanted, why));
+    FitAnswer answer = check.ask(FitQuestion.ofReplicas(meta.getNamespace(), template, wanted)
+        .withoutPods(pod -> meta.getUid().equals(pod.getMetadata().getLabels().get("pool"))));
+    answer.reason().ifPresent(why -> LOG.info("{} of {} fit: {}", answer.fitting(), wanted, why));
     int possible = answer.staleReason().isPresent() ? current : Math.max(current, answer.fitting());
     return Math.min(wanted, possible);
   }
