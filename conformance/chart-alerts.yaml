@@ -32,11 +32,12 @@ tests:
           - {labels: '{alertname="BerthManyEvictions"}', value: 1}
           - {labels: '{alertname="BerthWebhookDown"}', value: 1}
           - {labels: '{alertname="BerthCertificateExpiring"}', value: 1}
-  # A leader whose jobs and queues are in trouble from the start. Only the queues "starved" and "cpus" lack their quota.
+  # A leader whose jobs and queues are in trouble. Only the queues "starved" and "cpus" lack their quota.
   - interval: 1m
     input_series:
       - {series: 'leader_election_master_status{namespace="berth-system", job="berth-scheduler", instance="a"}', values: 1x60}
       - {series: 'berth_oldest_waiting_job_age_seconds{namespace="berth-system", job="berth-scheduler", instance="a"}', values: 42000+60x60}
+      - {series: 'berth_broken_gangs{namespace="berth-system", job="berth-scheduler", instance="a"}', values: 0x10 1x50}
       - {series: 'berth_orphan_pods{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="gone"}', values: 3x60}
       - {series: 'queue_allocated_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="starved"}', values: 2x60}
       - {series: 'queue_deserved_gpus{namespace="berth-system", job="berth-scheduler", instance="a", queue_name="starved"}', values: 8x60}
@@ -63,6 +64,7 @@ tests:
         eval_time: 31m
         exp_samples:
           - {labels: '{alertname="BerthPodsWithoutQueue", queue_name="gone"}', value: 1}
+          - {labels: '{alertname="BerthBrokenGangs"}', value: 1}
           - {labels: '{alertname="BerthJobWaitsLong"}', value: 1}
           - {labels: '{alertname="BerthQueueBelowQuota", queue_name="starved"}', value: 1}
           - {labels: '{alertname="BerthQueueBelowQuota", queue_name="cpus"}', value: 1}

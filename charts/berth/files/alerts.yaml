@@ -36,6 +36,13 @@ groups:
         annotations:
           summary: A job has waited for $RELEASE-scheduler for more than $LONGEST_WAIT hours.
           description: /waiting names the job's queue, gang and reason; look for the earliest waitingSince.
+      - alert: BerthBrokenGangs
+        expr: max(berth_broken_gangs{$SCHEDULER} and on (instance) leader_election_master_status{$SCHEDULER} == 1) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: For 15 minutes, gangs of $RELEASE-scheduler have kept nodes while they were below their minimum.
+          description: /waiting shows why the missing members have no node. A stalenessGracePeriod evicts such a gang.
       # A queue that asks for no GPUs is judged by its CPUs.
       - alert: BerthQueueBelowQuota
         expr: >-

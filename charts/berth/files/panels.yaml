@@ -41,6 +41,10 @@
   unit: s
   queries:
     - {legend: age, expr: 'max(berth_oldest_waiting_job_age_seconds{$SCHEDULER})'}
+- title: Broken gangs
+  unit: short
+  queries:
+    - {legend: below their minimum, expr: 'max(berth_broken_gangs{$SCHEDULER})'}
 - title: Pending GPUs of queues below their quota
   unit: short
   queries:
