@@ -242,7 +242,7 @@ public final class ChartChecks {
         apiVersion: v1
         kind: Pod
         metadata: {name: orphan, namespace: default, labels: {kai.scheduler/queue: gone}}
-        spec: {schedulerName: berth, containers: [{name: c, image: c}]}""").create();
+        spec: {schedulerName: berth, containers: [{name: c, image: c, resources: {requests: {cpu: 1m}}}]}""").create();
     client.raw("/api/v1/namespaces/default/pods/orphan/binding", "POST",
         Map.of("apiVersion", "v1", "kind", "Binding", "metadata", Map.of("name", "orphan"), "target", Map.of("name", "tight")));
     ChartPod leader = leader();

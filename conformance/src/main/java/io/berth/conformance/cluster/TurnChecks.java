@@ -83,7 +83,7 @@ public final class TurnChecks {
     Checks.expect(bound("small").size() > before, "no small pod has passed the gang");
     Checks.await(SOON, "the running small pods to end",
         () -> bound("small").stream().allMatch(pod -> "Succeeded".equals(pod.getStatus().getPhase())));
-    Checks.await(SOON, "the small pods' condition", () -> reports("small", "held for Job default/train"));
+    Checks.await(SOON, "the small pods' condition", () -> reports("small", "held for gang default/train"));
   }
 
   private void failOver(BerthProcess leader, BerthProcess standby) throws IOException, InterruptedException {
