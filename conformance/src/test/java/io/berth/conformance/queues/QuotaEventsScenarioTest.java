@@ -129,6 +129,16 @@ final class QuotaEventsScenarioTest {
   }
 
   @Test
+  void oneModelThatSourcesNameDifferentlyGetsNoWarning() {
+    String gke = "cloud.google.com/gke-accelerator";
+    cluster().with(A, B, node("n0").label(gke, "nvidia-l4").label("nvidia.com/gpu.product", "NVIDIA-L4").obj(),
+        node("n1").label(gke, "nvidia-l4").obj(), node("n2").label("karpenter.k8s.aws/instance-gpu-name", "l4").obj())
+        .after(Duration.ofMinutes(1)).then(stage -> assertThat(warnings(stage, "MixedGpuModels")).isEmpty())
+        .when("another model joins", stage -> stage.create(node("n3").label(gke, "nvidia-tesla-t4").obj()))
+        .after(Duration.ofMinutes(1)).then(stage -> assertThat(warnings(stage, "MixedGpuModels")).hasSize(1)).run();
+  }
+
+  @Test
   void requireQueueExemptsSystemPodsWithoutGpusOutsideOfTheTenantsNamespaces() {
     Map<String, Object> args = Map.of("requireQueue", true, "tenantNamespaces", List.of("team"));
     cluster(2).profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(args)))
