@@ -66,6 +66,14 @@ final class AutoscalerSignalScenarioTest {
   }
 
   @Test
+  void jobsThatAskInVainTakeTurns() {
+    cluster(0).with(limited("a", 8)).arrives(in("a", "hopeless", 8).priority(9).nodeSelector("pool", "none")).after(SETTLE)
+        .arrives(many("a", 2)).after(Duration.ofMinutes(29)).then(askForNodes("hopeless"))
+        .after(Duration.ofMinutes(10)).then(askForNodes("a0", "a1"))
+        .after(Duration.ofMinutes(40)).then(askForNodes("hopeless")).run();
+  }
+
+  @Test
   void aParentsLimitAndTheQuotaOfNonPreemptiblePodsCountToo() {
     cluster(0).with(limited("parent", 3).withQuota("gpu", 3), queue("a", "parent", 1), queue("b", "parent", 0))
         .arrives(many("a", 3, pod -> pod.label("kai.scheduler/preemptibility", "non-preemptible"))).after(SETTLE).arrives(many("b", 3))

@@ -17,6 +17,7 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,13 +42,20 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a queue with a limit of 4 GPUs uses one, and pods of 2, 2 and 1 GPUs wait in this order. Each of them is within the limit
  * alone. The first and the third ask for nodes, and the second is reported as held.
  *
+ * <p>Some jobs are helped by no node, such as one with a misspelled node selector. So a job that still fails after it has asked for
+ * {@link #TURN} goes behind all others. That needs no timer, since the scheduler retries each waiting pod every few minutes.
+ *
  * <p>A job that fails is answered at once, beside those that ask already. At most once a second, a review puts the jobs below a changed
  * queue in order, and retries the pods whose answer has changed. Equal jobs are kept together, and the first that has no room ends the
  * turn of all. A review therefore costs as much as there are shapes and jobs that ask, however many others wait.
  */
 final class NodeDemand {
   private static final Duration REVIEW_DELAY = Duration.ofSeconds(1);
-  private static final Comparator<Job> ORDER = Comparator.comparingInt((Job job) -> job.priority).reversed()
+  /** Longer than a node takes to come. */
+  private static final Duration TURN = Duration.ofMinutes(30);
+  private static final int HOLDS_ROOM = Integer.MAX_VALUE;
+  private static final Comparator<Job> ORDER = Comparator.comparingLong((Job job) -> job.sentBack)
+      .thenComparing(Comparator.comparingInt((Job job) -> job.priority).reversed())
       .thenComparing(job -> job.created).thenComparingLong(job -> job.sequence);
 
   private final Handle handle;
@@ -59,6 +67,7 @@ final class NodeDemand {
   private final Map<String, Scope> scopes = new HashMap<>();
   private @Nullable Core lastCore;
   private long nextSequence;
+  private long jobsSentBack;
   private boolean queuesEdited;
 
   /** The needs of a job. {@code follows} is the key of the job that must ask first, or empty. */
@@ -76,6 +85,9 @@ final class NodeDemand {
     /** The levels whose bounds apply, from the leaf up. */
     List<QueueInfo> bounded = List.of();
     boolean asks;
+    Instant turnStart = Instant.EPOCH;
+    /** Zero until a turn has passed in vain. The job that was sent back last has the highest number. */
+    long sentBack;
 
     Job(String key, Shape shape, int priority, String created, long sequence) {
       this.key = key;
@@ -120,9 +132,25 @@ final class NodeDemand {
       byPodKey.put(pod.key(), job);
     }
     job.pods.put(pod.key(), pod);
+    if (job.asks && job.priority != HOLDS_ROOM && !handle.timers().now().isBefore(job.turnStart.plus(TURN))) {
+      sendBack(job);
+    }
     return job.asks
         ? null
         : "No node is requested, because the bounds of queue " + job.shape.queue + " leave no room beside the pods that wait ahead.";
+  }
+
+  /** The job asks on until a review gives its room to others. */
+  private void sendBack(Job job) {
+    Scope scope = scopes.get(scopeOf(job));
+    if (scope != null) {
+      NavigableSet<Job> equal = requireNonNull(scope.byShape.get(job.shape));
+      equal.remove(job);
+      job.sentBack = ++jobsSentBack;
+      job.turnStart = handle.timers().now();
+      equal.add(job);
+      changedScopes.add(scopeOf(job));
+    }
   }
 
   private Job jobOf(PodInfo pod, QueuePod counted) {
@@ -135,7 +163,7 @@ final class NodeDemand {
     PodInfo first = core != null && inCore ? core.pods.get(0) : pod;
     var shape = new Shape(member.queue(), member.preemptible(), demand, inCore ? "" : coreKey);
     String key = inCore ? coreKey : pod.uid();
-    int priority = QueueHolds.of(handle).holdFor(first).isPresent() ? Integer.MAX_VALUE : queues.priority(first);
+    int priority = QueueHolds.of(handle).holdFor(first).isPresent() ? HOLDS_ROOM : queues.priority(first);
     Job known = byKey.get(key);
     if (known != null && known.shape.equals(shape) && known.priority == priority) {
       return known;
@@ -145,6 +173,7 @@ final class NodeDemand {
     }
     String created = requireNonNullElse(first.pod().getMetadata().getCreationTimestamp(), "");
     var job = new Job(key, shape, priority, created, known == null ? nextSequence++ : known.sequence);
+    job.turnStart = handle.timers().now();
     byKey.put(key, job);
     Scope scope = enter(job);
     job.asks = scope == null || (shape.follows.isEmpty() && hasRoom(scope, job));
@@ -232,7 +261,10 @@ final class NodeDemand {
     }
     changed.stream().flatMap(name -> Stream.ofNullable(scopes.get(name))).filter(scope -> !hasRoomForAll(scope))
         .forEach(scope -> putInOrder(scope, turned));
-    turned.forEach(job -> job.asks = !job.asks);
+    for (Job job : turned) {
+      job.asks = !job.asks;
+      job.turnStart = handle.timers().now();
+    }
     if (!turned.isEmpty()) {
       handle.activator().activate(turned.stream().flatMap(job -> job.pods.values().stream()).toList());
     }
