@@ -116,6 +116,12 @@ class BrokenGangsScenarioTest {
         .run();
   }
 
+  @ParameterizedTest
+  @EnumSource(Format.class)
+  void withoutThePluginOnlyKaisGangsHaveAPeriodOfTheirOwn(Format format) {
+    broken(format, "20s").after(Duration.ofMinutes(1)).then(format == Format.KAI ? evicted("g-0") : evicted()).run();
+  }
+
   @Test
   void aGangThatIsWholeAgainSoonIsNeitherReportedNorEvicted() {
     evicting(broken(Format.KUBERNETES, "")).after(SETTLE).arrives(member(Format.KUBERNETES, "g-2")).after(Duration.ofMinutes(10))

@@ -37,6 +37,8 @@ public final class BrokenGangs {
   /** Longer than a controller usually needs to replace a member, or to delete all of them. */
   private static final Duration WARNING_DELAY = Duration.ofSeconds(30);
   private static final Duration NEVER = Duration.ofSeconds(-1);
+  /** The one format that has a grace period by itself. The others need the plugin {@code StaleGangEviction}. */
+  private static final String KAI_SOURCE = "KaiPodGroups";
 
   private final Handle handle;
   private final GroupWarnings warnings;
@@ -64,12 +66,12 @@ public final class BrokenGangs {
     return handle.shared(BrokenGangs.class, () -> new BrokenGangs(handle));
   }
 
-  /** Sets the grace period of the profile's gangs that declare none. */
+  /** Lets the profile's gangs of every format be evicted, and sets the grace period of those that declare none. */
   public void setGracePeriod(String profile, Duration period) {
     periodByProfile.put(profile, period);
   }
 
-  /** Starts to follow the groups. Further calls change nothing. */
+  /** Follows the groups of the scheduler's index. Each profile with gangs calls this with the same index. */
   public void follow(PodGroupIndex index) {
     groups = index;
     count.set(broken.size());
@@ -103,6 +105,9 @@ public final class BrokenGangs {
   }
 
   private Duration gracePeriodOf(IndexedGroup gang, PodInfo member) {
+    if (!periodByProfile.containsKey(member.schedulerName()) && !gang.sourceName().equals(KAI_SOURCE)) {
+      return NEVER;
+    }
     String ofGroup = gang.stalenessGracePeriodOf(member);
     String own = ofGroup.isEmpty() ? annotationOf(member.pod()) : ofGroup;
     Duration period = own.isEmpty() ? periodByProfile.getOrDefault(member.schedulerName(), NEVER) : GoDurations.parse(own);
