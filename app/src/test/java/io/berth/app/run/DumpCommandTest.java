@@ -19,6 +19,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,13 +143,19 @@ final class DumpCommandTest {
   }
 
   @Test
-  void forbiddenKindsAreNamedOnlyIfTheServerHasTheirGroup() {
-    server.serveObject("/apis", "{\"groups\": [{\"name\": \"ray.io\"}, {\"name\": \"scheduling.volcano.sh\"}]}");
-    server.refuse("/apis/(ray.io|kubeflow.org|scheduling.volcano.sh|scheduling.x-k8s.io)/.*", 403);
+  void forbiddenKindsAreNamedOnlyIfTheServerHasThem() {
+    server.serveObject("/apis", """
+        {"groups": [{"name": "ray.io", "versions": [{"groupVersion": "ray.io/v1"}]},
+          {"name": "scheduling.k8s.io", "versions": [{"groupVersion": "scheduling.k8s.io/v1"}]},
+          {"name": "scheduling.volcano.sh", "versions": [{"groupVersion": "scheduling.volcano.sh/v1beta1"}]}]}""");
+    Map.of("ray.io/v1", "rayjobs", "scheduling.k8s.io/v1", "priorityclasses", "scheduling.volcano.sh/v1beta1", "podgroups")
+        .forEach((version, plural) -> server.serveObject("/apis/" + version, "{\"resources\": [{\"name\": \"" + plural + "\"}]}"));
+    server.refuse("/apis/(ray.io|kubeflow.org|scheduling.(k8s.io|volcano.sh|x-k8s.io))/v\\w+/.+", 403);
 
     berth(0, "dump", kubeconfig);
 
-    assertThat(err.toString()).contains("rayjobs", "the dump lacks podgroups.scheduling.volcano.sh,").doesNotContain("kubeflow", "x-k8s");
+    assertThat(err.toString()).contains("rayjobs", "the dump lacks podgroups.scheduling.volcano.sh, priorityclasses, which")
+        .doesNotContain("kubeflow", "rayclusters", "k8s.io", "compositepodgroups");
   }
 
   @Test

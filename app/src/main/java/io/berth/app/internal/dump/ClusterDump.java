@@ -14,7 +14,6 @@ import io.berth.whatif.internal.input.LiveCluster;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.ByteArrayInputStream;
 import java.io.SequenceInputStream;
@@ -26,12 +25,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The objects of a real cluster, read by the lists and watches that {@code berth record} uses. Each kind is watched until all are listed,
@@ -46,8 +42,7 @@ public final class ClusterDump {
   private final KubernetesSerialization json;
   private final Map<String, byte[]> objects = new LinkedHashMap<>();
   private final Set<String> ownerGroups = new TreeSet<>();
-  /** The API groups that the server has; empty if it does not say. */
-  private final Set<String> servedGroups;
+  private final ServedKinds served;
   private final Set<String> errors = new TreeSet<>();
   private final Set<String> forbidden = new TreeSet<>();
 
@@ -55,16 +50,7 @@ public final class ClusterDump {
     this.customWorkloads = customWorkloads;
     server = client.getMasterUrl().toString();
     json = client.getKubernetesSerialization();
-    servedGroups = servedGroups(client);
-  }
-
-  private static Set<String> servedGroups(KubernetesClient client) {
-    try {
-      String text = Objects.requireNonNullElse(client.raw("/apis"), "{}");
-      return Set.copyOf(JsonMapper.shared().readTree(text).path("groups").findValuesAsString("name"));
-    } catch (KubernetesClientException | JacksonException unknown) {
-      return Set.of(); // the lists report what is wrong with the server
-    }
+    served = new ServedKinds(client);
   }
 
   /**
@@ -121,16 +107,16 @@ public final class ClusterDump {
   }
 
   private void failed(WatchFailure failure, Problems problems) {
-    // A server also forbids the API groups that it lacks, so a refusal counts only where the group may exist.
+    // A server also forbids the kinds that it lacks, so a refusal counts only where the kind may exist.
     String group = failure.kind().group();
     boolean denied = failure.reason() == WatchFailure.Reason.FORBIDDEN;
     if (customWorkloads.contains(failure.kind())) { // their pods are listed anyway
-      if ((denied && (servedGroups.contains(group) || ownerGroups.contains(group))) || !failure.isKindUnavailable()) {
+      if ((denied && served.has(failure.kind()).orElse(ownerGroups.contains(group))) || !failure.isKindUnavailable()) {
         problems.guess(failure.message(), Problem.ofFile(server, failure.message(), "that kind is left out; its pods are not"));
       }
     } else if (!failure.isKindUnavailable() || (group.isEmpty() && REQUIRED.contains(failure.kind().kind()))) {
       errors.add(failure.message());
-    } else if (denied && (group.isEmpty() || servedGroups.isEmpty() || servedGroups.contains(group))) {
+    } else if (denied && served.has(failure.kind()).orElse(true)) {
       // Four API groups have a kind "podgroups".
       forbidden.add(failure.kind().plural() + (failure.kind().kind().equals("PodGroup") ? "." + group : ""));
     }
