@@ -228,7 +228,7 @@ public final class KaiQueue implements HasMetadata {
     return fairShare;
   }
 
-  /** The status as it is stored, with the field that the released record cannot gain. */
+  /** The status as it is stored, with {@code fairShare} beside the fields of {@link Status}. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   record StoredStatus(

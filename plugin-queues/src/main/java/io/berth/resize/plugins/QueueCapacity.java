@@ -122,8 +122,8 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
 
   /**
    * Returns the plugin's factory. The arguments are {@code queueLabel}, {@code defaultQueue} and {@code requireQueue} (see
-   * {@link JobRules#of}), {@code tenantNamespaces} (see {@link JobRules#withTenantNamespaces}), {@code preemptAtLimit}, and {@code writeQueueStatus}. The last is false
-   * by default because KAI's own controller writes the same fields.
+   * {@link JobRules#of}), {@code tenantNamespaces} (see {@link JobRules#withTenantNamespaces}), {@code preemptAtLimit}, and
+   * {@code writeQueueStatus}. The last is false by default because KAI's own controller writes the same fields.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or has the wrong type
    */
