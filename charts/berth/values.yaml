@@ -88,7 +88,7 @@ queues:
   policy: false # a ValidatingAdmissionPolicy that keeps the queue of a bound pod from being changed
   namespaces: {} # the namespaces that may use a queue, such as team-a: [research]; implies the policy
   requireScheduler: # refuses pods that would pass a limit through another scheduler or a nodeName; implies the policy
-    enabled: false # pods that name a queue
+    enabled: false # pods and built-in workloads that name a queue
     namespaces: [] # the tenants' namespaces, in which pods that ask for GPUs are refused too; implies enabled
 
 # One certificate serves the webhook and the scheduler's port.

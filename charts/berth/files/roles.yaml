@@ -29,11 +29,10 @@
     - {apiGroups: [sparkoperator.k8s.io], resources: [sparkapplications], verbs: [list, watch]}
     - {apiGroups: [argoproj.io], resources: [rollouts], verbs: [list, watch]}
     - {apiGroups: [serving.knative.dev], resources: [services], verbs: [list, watch]}
-- name: tenant # for a RoleBinding in the tenant's namespace
+- name: tenant # only for a RoleBinding in the tenant's namespace
   rules:
     - {apiGroups: [scheduling.run.ai], resources: [podgroups], verbs: [get, list, watch, create, update, patch, delete]}
-    - {apiGroups: [scheduling.run.ai], resources: [queues], verbs: [get, list, watch]} # takes effect only in a ClusterRoleBinding
-- name: queue-viewer
+- name: queue-viewer # for a ClusterRoleBinding, also of tenants, since Queues have no namespace
   rules:
     - {apiGroups: [scheduling.run.ai], resources: [queues], verbs: [get, list, watch]}
 - name: queue-admin

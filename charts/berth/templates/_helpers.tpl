@@ -71,14 +71,19 @@ metadata:
 {{- toJson $found }}
 {{- end }}
 
-{{/* The keys of berth.plugins that files/rights.yaml can name, separated by commas. */}}
+{{/* All keys of berth.plugins, sorted and separated by commas. They select the rules of files/rights.yaml. */}}
 {{- define "berth.rights" -}}
 {{ include "berth.plugins" . | fromJson | keys | sortAlpha | join "," }}
 {{- end }}
 
+{{/*
+A running release may have a profile named default-scheduler, so only a first install is refused for that. helm template, which Argo CD
+also runs for upgrades, always claims to install; its lookups are empty.
+*/}}
 {{- define "berth.podSchedulerName" -}}
 {{- $name := .Values.podSchedulerName | default "default-scheduler" }}
-{{- if include "berth.schedulerNames" . | fromJsonArray | has $name }}
+{{- $isFirstInstall := and .Release.IsInstall (lookup "apps/v1" "ReplicaSet" .Release.Namespace "") }}
+{{- if and (include "berth.schedulerNames" . | fromJsonArray | has $name) (or $isFirstInstall (ne $name "default-scheduler")) }}
   {{- $why := printf "podSchedulerName: a profile is named %s, so Berth would have to place its own pods, and could not start again" $name }}
   {{- fail (print $why "; rename the profile, or run kube-scheduler under another profile name and set podSchedulerName to it") }}
 {{- end }}

@@ -8,12 +8,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.resize.kai.KaiQueue;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +88,7 @@ public final class ChartChecks {
       checks.check("the pod of a queue's Job is bound, and the queue's status is written", workloads::fillQueue);
       checks.check("a resize beyond the queue's limit is refused", this::refusesResize);
       checks.check("a plan moves a pod", workloads::movePod);
-      checks.check("the policy refuses the pods that would pass a limit, and no others", this::requiresScheduler);
+      checks.check("the policy refuses the pods and workloads that would pass a limit, and no others", this::requiresScheduler);
       checks.check("an upgrade renews a due certificate without a restart or an unchecked resize", this::renew);
       checks.check("the logs are JSON, without errors", this::logsJson);
       checks.check("promtool accepts the rules, and every metric of rules and dashboard is in a live scrape", this::metricsExist);
@@ -278,17 +281,59 @@ public final class ChartChecks {
             + tryPod("research", "", "", "nvidia.com/gpu: 0") + tryPod("default", daemon, "", "")
             + tryPod("kube-system", queue, "priorityClassName: system-node-critical", ""),
         "refusals of harmless pods");
+    requiresSchedulerOfWorkloads(queue, wrongScheduler);
+  }
+
+  private void requiresSchedulerOfWorkloads(String queue, String wrongScheduler) {
+    for (String kind : List.of("Job", "CronJob", "Deployment")) {
+      String refusal = tryCreate(workload(kind, queue, ""));
+      expect(refusal.contains(wrongScheduler), "a " + kind + " was not refused for its scheduler: " + refusal);
+      expectEquals("", tryCreate(workload(kind, queue, "schedulerName: berth")) + tryCreate(workload(kind, "", "")), "a harmless " + kind);
+    }
+    expectEquals("", tryCreate(workload("DaemonSet", queue, "")), "the refusal of a DaemonSet without GPUs");
+
+    HasMetadata plain = client.resource(workload("Deployment", "", "")).create();
+    try {
+      client.resource(plain).patch(PatchContext.of(PatchType.JSON_MERGE),
+          "{\"metadata\": {\"labels\": {\"kai.scheduler/queue\": \"team\"}}}");
+      expect(false, "a Deployment of another scheduler got a queue");
+    } catch (KubernetesClientException refused) {
+      expect(String.valueOf(refused.getMessage()).contains(wrongScheduler), "the label was refused for another reason: " + refused);
+    } finally {
+      client.resource(plain).delete();
+    }
+  }
+
+  /** Returns a workload with these fields in its own metadata and in the spec of its pods. */
+  private static String workload(String kind, String metadata, String podSpec) {
+    String template = "template: {metadata: {labels: {app: trial}}, spec: {containers: [{name: c, image: c}], restartPolicy: %s, %s}}"
+        .formatted(kind.endsWith("Job") ? "Never" : "Always", podSpec);
+    String spec = switch (kind) {
+      case "Job" -> template;
+      case "CronJob" -> "schedule: '@daily', jobTemplate: {spec: {" + template + "}}";
+      default -> "selector: {matchLabels: {app: trial}}, " + template;
+    };
+    return """
+        apiVersion: %s/v1
+        kind: %s
+        metadata: {name: trial, namespace: default, %s}
+        spec: {%s}
+        """.formatted(kind.endsWith("Job") ? "batch" : "apps", kind, metadata, spec);
   }
 
   /** Returns why the API server would refuse a pod with these fields, or an empty text. */
   private String tryPod(String namespace, String metadata, String spec, String limits) {
+    return tryCreate("""
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: trial, namespace: %s, %s}
+        spec: {containers: [{name: c, image: c, resources: {limits: {%s}}}], %s}
+        """.formatted(namespace, metadata, limits, spec));
+  }
+
+  private String tryCreate(String manifest) {
     try {
-      client.resource("""
-          apiVersion: v1
-          kind: Pod
-          metadata: {name: trial, namespace: %s, %s}
-          spec: {containers: [{name: c, image: c, resources: {limits: {%s}}}], %s}
-          """.formatted(namespace, metadata, limits, spec)).dryRun().create();
+      client.resource(manifest).dryRun().create();
       return "";
     } catch (KubernetesClientException refused) {
       return String.valueOf(refused.getMessage());
