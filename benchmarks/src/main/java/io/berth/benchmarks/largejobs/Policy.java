@@ -27,12 +27,12 @@ enum Policy {
     return title;
   }
 
-  /** Returns the profile without the plugins that this row does not have. */
+  /** Returns the profile without the plugins that this row does not have. Preemption would only cost time among equal priorities. */
   Profile of(Profile whole) {
     Profile.Builder defaults = DefaultProfile.profile().toBuilder();
     Profile.Builder builder = whole.toBuilder();
     whole.plugins().stream().map(plugin -> plugin.name()).filter(name -> !defaults.isEnabled(name) && !has(name)).forEach(builder::disable);
-    return builder.build();
+    return builder.disable("DefaultPreemption").build();
   }
 
   private boolean has(String plugin) {

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackfillRun implements ThemeRun, WorldObserver {
   private static final Map<String, String> ARGS = Map.of("holdAfter", "2s", "progressDeadline", "40s", "lostMemberHold", "8s");
-  /** A hold is chosen anew at most this long after a change. */
-  private static final Duration REVIEW = Duration.ofSeconds(11);
+  /** On a few nodes, a hold is chosen anew at most this long after a change. */
+  private static final Duration REVIEW = Duration.ofMillis(100);
   /** The time for a review, the release of devices and a backoff. */
   private static final Duration START = Duration.ofSeconds(55);
 
@@ -142,7 +143,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   private Stream<JobHold> against(Pod pod) {
     return Stream.concat(holds.values().stream(), now().equals(changedAt) ? fading.stream() : Stream.empty())
         .filter(hold -> !PodStates.isSystemCritical(pod) && !isMember(pod, hold) && !endsBefore(pod, hold.start())
-            && !(hasOwnPriority(pod, hold) && outranks(pod, hold)));
+            && !outranks(pod, hold));
   }
 
   private static boolean isMember(Pod pod, JobHold hold) {
@@ -155,14 +156,13 @@ final class BackfillRun implements ThemeRun, WorldObserver {
         && now().plusSeconds(deadline + pending.getSpec().getTerminationGracePeriodSeconds()).isBefore(start);
   }
 
-  private static boolean outranks(Pod pod, JobHold hold) {
-    return hold.placements().stream().allMatch(member -> PodStates.priority(pod) > member.pod().priority());
+  private boolean outranks(Pod pod, JobHold hold) {
+    return prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod) > priority);
   }
 
-  /** The job of a pod in a queue may have another priority than the pod. */
-  private boolean hasOwnPriority(Pod pod, JobHold hold) {
-    return Stream.concat(Stream.of(pod), hold.placements().stream().map(member -> member.pod().pod()))
-        .allMatch(each -> others.stream().allMatch(theme -> theme.hasOwnPriority(each)));
+  /** A gang's pods may differ in their priorities. */
+  private IntStream prioritiesOf(JobHold hold) {
+    return hold.placements().stream().mapToInt(member -> ThemeRun.jobPriority(others, member.pod().pod()));
   }
 
   @Override
@@ -249,8 +249,8 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   private boolean surelyApplies(JobHold hold, PodInfo pod) {
     boolean mayBeOfHeldGang = ThemeRun.gangOf(others, pod.pod()) != null && (holds.values().stream().anyMatch(BackfillRun::isForLostMember)
         || hold.placements().stream().anyMatch(member -> ThemeRun.areSiblings(others, pod.pod(), member.pod().pod())));
-    return against(pod.pod()).anyMatch(hold::equals) && hasOwnPriority(pod.pod(), hold) && !mayBeOfHeldGang && !winners.contains(pod.uid())
-        && hold.placements().stream().allMatch(member -> PodStates.priority(pod.pod()) <= member.pod().priority());
+    return against(pod.pod()).anyMatch(hold::equals) && !mayBeOfHeldGang && !winners.contains(pod.uid())
+        && prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod.pod()) <= priority);
   }
 
   @Override

@@ -175,11 +175,6 @@ public interface ThemeRun {
     return false;
   }
 
-  /** Returns whether the theme leaves the pod's job the priority that the pod has. */
-  default boolean hasOwnPriority(Pod pod) {
-    return true;
-  }
-
   /** Returns whether the winner needs something of the theme's that the scheduler is documented not to hold. */
   default boolean mayLoseHold(World world, PodInfo winner) {
     return false;

@@ -67,9 +67,8 @@ final class LostMembers {
         .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
     var hold = new JobHold("a lost member of gang " + gang.root().name(),
         lost.stream().map(member -> new RoomRequest.Placement(member, member.nodeName(), true)).toList(), lost, null);
-    int priority = queues.priority(survivors.get(0));
     var entry = new JobHolds.Entry(Backfill.NAME, hold, new JobHolds.Picture(lost, devices),
-        other -> name.equals(gangOf(other)) || queues.priority(other) > priority);
+        other -> name.equals(gangOf(other)) || queues.priority(other) > queues.priority(survivors.get(0)));
     Instant now = handle.timers().now();
     Instant gone = RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).filter(now::isBefore).orElse(now);
     losses.put(name, new Loss(lost, survivors, entry, gone.plus(period)));

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +136,17 @@ final class SoonestRoom {
         .thenComparing(ending -> ending.pod.nodeName())
         .thenComparing(ending -> requireNonNullElse(ending.pod.startTime(), Instant.MAX)).thenComparing(ending -> ending.pod.key()));
     return endings.stream().map(Ending::pod).toList();
+  }
+
+  /** Returns whether a room is free before another: by its known time, then by what its nodes lack, then by the pods to wait for. */
+  boolean isSooner(Room room, Room other) {
+    return Comparator.comparing((Room it) -> ends.ofAll(it.picture.vacating())).thenComparingDouble(this::lackOf)
+        .thenComparingInt(it -> it.picture.vacating().size()).compare(room, other) < 0;
+  }
+
+  private double lackOf(Room room) {
+    return room.picture.vacating().stream().map(PodInfo::nodeName).distinct().flatMap(name -> Stream.ofNullable(snapshot.node(name)))
+        .mapToDouble(this::lackOn).sorted().sum();
   }
 
   /** Returns the largest part of any request of the job's first pod that the node lacks now, from 0 to 1. It only orders nodes. */

@@ -47,12 +47,13 @@ import org.slf4j.event.Level;
  *     '--a job of higher priority, no progress, or no room can come free any more--'
  * </pre>
  *
- * <p>A review chooses the job and its room. It runs in a task of its own, at once when a turn ends, and otherwise at most every ten
- * seconds. No pod can harm a job between two reviews, because the held room stays as it is.
+ * <p>A review chooses the job and its room. It runs in a task of its own, at once when a turn ends, and otherwise after a pause that
+ * grows with the cluster, up to ten seconds. No pod can harm a job between two reviews, because the held room stays as it is.
  */
 final class Turns {
   private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
-  private static final Duration REVIEW_PAUSE = Duration.ofSeconds(10);
+  private static final Duration PAUSE_PER_NODE = Duration.ofMillis(2);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
   /** How long devices and volumes may stay in use after their pod has ended. */
   private static final Duration RELEASE_TIME = Duration.ofSeconds(30);
   /** How long a job may take to start in room that is free. */
@@ -73,6 +74,7 @@ final class Turns {
   private @Nullable Turn turn;
   private boolean leading;
   private Instant reviewedAt = Instant.MIN;
+  private Duration pause = Duration.ZERO;
   private Instant nextReview = Instant.MAX;
   private Timers.@Nullable Timer alarm;
 
@@ -219,6 +221,7 @@ final class Turns {
         waiting.put(pod);
         reviewAfterPause(waiting.dueAt(pod));
       }
+      clusterChanged();
     });
     waiting.refresh();
     waiting.all().filter(Turns::isToldOfHold).flatMap(pod -> Stream.ofNullable(WaitingJob.of(pod, handle))).findFirst()
@@ -233,7 +236,7 @@ final class Turns {
   }
 
   private void reviewAfterPause(Instant time) {
-    reviewAt(Collections.max(List.of(time, reviewedAt.plus(REVIEW_PAUSE))));
+    reviewAt(Collections.max(List.of(time, reviewedAt.plus(pause))));
   }
 
   /** Only the earliest time is kept, and each review requests the later ones again. */
@@ -271,13 +274,14 @@ final class Turns {
       return;
     }
     if (!handle.planning().isRunning()) {
-      reviewAfterPause(reviewedAt);
+      reviewAt(reviewedAt.plus(LONGEST_PAUSE));
       return;
     }
+    pause = Collections.min(List.of(LONGEST_PAUSE, PAUSE_PER_NODE.multipliedBy(1 + handle.planning().currentSnapshot().nodes().size())));
     waiting.refresh();
     WaitingJob holder = turn == null ? null : renew(turn);
     if (!chooseJob(holder)) {
-      reviewAfterPause(reviewedAt);
+      reviewAfterPause(reviewedAt.plusSeconds(1));
     }
     reviewAfterPause(waiting.nextChange());
     if (turn != null) {
@@ -366,19 +370,15 @@ final class Turns {
     SoonestRoom.Room found = search.find();
     boolean outdated = !uids(job.pods()).containsAll(uids(held.placed())) || job.core().size() > held.placed().size()
         || remaining.stream().anyMatch(pod -> ends.of(pod) == null);
-    if (outdated || (found != null && isBetter(found.picture().vacating(), remaining))) {
+    var rest = new SoonestRoom.Room(placed, new JobHolds.Picture(remaining, held.picture().devices()));
+    if (outdated || (found != null && search.isSooner(found, rest))) {
       return found;
     }
     SoonestRoom.Room confirmed = search.confirm(placed, remaining);
     if (confirmed == null && handle.timers().now().isBefore(current.lastEndAt.plus(RELEASE_TIME)) && releasesLate(held)) {
-      return new SoonestRoom.Room(placed, new JobHolds.Picture(remaining, held.picture().devices()));
+      return rest;
     }
     return confirmed == null ? found : confirmed;
-  }
-
-  private boolean isBetter(List<PodInfo> vacating, List<PodInfo> than) {
-    int byTime = ends.ofAll(vacating).compareTo(ends.ofAll(than));
-    return byTime < 0 || (byTime == 0 && vacating.size() < than.size());
   }
 
   private static boolean releasesLate(SoonestRoom.Room room) {
@@ -436,9 +436,9 @@ final class Turns {
   /** Returns the test for the pods that may use the held room. */
   private Predicate<PodInfo> admissionTo(JobHold hold, WaitingJob job) {
     Set<String> members = uids(job.pods());
-    int priority = queues.priority(job.head());
+    PodInfo head = job.head();
     Instant start = hold.start();
-    return pod -> members.contains(pod.uid()) || queues.priority(pod) > priority || lostMembers.isReplacement(pod)
+    return pod -> members.contains(pod.uid()) || queues.priority(pod) > queues.priority(head) || lostMembers.isReplacement(pod)
         || (start != null && requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start));
   }
 
@@ -457,7 +457,7 @@ final class Turns {
     Stream<Instant> overdue = current.awaited.values().stream().flatMap(pod -> Stream.ofNullable(ends.of(pod)))
         .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
     return Stream.concat(overdue, Stream.of(expiryOf(current), current.lastEndAt.plus(RELEASE_TIME))).filter(reviewedAt::isBefore)
-        .min(Comparator.naturalOrder()).orElse(reviewedAt);
+        .min(Comparator.naturalOrder()).orElse(reviewedAt.plus(LONGEST_PAUSE));
   }
 
   private @Nullable WaitingJob giveUp(Turn current, WaitingJob job, String reason) {
