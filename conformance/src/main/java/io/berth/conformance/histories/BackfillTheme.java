@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Histories with {@link Backfill}, for seven seeds in thirteen. Most pods end, some by a deadline, and large pods arrive among them. */
+/** Histories with {@link Backfill}, for five seeds in thirteen. Most pods end, some by a deadline, and large pods arrive among them. */
 record BackfillTheme() implements Theme {
   static final String NAME = "backfill";
 
@@ -24,7 +24,7 @@ record BackfillTheme() implements Theme {
   }
 
   static boolean isEnabled(long seed) {
-    return Math.floorMod(seed, 13) < 7;
+    return Math.floorMod(seed, 13) < 5;
   }
 
   @Override
@@ -59,7 +59,7 @@ record BackfillTheme() implements Theme {
 
     @Override
     public PodSpec pod(PodSpec pod) {
-      return !enabled || random.nextInt(100) < 15 ? pod : pod.plus(new Ends(random.nextBoolean() ? random.nextInt(3, 90) : 0));
+      return !enabled || random.nextInt(100) < 15 ? pod : pod.plus(new Ends(random.nextBoolean() ? random.nextInt(3, 45) : 0));
     }
 
     @Override

@@ -70,11 +70,6 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   }
 
   @Override
-  public boolean hasOwnPriority(Pod pod) {
-    return requireNonNull(reader).priority(pod) == PodStates.priority(pod);
-  }
-
-  @Override
   public OptionalInt jobPriority(Pod pod) {
     return OptionalInt.of(requireNonNull(reader).priority(pod));
   }
