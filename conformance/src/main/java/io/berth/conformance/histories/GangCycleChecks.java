@@ -169,7 +169,7 @@ final class GangCycleChecks implements WorldObserver {
   /** The general rules find what a search leaves in the cache, in queues or in devices. They accept any nomination. */
   private void checkFailures(World world) {
     Map<String, Integer> before = attempts;
-    List<PendingPod> waiting = requireNonNull(world.scheduler()).queue().pods();
+    List<PendingPod> waiting = PendingPods.after(world);
     attempts = waiting.stream().collect(Collectors.toMap(pod -> pod.pod().uid(), PendingPod::attempts));
     List<PodInfo> tried =
         waiting.stream().filter(pod -> pod.attempts() > before.getOrDefault(pod.pod().uid(), 0)).map(PendingPod::pod).toList();

@@ -107,6 +107,10 @@ final class NaiveGangs {
     return null;
   }
 
+  private static boolean mayBelongTo(HasMetadata root, Link link) {
+    return root instanceof CompositePodGroup || link.name.equals(root.getMetadata().getName());
+  }
+
   private static boolean isSame(HasMetadata one, @Nullable HasMetadata other) {
     return other != null && one.getMetadata().getUid().equals(other.getMetadata().getUid());
   }
@@ -158,7 +162,7 @@ final class NaiveGangs {
     for (Pod pod : Stream.concat(seen.all(ResourceKind.PODS).stream().filter(it -> !it.isMarkedForDeletion()), succeeded.stream())
         .toList()) {
       Link link = link(pod);
-      if (link != null && leaves.containsKey(link.subgroup) && isSame(root, root(link))) {
+      if (link != null && leaves.containsKey(link.subgroup) && mayBelongTo(root, link) && isSame(root, root(link))) {
         members.add(new Member(pod, link.subgroup,
             PodStates.hasNode(pod) ? pod.getSpec().getNodeName() : chosen.getOrDefault(pod.getMetadata().getUid(), "")));
       }

@@ -208,13 +208,13 @@ final class PlanChecks implements WorldObserver {
     if (plan != null) {
       plan.noteNewPod();
     } else if (!isBlocked()) {
-      checkNothingHeld(scheduler);
+      checkNothingHeld(here);
     }
     justReleased = List.of();
   }
 
-  private void checkNothingHeld(Scheduler scheduler) {
-    for (PendingPod pod : scheduler.queue().pods()) {
+  private void checkNothingHeld(World here) {
+    for (PendingPod pod : PendingPods.after(here)) {
       if (Opsche.NAME.equals(pod.gatedBy()) || (pod.place() == PendingPod.Place.UNSCHEDULABLE && pod.rejectedBy().contains(Opsche.NAME))) {
         check(false, "I6", "pod " + pod.key() + " is held back");
       }

@@ -7,6 +7,7 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -53,18 +54,22 @@ final class StaleGangChecks implements WorldObserver {
       }
     });
     KnownCluster known = world.known();
-    if (known != null && (known.told() != null || !evictions.held().isEmpty())) {
+    if (known != null && (concernsGangs(known.told()) || !evictions.held().isEmpty())) {
       NaiveGangs gangs = run.known();
-      Set<String> stranded = known.pods().stream().filter(pod -> isStranded(gangs.of(pod), pod))
+      Set<String> stranded = known.pods().stream().filter(pod -> PodStates.hasNode(pod) && isStranded(gangs.of(pod), pod))
           .map(pod -> pod.getMetadata().getName()).collect(Collectors.toSet());
       since.keySet().retainAll(stranded);
       stranded.forEach(name -> since.putIfAbsent(name, now));
     }
   }
 
+  private static boolean concernsGangs(KnownCluster.@Nullable Told told) {
+    return told != null && (!(told.object() instanceof Pod pod) || PodStates.hasNode(pod)) && !(told.object() instanceof ResourceClaim);
+  }
+
   /** A victim of a request no longer counts for its gang. */
   private boolean isStranded(@Nullable NaiveGang gang, Pod pod) {
-    return gang != null && PodStates.hasNode(pod) && !pod.isMarkedForDeletion() && !gang.isCompleteFor(Set.of(pod.getMetadata().getUid()),
+    return gang != null && !pod.isMarkedForDeletion() && !gang.isCompleteFor(Set.of(pod.getMetadata().getUid()),
         member -> member.runs() && PodStates.hasNode(member.pod()) && !evictions.wasVictim(member.pod()));
   }
 

@@ -103,7 +103,7 @@ final class UnrelatedRetries implements WorldObserver {
     boolean lost = !nominated.containsAll(nominations);
     nominations = nominated;
     Map<String, PendingPod> now = new HashMap<>();
-    for (PendingPod pod : scheduler.queue().pods()) {
+    for (PendingPod pod : PendingPods.after(world)) {
       now.put(pod.pod().uid(), pod);
       PendingPod was = before.get(pod.pod().uid());
       if (was != null && hasLeftThePool(was, pod) && !activated.remove(pod.pod().uid())) {

@@ -65,7 +65,7 @@ final class WaitingChecks implements WorldObserver {
     freed |= isPodChange(known.told(), world.time().eventsRun()) || nominationIsLost(world);
     if (freed && !flushes && scheduler != null && !known.isAhead()) {
       freed = false;
-      nobodySleeps(world, scheduler, known);
+      nobodySleeps(world, known);
     }
     if (isNewPlace(told)) {
       relabelled = world.time().eventsRun();
@@ -102,13 +102,13 @@ final class WaitingChecks implements WorldObserver {
    * somebody was placed near them or elsewhere: they hear of that when the cluster shows it; nor of pods that a theme's plugin
    * turned down.
    */
-  private void nobodySleeps(World world, Scheduler scheduler, KnownCluster known) {
+  private void nobodySleeps(World world, KnownCluster known) {
     if (showsLostNomination(world, known)) {
       freed = true; // whoever waits for it is woken when the pod's status shows the loss
       return;
     }
     NaiveWorld seen = fit.see(known);
-    for (PendingPod pod : scheduler.queue().pods()) {
+    for (PendingPod pod : PendingPods.after(world)) {
       NaivePod read = fit.read(pod.pod().pod());
       boolean alone = read.affinity().isEmpty() && pod.pod().pod().getSpec().getTopologySpreadConstraints().isEmpty();
       // Pods of a node that is gone keep nobody away any more; as upstream, this is heard when they are removed themselves.

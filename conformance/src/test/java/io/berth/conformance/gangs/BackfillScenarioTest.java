@@ -12,6 +12,7 @@ import static io.berth.conformance.gangs.Gangs.upstream;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.plugins.queuesort.PrioritySort;
@@ -309,5 +310,12 @@ class BackfillScenarioTest {
   void theArgumentsAreChecked() {
     assertThatThrownBy(() -> Backfill.factory(Map.of("holdAfter", "5", "progressDeadline", "0s", "after", "1m")))
         .hasMessageContainingAll("holdAfter", "progressDeadline", "after");
+  }
+
+  @Test
+  void anOlderPodKeepsItsPlaceAfterFailedAttempts() {
+    cluster(nodes(2)).running(pod("service").cpu("2").on("n0")).arrives(job("old", 2)).after(SETTLE).arrives(job("young", 1)).after(SETTLE)
+        .when("the older pod fails once more", stage -> stage.world().activate(requireNonNull(stage.cluster().pod("old")))).after(SETTLE)
+        .when("the node is empty", ends("service")).after(SETTLE).then(runs("old")).run();
   }
 }

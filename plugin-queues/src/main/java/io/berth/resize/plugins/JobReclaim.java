@@ -51,7 +51,7 @@ final class JobReclaim {
     if (!job.isComplete()) {
       return refuse("too few of its pods wait");
     }
-    return gang == null ? plan(member -> null) : fitsAlready(gang) ? refuse("") : findFor(gang);
+    return gang == null ? plan(member -> null) : round.mayGain(job.core().get(0)) && fitsAlready(gang) ? refuse("") : findFor(gang);
   }
 
   /** Returns why {@link #find} found nothing; empty if the job needs no reclaim. */

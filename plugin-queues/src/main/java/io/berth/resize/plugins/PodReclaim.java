@@ -72,11 +72,15 @@ final class PodReclaim {
     round.spend(1 + shared.shares.byName().size() / 10);
   }
 
+  boolean isFutile() {
+    return donors.isEmpty() && queues.planned().leaving().isEmpty();
+  }
+
   @Nullable Reclaim find() {
-    List<PodInfo> leaving = queues.planned().leaving();
-    if (donors.isEmpty() && leaving.isEmpty()) {
+    if (isFutile()) {
       return null;
     }
+    List<PodInfo> leaving = queues.planned().leaving();
     List<String> ofGang = round.allowedNodes(asker); // the member of a gang also needs a node if it fits, since it waits for the others
     List<String> names = ofGang != null
         ? ofGang

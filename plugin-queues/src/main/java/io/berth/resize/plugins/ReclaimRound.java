@@ -231,6 +231,11 @@ final class ReclaimRound {
     return check(asker, demand).entryRefusal();
   }
 
+  /** Returns whether any pod is leaving or may be taken for this one. Otherwise a search ends without a trial. */
+  boolean mayGain(Asker asker) {
+    return !new PodReclaim(shared, this, asker).isFutile();
+  }
+
   ReclaimCheck check(Asker asker, QueueAmounts demand) {
     return ReclaimCheck.of(asker.queue(), ShareAmounts.of(demand), asker.preemptible(), shared.queues.planned().seenFrom(asker.queue()))
         .withPriorityWithinQuota(shared.args.queuePriorityInQuotaReclaim())

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The pending pods in the order of their turns: by the fair share of their queues if there is one, then by priority, then by age. The
- * scheduling queue cannot tell this order, because it moves a pod back after each attempt. Finding the first pod costs one look at each
- * queue and priority.
+ * scheduling queue orders only its active pods. Finding the first pod costs one look at each queue and priority.
  */
 final class WaitingOrder {
   private static final Comparator<Waiter> OLDEST_FIRST = Comparator.comparing(Waiter::created).thenComparing(waiter -> waiter.pod.key());

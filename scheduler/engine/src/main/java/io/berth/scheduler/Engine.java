@@ -101,6 +101,9 @@ final class Engine {
     }
     watchedScopes = parts.stores().scopes();
     queue = newQueue();
+    if (parts.room().held().jobs().isInUse()) {
+      queue.orderByAge(); // or the room that no hold covers would go to the pods that fail fastest
+    }
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
     PodChanges changes = new PodChanges(parts.featureGates());
     PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);

@@ -41,7 +41,7 @@ public final class JobHolds {
   private final Set<Entry> entries = new LinkedHashSet<>();
   private final Map<String, List<Entry>> byNode = new HashMap<>();
   private Function<PodInfo, List<AllocationResult>> deviceReader = pod -> List.of();
-  private Runnable onTakeover = () -> {};
+  private @Nullable Runnable onTakeover;
 
   /** One hold with what Filter needs of it. Compared by identity. */
   public static final class Entry {
@@ -145,7 +145,14 @@ public final class JobHolds {
 
   /** Reports that the scheduler is about to run its first cycle. */
   public void takeOver() {
-    onTakeover.run();
+    if (onTakeover != null) {
+      onTakeover.run();
+    }
+  }
+
+  /** Returns whether a plugin chooses holds. */
+  public boolean isInUse() {
+    return onTakeover != null;
   }
 
   /** Puts an entry in force, in the place of the job's earlier one if there is any. */

@@ -1,9 +1,12 @@
 package io.berth.scheduler.internal.queue;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.model.annotation.Group;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class QueuedPod implements QueuedPodInfo {
   private PodInfo pod;
   private Instant timestamp;
+  /** The time that orders the pod for good, if failed attempts do not move it back. */
+  private @Nullable Instant keptPlace;
   private int attempts;
   private int unschedulableCount;
   private int consecutiveErrorsCount;
@@ -109,10 +114,20 @@ public final class QueuedPod implements QueuedPodInfo {
   /** Returns the time by which QueueSort plugins order equal priorities. */
   @Override
   public Instant timestamp() {
+    Instant time = keptPlace == null ? timestamp : keptPlace;
     if (isElastic()) {
-      return timestamp.plus(ChronoUnit.CENTURIES.getDuration()); // after all other pods, and in order among themselves
+      return time.plus(ChronoUnit.CENTURIES.getDuration()); // after all other pods, and in order among themselves
     }
-    return role instanceof Role.Member member && member.broken() ? Instant.EPOCH : timestamp;
+    return role instanceof Role.Member member && member.broken() ? Instant.EPOCH : time;
+  }
+
+  /** Orders the pod by its creation from now on. */
+  void keepPlace() {
+    try {
+      keptPlace = Instant.parse(requireNonNullElse(pod.pod().getMetadata().getCreationTimestamp(), ""));
+    } catch (DateTimeParseException e) {
+      keptPlace = timestamp;
+    }
   }
 
   /** Returns when the pod was last added to the queue. */

@@ -46,6 +46,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   private final QueueContents view;
   private final WakeUp backoffEnds;
   private final WakeUp stayEnds;
+  private boolean ordersByAge;
   private boolean closed;
 
   /** Makes an empty queue. */
@@ -89,6 +90,9 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       nominator.addNominatedPod(pod, NominatingInfo.NOOP);
       QueuedPod fresh = new QueuedPod(pod, timers.now());
       fresh.role = pod.resizeDeferred() ? new Role.Resize(places.resizeCounts) : Role.SINGLE;
+      if (ordersByAge) {
+        fresh.keepPlace();
+      }
       places.remember(fresh);
       places.moveToActive(fresh, (fresh.isResize() ? QueueEvents.ASSIGNED_POD_RESIZE : QueueEvents.UNSCHEDULED_POD_ADD).label(), false);
     }
@@ -196,6 +200,11 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     pod.startAttempt();
     places.inFlight.begin(pod);
     settle();
+  }
+
+  /** Has pods of equal priority ordered by their creation instead of their last attempt. Call it before the first pod is added. */
+  public void orderByAge() {
+    ordersByAge = true;
   }
 
   /** Sets the function that tells the members of pod groups from single pods. It is asked whenever a pod becomes active or backs off. */
