@@ -15,6 +15,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
@@ -118,6 +119,12 @@ class BackfillScenarioTest {
         .with(owned.apply(job("a", 1).on("n0"))).arrives(job("large", 2)).after(DUE).then(waits("large", "T00:30:30Z"))
         .when("a pod of a Job comes", stage -> stage.create(owned.apply(job("long", 1)))).after(SETTLE).then(bound("long", 0))
         .when("a pod of a Job comes", stage -> stage.create(owned.apply(job("short", 1)))).after(SETTLE).then(runs("short")).run();
+    Job unstarted = owner.apply("short", 1000L).edit().withStatus(null).build();
+    cluster(nodes(2)).with(owner.apply("a", 1800L), unstarted).with(owned.apply(job("a", 1).on("n0"))).arrives(job("large", 2)).after(DUE)
+        .when("a pod comes before its Job has started", stage -> stage.create(owned.apply(job("short", 1)))).after(SETTLE)
+        .then(bound("short", 0)).when("the Job starts", stage -> stage.cluster().updateStatus(ResourceKind.of(Job.class),
+            requireNonNull(stage.cluster().get(unstarted)).edit().withNewStatus().withStartTime(START.toString()).endStatus().build()))
+        .after(SETTLE).then(runs("short")).run();
   }
 
   @Test
@@ -171,7 +178,7 @@ class BackfillScenarioTest {
   void aPodThatOutstaysItsDeadlineIsNoLongerAwaited() {
     cluster(nodes(2)).with(ending(job("a", 1).on("n0"), 10)).after(SETTLE)
         .when("the node is lost", stage -> stage.world().kubelets().stop())
-        .arrives(job("large", 2)).after(DUE).arrives(job("small", 1)).then(bound("small", 0)).after(Duration.ofMinutes(7))
+        .arrives(job("large", 2)).after(DUE).arrives(job("small", 1)).then(bound("small", 0)).after(Duration.ofMinutes(10))
         .then(bound("small", 1)).run();
   }
 
@@ -317,5 +324,27 @@ class BackfillScenarioTest {
     cluster(nodes(2)).running(pod("service").cpu("2").on("n0")).arrives(job("old", 2)).after(SETTLE).arrives(job("young", 1)).after(SETTLE)
         .when("the older pod fails once more", stage -> stage.world().activate(requireNonNull(stage.cluster().pod("old")))).after(SETTLE)
         .when("the node is empty", ends("service")).after(SETTLE).then(runs("old")).run();
+  }
+
+  @Test
+  void theTurnOutlastsAnAwaitedGangThatEndsMemberByMember() {
+    cluster(nodes(2, 2, 2)).with(group("a", 2), group("g", 3))
+        .running(members("a", 2, (pod, i) -> pod.cpu("2").restartPolicy("Never").on("n" + i))).arrives(gang("g", 3, 2)).after(DUE)
+        .arrives(job("small", 1)).when("one member fails", ends("a-0")).after(GONE).then(bound("small", 0))
+        .when("the other one too", ends("a-1")).after(GONE).then(bound("g", 3)).run();
+  }
+
+  @Test
+  void aPodThatHasOutlastedAHoldIsAwaitedAgainWhenItsDeadlineIsNear() {
+    cluster(nodes(3)).with(ending(job("long", 1).on("n0"), 12 * 60)).arrives(job("large", 3)).after(Duration.ofHours(5))
+        .when("a pod comes", stage -> stage.create(ending(job("early", 1), 10))).after(SETTLE).then(runs("early"))
+        .after(Duration.ofHours(4)).arrives(job("late", 1)).then(waits("late", "held for pod default/large")).run();
+  }
+
+  @Test
+  void podsThatALimitHeldBeforeTheTurnAreToldOfIt() {
+    withQueues(nodes(8)).with(KaiQueue.of("a", "").withLimit("cpu", 2000)).running(in("a", job("x", 2)).on("n0"))
+        .arrives(in("a", job("large", 2))).after(Duration.ofMinutes(4)).arrives(in("a", job("small", 1))).after(Duration.ofMinutes(3))
+        .then(stage -> assertThat(stage.pod("small")).isHeldBecause("room in the queue is held for pod default/large")).run();
   }
 }

@@ -4,10 +4,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
-import io.berth.framework.disruption.EvictionCause;
-import io.berth.framework.disruption.Reservation;
-import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
@@ -84,15 +82,10 @@ final class PlanMachine implements Enforcer {
   @Override
   public Restriction restrictionOf(PodInfo pod) {
     Restriction restriction = byPlan(pod);
-    Reservation other = restriction.equals(NONE) ? null : handle.room().reservationOf(pod);
-    if (other == null) {
-      return restriction;
-    }
-    // The plan has left this pod's room alone. That room would expire while the pod waits, or a preemptor would evict others elsewhere.
-    boolean preempts = restriction.equals(OTHER_NODES) && other.request().cause() == EvictionCause.PREEMPTION;
-    return other.placements().stream().filter(placement -> placement.pod().uid().equals(pod.uid())).map(RoomRequest.Placement::node)
-        .filter(node -> other.expires() || (preempts && touches(node))).findFirst()
-        .<Restriction>map(Restriction.OneNode::new).orElse(restriction);
+    String own = restriction.equals(NONE)
+        ? null
+        : RoomTracker.of(handle).held().nodeBeforePlan(pod, node -> restriction.equals(OTHER_NODES) && touches(node));
+    return own == null ? restriction : new Restriction.OneNode(own);
   }
 
   private Restriction byPlan(PodInfo pod) {

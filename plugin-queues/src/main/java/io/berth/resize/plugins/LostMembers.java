@@ -12,6 +12,7 @@ import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ final class LostMembers {
   private final Handle handle;
   private final QueueHolds queues;
   private final Duration period;
+  private final Runnable onEnd;
   /** By the name of the gang's root. */
   private final Map<String, Loss> losses = new LinkedHashMap<>();
   private boolean reviewPosted;
@@ -38,8 +40,9 @@ final class LostMembers {
    */
   private record Loss(List<PodInfo> lost, List<PodInfo> survivors, JobHolds.Entry entry, Instant until) {}
 
-  /** Follows the gangs of the pods that a test accepts, unless the period is zero. */
-  LostMembers(Handle handle, QueueHolds queues, Duration period, Predicate<PodInfo> isServed) {
+  /** Follows the gangs of the pods that a test accepts, unless the period is zero. The callback runs when a hold has ended. */
+  LostMembers(Handle handle, QueueHolds queues, Duration period, Predicate<PodInfo> isServed, Runnable onEnd) {
+    this.onEnd = onEnd;
     this.handle = handle;
     this.queues = queues;
     this.period = period;
@@ -68,13 +71,14 @@ final class LostMembers {
     var hold = new JobHold("a lost member of gang " + gang.root().name(),
         lost.stream().map(member -> new RoomRequest.Placement(member, member.nodeName(), true)).toList(), lost, null);
     var entry = new JobHolds.Entry(Backfill.NAME, hold, new JobHolds.Picture(lost, devices),
-        other -> name.equals(gangOf(other)) || queues.priority(other) > queues.priority(survivors.get(0)));
+        other -> name.equals(gangOf(other)) || lost.stream().allMatch(member -> queues.priority(other) > queues.priority(member)));
     Instant now = handle.timers().now();
     Instant gone = RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).filter(now::isBefore).orElse(now);
-    losses.put(name, new Loss(lost, survivors, entry, gone.plus(period)));
+    Instant until = Collections.max(List.of(gone.plus(period), earlier == null ? now : earlier.until));
+    losses.put(name, new Loss(lost, survivors, entry, until));
     holds.put(earlier == null ? null : earlier.entry, entry);
     queues.put(earlier == null ? null : earlier.entry, entry, lost);
-    handle.timers().schedule(Duration.between(now, gone.plus(period)), () -> handle.schedulingExecutor().execute(this::reviewLater));
+    handle.timers().schedule(Duration.between(now, until), () -> handle.schedulingExecutor().execute(this::reviewLater));
     reviewLater();
   }
 
@@ -106,6 +110,7 @@ final class LostMembers {
         losses.remove(name);
         JobHolds.of(handle).remove(loss.entry, broken ? "no replacement has taken the room in time" : "the gang no longer lacks a member");
         queues.remove(loss.entry);
+        onEnd.run();
       }
     }
   }

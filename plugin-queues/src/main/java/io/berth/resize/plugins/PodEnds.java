@@ -14,11 +14,14 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -35,14 +38,24 @@ final class PodEnds implements EventSink<Job> {
   private static final long LONGEST_SECONDS = Integer.MAX_VALUE;
 
   private final Handle handle;
+  private final Duration patience;
+  private final Consumer<String> onDeadlineChange;
   private final Map<String, Instant> deadlinesOfJobs = new HashMap<>();
   /** The UIDs of the pods that have outlasted a hold. */
   private final Set<String> stuck = new HashSet<>();
   private boolean watching;
   private boolean warned;
 
-  PodEnds(Handle handle) {
+  /**
+   * Creates the index.
+   *
+   * @param patience how long before its known end a pod that has outlasted a hold is awaited again
+   * @param onDeadlineChange is called with the UID of a Job
+   */
+  PodEnds(Handle handle, Duration patience, Consumer<String> onDeadlineChange) {
     this.handle = handle;
+    this.patience = patience;
+    this.onDeadlineChange = onDeadlineChange;
   }
 
   /** Returns when a pod is gone at the latest if it runs now or starts now, {@link #UNKNOWN}, or {@code null} if it does not end. */
@@ -51,7 +64,7 @@ final class PodEnds implements EventSink<Job> {
     Instant end = pod.terminating()
         ? RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).orElse(UNKNOWN)
         : deadlineOf(pod, now);
-    if (stuck.contains(pod.uid()) && !pod.terminating()) {
+    if (stuck.contains(pod.uid()) && end.isAfter(now.plus(patience))) {
       return null;
     }
     if (end.equals(UNKNOWN)) {
@@ -64,20 +77,28 @@ final class PodEnds implements EventSink<Job> {
     PodSpec spec = pod.pod().getSpec();
     OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     Instant ofJob = owner == null ? UNKNOWN : deadlinesOfJobs.getOrDefault(owner.getUid(), UNKNOWN);
-    Instant own = after(requireNonNullElse(pod.startTime(), now), spec.getActiveDeadlineSeconds());
+    Instant own = after(startOf(pod, now), spec.getActiveDeadlineSeconds());
     return after(own.isBefore(ofJob) ? own : ofJob, requireNonNullElse(spec.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS));
+  }
+
+  /** The kubelet sets the start time a moment after the binding. */
+  private static Instant startOf(PodInfo pod, Instant now) {
+    Instant start = pod.startTime();
+    return start != null ? start : Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getConditions().stream())
+        .filter(condition -> "PodScheduled".equals(condition.getType()) && "True".equals(condition.getStatus()))
+        .flatMap(condition -> RunningJobs.parseTime(condition.getLastTransitionTime()).stream()).findFirst().orElse(now);
   }
 
   private static Instant after(Instant start, @Nullable Long seconds) {
     return seconds == null || seconds > LONGEST_SECONDS || start.equals(UNKNOWN) ? UNKNOWN : start.plusSeconds(Math.max(0, seconds));
   }
 
-  /** Returns when all of these pods are gone at the latest, which is not before now. */
+  /** Returns when all of these pods are gone at the latest; {@link Instant#MIN} if there are none. */
   Instant ofAll(Collection<PodInfo> pods) {
-    return pods.stream().map(pod -> requireNonNullElse(of(pod), UNKNOWN)).reduce(handle.timers().now(), (a, b) -> a.isAfter(b) ? a : b);
+    return pods.stream().map(pod -> requireNonNullElse(of(pod), UNKNOWN)).max(Comparator.naturalOrder()).orElse(Instant.MIN);
   }
 
-  /** Counts these pods as endless from now on. */
+  /** Counts these pods as endless, until a known end is near. */
   void giveUpOn(Collection<PodInfo> pods) {
     pods.forEach(pod -> stuck.add(pod.uid()));
   }
@@ -99,12 +120,18 @@ final class PodEnds implements EventSink<Job> {
     boolean runs = job.getSpec() != null && job.getStatus() != null && !Objects.equals(job.getSpec().getSuspend(), true);
     Instant deadline = !runs ? UNKNOWN
         : after(RunningJobs.parseTime(job.getStatus().getStartTime()).orElse(UNKNOWN), job.getSpec().getActiveDeadlineSeconds());
-    deadlinesOfJobs.compute(job.getMetadata().getUid(), (uid, before) -> deadline.equals(UNKNOWN) ? null : deadline);
+    String uid = job.getMetadata().getUid();
+    Instant before = deadline.equals(UNKNOWN) ? deadlinesOfJobs.remove(uid) : deadlinesOfJobs.put(uid, deadline);
+    if (!deadline.equals(requireNonNullElse(before, UNKNOWN))) {
+      onDeadlineChange.accept(uid);
+    }
   }
 
   @Override
   public void updated(Job before, Job after) {
-    deleted(before, true);
+    if (!Objects.equals(before.getMetadata().getUid(), after.getMetadata().getUid())) {
+      deleted(before, true);
+    }
     added(after);
   }
 

@@ -214,17 +214,28 @@ final class QueueHolds {
       addTo(claim.demand, byQueue(all.gangs().toCome(head.pod()), all.job(head.pod()).membership(), all.accounting()));
     }
     credited.forEach(pod -> claim.credited.put(pod.key(), pod));
+    Claim before = earlier == null ? null : claims.remove(earlier);
     claims.put(entry, claim);
-    if (earlier != null) {
-      remove(earlier);
+    if (before == null) {
+      changed(claim, all);
+    } else if (!entry.equals(earlier) || !before.demand.equals(claim.demand) || !before.credited.keySet().equals(claim.credited.keySet())) {
+      changed(before, all);
+      changed(claim, all);
     }
-    changed(claim, all);
   }
 
   void remove(JobHolds.Entry entry) {
     Claim claim = claims.remove(entry);
     if (queues != null && claim != null) {
       changed(claim, queues);
+    }
+  }
+
+  /** Has the pods that the hold's queues hold checked again, which renews their conditions. */
+  void tellHeldPods(JobHolds.Entry entry) {
+    Claim claim = claims.get(entry);
+    if (queues != null && claim != null) {
+      claim.demand.keySet().stream().sorted().forEach(queues.held()::retryAll);
     }
   }
 
@@ -240,7 +251,7 @@ final class QueueHolds {
 
   /** Returns the room that holds keep from a pod in a queue. A pod that has won room by another request passes them. */
   QueueUsage keptFrom(PodInfo pod, String queue) {
-    return holdsAgainst(pod, queue).map(entry -> kept(requireNonNull(claims.get(entry)), queue)).reduce(QueueUsage.ZERO, QueueUsage::plus);
+    return holdsAgainst(pod, queue).map(claim -> kept(claim.getValue(), queue)).reduce(QueueUsage.ZERO, QueueUsage::plus);
   }
 
   /** As {@link #keptFrom(PodInfo, String)}, for a pod of the accounting. */
@@ -258,9 +269,10 @@ final class QueueHolds {
     return sum;
   }
 
-  private Stream<JobHolds.Entry> holdsAgainst(PodInfo pod, String queue) {
-    return claims.entrySet().stream().filter(claim -> claim.getValue().demand.containsKey(queue)).map(Map.Entry::getKey)
-        .filter(entry -> entry.isAgainst(pod) && handle.room().reservationOf(pod) == null);
+  /** Iterates over a copy, because a test that reads the pod's gang may notice a lost member. */
+  private Stream<Map.Entry<JobHolds.Entry, Claim>> holdsAgainst(PodInfo pod, String queue) {
+    return List.copyOf(claims.entrySet()).stream().filter(claim -> claim.getValue().demand.containsKey(queue))
+        .filter(claim -> claim.getKey().isAgainst(pod) && handle.room().reservationOf(pod) == null);
   }
 
   private QueueUsage kept(Claim claim, String queue) {
@@ -298,7 +310,7 @@ final class QueueHolds {
     if (own.isPresent()) {
       return "; " + Turns.describe(own.get().hold());
     }
-    return holdsAgainst(pod, hold.queue()).filter(entry -> !kept(requireNonNull(claims.get(entry)), hold.queue()).equals(QueueUsage.ZERO))
-        .findFirst().map(entry -> "; room in the queue is held for " + entry.hold().job()).orElse("");
+    return holdsAgainst(pod, hold.queue()).findFirst().map(claim -> "; room in the queue is held for " + claim.getKey().hold().job())
+        .orElse("");
   }
 }

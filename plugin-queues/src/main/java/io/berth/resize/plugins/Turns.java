@@ -14,9 +14,12 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.JobHolds;
 import io.berth.framework.internal.DecisionLog;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.Usage;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,10 +57,12 @@ final class Turns {
   private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
   private static final Duration PAUSE_PER_NODE = Duration.ofMillis(2);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
-  /** How long devices and volumes may stay in use after their pod has ended. */
+  /** How long devices and volumes may stay in use after their pod has ended, and how long any other obstacle is sat out. */
   private static final Duration RELEASE_TIME = Duration.ofSeconds(30);
   /** How long a job may take to start in room that is free. */
   private static final Duration START_TIME = Duration.ofMinutes(5);
+  /** How long a turn lasts before all pods that the job's queues hold are told of it. Each of them costs a write. */
+  private static final Duration ANNOUNCED_AFTER = Duration.ofMinutes(1);
   private static final int SEARCHES_PER_REVIEW = 10;
   private static final int NAMED_NODES = 8;
   /** A new leader recognises the job whose turn it was by these words in its condition. */
@@ -71,12 +76,21 @@ final class Turns {
   private final PodEnds ends;
   private final WaitingOrder waiting;
   private final LostMembers lostMembers;
+  private final Usage<PodState> pods;
   private @Nullable Turn turn;
   private boolean leading;
   private Instant reviewedAt = Instant.MIN;
   private Duration pause = Duration.ZERO;
   private Instant nextReview = Instant.MAX;
   private Timers.@Nullable Timer alarm;
+
+  /** The key of a pod in the usage books, which report each change of it. The controller is named by its UID. */
+  private record PodState(boolean terminating, String controller) {
+    static PodState of(PodInfo pod) {
+      OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+      return new PodState(pod.terminating(), owner == null ? "" : String.valueOf(owner.getUid()));
+    }
+  }
 
   /** The room for a job on nodes and in queues. */
   private record Choice(SoonestRoom.Room nodes, QueueHolds.Room bounds) {
@@ -96,11 +110,16 @@ final class Turns {
     int fewestAwaited = Integer.MAX_VALUE;
     Instant progressAt;
     Instant lastEndAt = Instant.MIN;
+    /** When the turn is given up, if the last review has found no room. */
+    Instant hopelessAt = Instant.MAX;
+    /** When the pods that the job's queues hold are told of the turn, unless they have been. */
+    Instant announceAt;
 
     Turn(Choice choice, Instant now) {
       this.choice = choice;
       this.firstAwaited = choice.awaited().stream().map(PodInfo::uid).collect(Collectors.toSet());
       this.progressAt = now;
+      this.announceAt = now.plus(ANNOUNCED_AFTER);
     }
 
     JobHold hold() {
@@ -113,11 +132,13 @@ final class Turns {
     this.args = args;
     holds = JobHolds.of(handle);
     queues = QueueHolds.of(handle);
-    ends = new PodEnds(handle);
+    ends = new PodEnds(handle, args.progressDeadline(), this::deadlineChanged);
     waiting = new WaitingOrder(handle, queues, args.holdAfter());
-    lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> leading && profiles.contains(pod.schedulerName()));
+    lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> leading && profiles.contains(pod.schedulerName()),
+        this::clusterChanged);
     holds.onTakeover(this::takeOver);
-    handle.usage(PodInfo::terminating).addListener(this::charged);
+    pods = handle.usage(PodState::of);
+    pods.addListener(this::charged);
     queues.onBoundsChange(this::clusterChanged);
     handle.nodeChanges().addListener(new NodeChanges.Listener() {
       @Override
@@ -163,7 +184,7 @@ final class Turns {
     profiles.add(name);
   }
 
-  private void charged(@Nullable Charge<Boolean> before, @Nullable Charge<Boolean> after) {
+  private void charged(@Nullable Charge<PodState> before, @Nullable Charge<PodState> after) {
     PodInfo pod = requireNonNull(after == null ? before : after).pod();
     if (handle.planning().isInTrial()) {
       return;
@@ -190,6 +211,15 @@ final class Turns {
   private void clusterChanged() {
     if (turn != null && !handle.planning().isInTrial()) {
       reviewAfterPause(handle.timers().now());
+    }
+  }
+
+  /** A Job gets its start time after its pods exist, so they may have been kept out for lack of a deadline. */
+  private void deadlineChanged(String jobUid) {
+    if (turn != null) {
+      handle.activator().activate(
+          pods.charges(new PodState(false, jobUid)).stream().filter(charge -> !charge.allocated()).map(Charge::pod).toList());
+      clusterChanged();
     }
   }
 
@@ -224,7 +254,8 @@ final class Turns {
       clusterChanged();
     });
     waiting.refresh();
-    waiting.all().filter(Turns::isToldOfHold).flatMap(pod -> Stream.ofNullable(WaitingJob.of(pod, handle))).findFirst()
+    waiting.all().flatMap(this::latest).filter(Turns::isToldOfHold).flatMap(pod -> Stream.ofNullable(WaitingJob.of(pod, handle)))
+        .findFirst()
         .ifPresent(this::begin);
     review();
   }
@@ -354,10 +385,18 @@ final class Turns {
     }
     var search = new SoonestRoom(handle, ends, queues, job);
     Choice choice = queues.leavesOthersTheirShares(job) ? withBounds(job, search, bestNodes(current, job, search)) : null;
-    if (choice == null) {
+    if (choice != null) {
+      current.hopelessAt = Instant.MAX;
+      hold(current, job, choice);
+    } else if (current.hopelessAt.equals(Instant.MAX)) { // an awaited gang that ends member by member keeps their room for a while
+      current.hopelessAt = reviewedAt.plus(RELEASE_TIME).plus(args.lostMemberHold());
+    } else if (!reviewedAt.isBefore(current.hopelessAt)) {
       return giveUp(current, job, "its room cannot come free any more");
     }
-    hold(current, job, choice);
+    if (!reviewedAt.isBefore(current.announceAt)) {
+      current.announceAt = Instant.MAX;
+      queues.tellHeldPods(requireNonNull(current.entry));
+    }
     return job;
   }
 
@@ -408,11 +447,12 @@ final class Turns {
     boolean same = sameText && uids(awaited).equals(current.awaited.keySet()) && uids(job.pods()).equals(current.members)
         && seatsOf(choice).equals(seatsOf(current.choice))
         && choice.nodes.picture().devices().equals(current.choice.nodes.picture().devices());
-    if (awaited.size() < current.fewestAwaited) {
+    if (awaited.size() < current.fewestAwaited || (awaited.isEmpty() && !current.awaited.isEmpty())) {
       current.fewestAwaited = awaited.size();
       current.progressAt = handle.timers().now();
     }
-    if (same) {
+    if (same && earlier != null) {
+      queues.put(earlier, earlier, choice.bounds.credited()); // the job may have moved to other queues
       return;
     }
     current.choice = choice;
@@ -456,7 +496,9 @@ final class Turns {
   private Instant nextCheckOf(Turn current) {
     Stream<Instant> overdue = current.awaited.values().stream().flatMap(pod -> Stream.ofNullable(ends.of(pod)))
         .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
-    return Stream.concat(overdue, Stream.of(expiryOf(current), current.lastEndAt.plus(RELEASE_TIME))).filter(reviewedAt::isBefore)
+    return Stream.concat(overdue,
+        Stream.of(expiryOf(current), current.lastEndAt.plus(RELEASE_TIME), current.hopelessAt, current.announceAt))
+        .filter(reviewedAt::isBefore)
         .min(Comparator.naturalOrder()).orElse(reviewedAt.plus(LONGEST_PAUSE));
   }
 
@@ -470,6 +512,9 @@ final class Turns {
     turn = null;
     JobHolds.Entry entry = requireNonNull(current.entry);
     holds.remove(entry, reason);
+    if (current.announceAt.equals(Instant.MAX)) {
+      queues.tellHeldPods(entry);
+    }
     queues.remove(entry);
     handle.activator().activate(entry.hold().placements().stream().map(RoomRequest.Placement::pod).toList());
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", entry.hold().job(), reason);

@@ -315,7 +315,8 @@ final class NominationChecks implements WorldObserver {
     }
     Set<String> abandoned = new HashSet<>();
     for (ResourceClaim claim : world.cluster().list(ResourceKind.RESOURCE_CLAIMS)) {
-      if (Devices.isAllocated(claim) && claim.getStatus().getReservedFor().isEmpty() && !emptied.contains(claim.getMetadata().getUid())) {
+      if (Devices.isAllocated(claim) && (isOfLostPod(world, claim)
+          || (claim.getStatus().getReservedFor().isEmpty() && !emptied.contains(claim.getMetadata().getUid())))) {
         abandoned.add(claim.getMetadata().getUid());
       }
     }
@@ -339,5 +340,14 @@ final class NominationChecks implements WorldObserver {
     spoilers.look(world, known, decisions);
     takenBack.values().removeIf(pod -> isDone(known, pod));
     decisions.values().removeIf(decision -> known.pod(decision.preemptor.key()) == null);
+  }
+
+  /** No kubelet ends a pod on a lost node, and the claim controller waits for that. */
+  private static boolean isOfLostPod(World world, ResourceClaim claim) {
+    return claim.getStatus().getReservedFor().stream()
+        .flatMap(user -> Stream.ofNullable(world.cluster().get(ResourceKind.PODS, claim.getMetadata().getNamespace(), user.getName())))
+        .filter(pod -> pod.isMarkedForDeletion() && PodStates.hasNode(pod))
+        .flatMap(pod -> Stream.ofNullable(world.cluster().node(pod.getSpec().getNodeName())))
+        .anyMatch(node -> node.getSpec().getTaints().stream().anyMatch(taint -> taint.getKey().equals("node.kubernetes.io/unreachable")));
   }
 }

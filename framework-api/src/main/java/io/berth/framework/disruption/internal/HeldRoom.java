@@ -1,6 +1,7 @@
 package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Snapshot;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.AffinityTerm;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The room that Filter must keep beyond what nominations hold. A reclaim or plan holds its nodes against all priorities, and also the
@@ -32,6 +34,9 @@ import java.util.stream.Stream;
  *   <li>A reclaim or plan holds its room against every other pod.
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
  * </ol>
+ *
+ * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. The room of waiting jobs comes after all of these; see
+ * {@link JobHolds}.
  *
  * <p>For example, preemptor P evicts A from a node, and then a reclaim for R evicts B there. The reclaim's search has counted P (rule 2).
  * When A is gone, P takes its room although B is still there (rule 3): if it waited for B, it would preempt again. A new pod of any priority
@@ -127,6 +132,21 @@ public final class HeldRoom {
   /** Returns whether the first slot is that of a preemptor which asked before the other's request. */
   private static boolean goesFirst(OpenReservation.Slot preemptor, OpenReservation.Slot other) {
     return !preemptor.reservation.isExclusive() && preemptor.reservation.number < other.reservation.number;
+  }
+
+  /**
+   * Returns the node on which a pod takes its own room although a plan holds the pod back, or {@code null}. The plan's search has left that
+   * room alone (rule 2). A reclaim's room would expire while its winner waits, and a preemptor would evict again on another node.
+   *
+   * @param closedToOthers whether the plan keeps the pod off this node while it may use other nodes
+   */
+  public @Nullable String nodeBeforePlan(PodInfo pod, Predicate<String> closedToOthers) {
+    OpenReservation.Slot own = room.slotOf(pod);
+    if (own == null) {
+      return null;
+    }
+    boolean preempts = own.reservation.request().cause() == EvictionCause.PREEMPTION;
+    return own.reservation.expires() || (preempts && closedToOthers.test(own.placement.node())) ? own.placement.node() : null;
   }
 
   /**

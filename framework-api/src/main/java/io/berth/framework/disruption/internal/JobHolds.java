@@ -57,7 +57,7 @@ public final class JobHolds {
     /**
      * Creates an entry that is not in force yet.
      *
-     * @param admits whether a pod may use the held room
+     * @param admits whether a pod may use the held room; it may change the holds, by noticing a lost member
      */
     public Entry(String plugin, JobHold hold, Picture picture, Predicate<PodInfo> admits) {
       this.plugin = plugin;
@@ -180,7 +180,7 @@ public final class JobHolds {
 
   /** Returns the holds that apply to the pod, on any node but its {@linkplain #ownNode own}. */
   public List<Entry> against(PodInfo pod) {
-    return entries.isEmpty() ? List.of() : entries.stream().filter(entry -> entry.isAgainst(pod)).toList();
+    return entries.isEmpty() ? List.of() : List.copyOf(entries).stream().filter(entry -> entry.isAgainst(pod)).toList();
   }
 
   /** Returns the node on which the pod has won room, or the empty string. */
@@ -192,12 +192,13 @@ public final class JobHolds {
   /** Returns the holds on a node that apply to the pod. */
   public List<Entry> on(String node, PodInfo pod) {
     List<Entry> held = byNode.get(node);
-    return held == null || node.equals(ownNode(pod)) ? List.of() : held.stream().filter(entry -> entry.isAgainst(pod)).toList();
+    return held == null || node.equals(ownNode(pod)) ? List.of()
+        : List.copyOf(held).stream().filter(entry -> entry.isAgainst(pod)).toList();
   }
 
   /** Returns a hold whose job the pod could keep off its nodes by entering a topology domain of this node, or {@code null}. */
   public @Nullable Entry onDomainOf(NodeInfo node, PodInfo pod, Snapshot snapshot) {
-    for (Entry entry : entries) {
+    for (Entry entry : List.copyOf(entries)) {
       if ((entry.hasRules || pod.hasRequiredAntiAffinity()) && entry.isAgainst(pod) && !node.name().equals(ownNode(pod))
           && entry.hold.placements().stream().anyMatch(member -> conflicts(member, pod, node, snapshot.node(member.node())))) {
         return entry;
