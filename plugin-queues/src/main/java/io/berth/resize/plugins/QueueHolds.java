@@ -308,7 +308,7 @@ final class QueueHolds {
     }
     Optional<JobHolds.Entry> own = holdFor(pod);
     if (own.isPresent()) {
-      return "; " + Turns.describe(own.get().hold());
+      return "; " + Turn.describe(own.get().hold());
     }
     return holdsAgainst(pod, hold.queue()).findFirst().map(claim -> "; room in the queue is held for " + claim.getKey().hold().job())
         .orElse("");

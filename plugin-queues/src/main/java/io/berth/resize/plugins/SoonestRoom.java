@@ -118,6 +118,14 @@ final class SoonestRoom {
     return order;
   }
 
+  /** Returns the pods that are certain to be gone when these are. */
+  List<PodInfo> goneWith(List<PodInfo> vacating) {
+    Instant free = ends.ofAll(vacating);
+    return vacating.isEmpty() || free.equals(PodEnds.UNKNOWN)
+        ? vacating
+        : order().stream().takeWhile(pod -> !requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isAfter(free)).toList();
+  }
+
   private List<PodInfo> sortEndingPods() {
     record Ending(PodInfo pod, Instant end, double lack, long onNode) {}
     PodGroupState gang = handle.podGroups().of(job.head());
