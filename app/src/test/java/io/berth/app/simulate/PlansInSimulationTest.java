@@ -48,7 +48,7 @@ class PlansInSimulationTest {
   @Test
   void podsWithClaimsMoveWithoutAFeatureGate() {
     Ran ran = Ran.berth("simulate", "src/test/resources/plan/shared-gpus.yaml", ON_FAILURE);
-    assertThat(ran.out()).contains(": done\n", "  move ").endsWith(" 0 pending\n");
+    assertThat(ran.out()).contains(": done\n", "  move ", "\n1 pod evicted or moved by plans\n").endsWith(" 0 pending\n");
   }
 
   /** Four nodes have one web pod each; each big pod needs a whole node. */

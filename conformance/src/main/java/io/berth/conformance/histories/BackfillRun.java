@@ -9,7 +9,6 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.Backfill;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
@@ -290,9 +289,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
     count("placements compared with held room");
     for (PodInfo member : membersOf(hold)) {
       String lack = lack(hold, member, gone);
-      // A profile without QueueCapacity observes no bound, although its pods are charged to the queue that they name.
-      boolean passesBounds = lack != null && lack.contains(" of queue ") && !PodStates.isServedBy(here, pod.pod(), QueueCapacity.NAME);
-      if (lack != null && !passesBounds && lack(hold, member, withoutPod) == null) {
+      if (lack != null && !HoldChecks.passesBounds(here, pod, lack) && lack(hold, member, withoutPod) == null) {
         here.violated("turn taken", "room is held for " + hold.job() + ", but after pod " + pod.key() + " is placed on node " + node
             + " there is none for " + member.key() + " on " + member.nodeName() + ": " + lack);
       }

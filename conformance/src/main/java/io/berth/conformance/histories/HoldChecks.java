@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.conformance.histories.Promise.Excuse;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.Node;
@@ -46,6 +47,11 @@ final class HoldChecks {
   /** Returns whether the room of the winner is held against the pod. */
   static boolean excludes(Room room, PodInfo winner, PodInfo pod) {
     return room.holdsAgainstAll() ? !PodStates.isSystemCritical(pod.pod()) : pod.priority() <= heldUpTo(room, winner);
+  }
+
+  /** A profile without QueueCapacity observes no bound, although its pods are charged to the queue that they name. */
+  static boolean passesBounds(World world, PodInfo pod, String lack) {
+    return lack.contains(" of queue ") && !PodStates.isServedBy(world, pod.pod(), QueueCapacity.NAME);
   }
 
   /**
@@ -94,7 +100,7 @@ final class HoldChecks {
             .flatMap(other -> other.waiting().stream().filter(it -> other.holdsFor(it) && (!excluded || excludes(other.room, it, pod))))
             .filter(other -> !other.uid().equals(winner.uid())).toList();
         String lack = lack(promise.room, current, winner.nodeName(), others, leaving);
-        if (lack == null || lack(promise.room, current, winner.nodeName(), others, withoutPod) != null) {
+        if (lack == null || passesBounds(world, pod, lack) || lack(promise.room, current, winner.nodeName(), others, withoutPod) != null) {
           continue;
         }
         if (!excluded || (wins && promise.excuse() != null)) {

@@ -150,6 +150,9 @@ public final class TableReport {
   private String summary() {
     var counts = report.counts();
     var text = new StringBuilder();
+    if (counts.evictedByPlans() > 0) { // on a line of its own, because scripts read the last line
+      text.append(count(counts.evictedByPlans(), "pod")).append(" evicted or moved by plans\n");
+    }
     text.append(count(counts.toPlace(), "pod")).append(" to place on ").append(count(counts.nodes(), "node")).append(" beside ");
     text.append(counts.running()).append(" running: ").append(report.placements().size()).append(" placed, ");
     text.append(report.pending().size()).append(" pending");
@@ -157,7 +160,6 @@ public final class TableReport {
     leftOut(text, counts.unknownNode(), "on unknown nodes, left out");
     leftOut(text, counts.gone(), "deleted again");
     leftOut(text, report.preempted().size(), "preempted");
-    leftOut(text, counts.evictedByPlans(), "evicted by plans");
     leftOut(text, counts.volumesIgnored(), "with volumes that were ignored");
     return text.toString();
   }
