@@ -105,13 +105,18 @@ final class HoldChecks {
         }
         if (!excluded || (wins && promise.excuse() != null)) {
           promise.excuse(Excuse.OUTRANKED);
-        } else if (promise.holdsFor(winner) && !(usesDevices && promise.mayHaveLostDevices())
+        } else if (promise.holdsFor(winner) && !(usesDevices && (promise.mayHaveLostDevices() || mayGiveUpDevices(promise, winner)))
             && themes.stream().noneMatch(theme -> theme.mayLoseHold(world, winner))) {
           world.violated("hold", promise + ", but after pod " + pod.key() + " is placed on node " + node + " there is no room for "
               + winner.key() + ": " + lack);
         }
       }
     }
+  }
+
+  /** A resumed winner may have the devices of an interrupted binding. As upstream, it gives them up if they do not get ready. */
+  private boolean mayGiveUpDevices(Promise promise, PodInfo winner) {
+    return promise.room.request().isResumed() && themes.stream().anyMatch(theme -> theme.mayFail(world, winner));
   }
 
   /** Returns what the winner would lack beside the other winners and without the pods that are gone, or {@code null}. */

@@ -310,7 +310,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
         for (String uid : gone) {
           without = without.without(uid);
         }
-        return naive.isWithinLimits(pod, taken) && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
+        return naive.isWithinLimits(pod, taken) && leavesHeldRoom(pod, gone) && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
             && taken.stream().noneMatch(evictions::isBraked) && taken.stream().noneMatch(rest::mayBeProtected)
             && themed.objection(new NaiveFit.Asked(world, Seen.in(world), gone, true), without, fit.read(pod), node)
                 == null;
@@ -321,6 +321,17 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
             + (preempted.isEmpty() ? "" : " after a preemption in its queue"));
       }
     }
+  }
+
+  /** Returns whether the pod's queues admit it beside the jobs for which room is held. */
+  private boolean leavesHeldRoom(Pod pod, Set<String> gone) {
+    List<PodInfo> held = others.stream().flatMap(theme -> theme.heldAgainst(pod).stream()).toList();
+    if (held.isEmpty()) {
+      return true;
+    }
+    var queues = new NaiveQueues(Seen.in(world), held, reader);
+    queues.remove(gone);
+    return queues.objection(pod) == null;
   }
 
   private void checkShares(NaiveShares naive) {

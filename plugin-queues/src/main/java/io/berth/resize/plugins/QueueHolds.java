@@ -22,11 +22,9 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -160,22 +158,22 @@ final class QueueHolds {
     }
     QueueAmounts toCome = all.gangs().toCome(job.head());
     List<PodInfo> anyway = credited.get();
-    Set<PodInfo> awaited = new LinkedHashSet<>();
+    Map<String, PodInfo> awaited = new LinkedHashMap<>();
     for (Hold hold = check.holdTogether(core, toCome); hold != null; hold = check.holdTogether(core, toCome)) {
       String full = hold.queue();
       Iterator<PodInfo> candidates = Stream.concat(anyway.stream(), order.get().stream())
-          .filter(pod -> !awaited.contains(pod) && usageOf(pod, all).containsKey(full)).iterator();
+          .filter(pod -> !awaited.containsKey(pod.uid()) && usageOf(pod, all).containsKey(full)).iterator();
       while (hold != null && hold.queue().equals(full)) {
         if (!candidates.hasNext()) {
           return null;
         }
         PodInfo next = candidates.next();
-        awaited.add(next);
+        awaited.put(next.uid(), next);
         addTo(freed, usageOf(next, all));
         hold = check.holdTogether(core, toCome);
       }
     }
-    return new Room(anyway, List.copyOf(awaited));
+    return new Room(anyway, List.copyOf(awaited.values()));
   }
 
   /** Returns what a placed pod uses now, by queue; nothing if it is gone or has no queue. */

@@ -16,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,8 @@ final class Turn {
   /** The room for a job on nodes and in queues. */
   private record Choice(SoonestRoom.Room nodes, QueueHolds.Room bounds) {
     List<PodInfo> awaited() {
-      return Stream.concat(nodes.picture().vacating().stream(), bounds.awaited().stream()).distinct().toList();
+      Set<String> seen = new HashSet<>();
+      return Stream.concat(nodes.picture().vacating().stream(), bounds.awaited().stream()).filter(pod -> seen.add(pod.uid())).toList();
     }
   }
 
