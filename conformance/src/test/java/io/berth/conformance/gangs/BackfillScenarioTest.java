@@ -347,4 +347,11 @@ class BackfillScenarioTest {
         .arrives(in("a", job("large", 2))).after(Duration.ofMinutes(4)).arrives(in("a", job("small", 1))).after(Duration.ofMinutes(3))
         .then(stage -> assertThat(stage.pod("small")).isHeldBecause("room in the queue is held for pod default/large")).run();
   }
+
+  @Test
+  void theRoomOfALostMemberDoesNotRelyOnThePodsThatAWaitingJobAwaits() {
+    cluster(nodes(8, 1)).with(group("g", 2)).running(members("g", 2, (pod, i) -> pod.on("n" + i))).running(job("x", 7).on("n0"))
+        .arrives(job("large", 4)).after(DUE).arrives(job("small", 1))
+        .when("a member is lost", ends("g-0")).after(GONE).then(bound("small", 0)).run();
+  }
 }

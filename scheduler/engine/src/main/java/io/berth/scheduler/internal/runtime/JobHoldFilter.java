@@ -32,7 +32,12 @@ record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodN
       return Status.SUCCESS;
     }
     List<JobHolds.Entry> holds = room.jobs().on(node.name(), pod);
-    Status status = holds.isEmpty() ? Status.SUCCESS : atStart(holds, state.copy(), pod, node, filters);
+    // The replacement of a lost member comes first, and cannot count on the pods that a waiting job awaits.
+    List<JobHolds.Entry> first = holds.stream().filter(entry -> entry.hold().placements().get(0).standIn()).toList();
+    Status status = first.isEmpty() ? Status.SUCCESS : atStart(first, state.copy(), pod, node, filters);
+    if (status.isSuccess() && first.size() < holds.size()) {
+      status = atStart(holds, state.copy(), pod, node, filters);
+    }
     if (status.isRejected()) {
       holds.forEach(hold -> hold.retryLater(pod));
       return Status.unschedulable("node(s) had their room held for " + holds.get(0).hold().job())
