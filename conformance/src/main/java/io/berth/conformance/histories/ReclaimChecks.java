@@ -310,7 +310,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
         for (String uid : gone) {
           without = without.without(uid);
         }
-        return naive.isWithinLimits(pod, taken) && leavesHeldRoom(pod, gone) && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
+        return naive.isWithinLimits(pod, taken) && leavesHeldRoom(pod, gone)
+            && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
             && taken.stream().noneMatch(evictions::isBraked) && taken.stream().noneMatch(rest::mayBeProtected)
             && themed.objection(new NaiveFit.Asked(world, Seen.in(world), gone, true), without, fit.read(pod), node)
                 == null;
