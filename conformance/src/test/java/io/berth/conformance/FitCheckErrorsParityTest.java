@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Where upstream's allocator ends the whole cycle in an error, a fit check throws that error, and gives no count. */
+/** A fit check throws the error with which upstream's allocator ends a whole cycle, and gives no count. */
 final class FitCheckErrorsParityTest {
   @ParameterizedTest
   @ValueSource(strings = {"exact-count-sum-exceeds-claim-limit", "too-many-devices-single-request", "too-many-devices-total",

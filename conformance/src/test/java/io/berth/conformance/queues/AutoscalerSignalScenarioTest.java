@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Which waiting pods ask autoscalers for nodes, and KAI's delay that lets such a node arrive before anything is evicted. */
+/** The waiting pods that ask autoscalers for nodes, and KAI's delay that lets such a node arrive before anything is evicted. */
 final class AutoscalerSignalScenarioTest {
   private static final String DELAY = "kai.scheduler/preemption-delay";
 

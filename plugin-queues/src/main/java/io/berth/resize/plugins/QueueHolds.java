@@ -46,7 +46,7 @@ final class QueueHolds {
   private @Nullable SharedFairShare fairShare;
   private Runnable onBoundsChange = () -> {};
 
-  /** What one hold keeps, by queue. */
+  /** The resources that one hold keeps, by queue. */
   private static final class Claim {
     final Map<String, QueueUsage> demand = new HashMap<>();
     final Map<String, PodInfo> credited = new HashMap<>();

@@ -63,7 +63,7 @@ final class Turn {
   /** When the pods that the job's queues hold are told of the turn, unless they have been. */
   private Instant announceAt;
 
-  /** What all turns of a scheduler share. */
+  /** The services that all turns of a scheduler share. */
   record Parts(Handle handle, BackfillArgs args, PodEnds ends, QueueHolds queues, LostMembers lostMembers) {}
 
   /** The room for a job on nodes and in queues. */

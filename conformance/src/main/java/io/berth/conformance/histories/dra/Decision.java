@@ -48,7 +48,7 @@ final class Decision {
   final String node;
   final Set<String> victims = new HashSet<>();
   final Set<String> claims;
-  /** Whether the preemptor waits for the claims of its victims. */
+  /** True if the preemptor waits for the claims of its victims. */
   boolean wantsDevices;
   private final Set<String> leaving;
   final Set<String> nominees;

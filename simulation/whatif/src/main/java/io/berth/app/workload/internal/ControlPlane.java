@@ -245,7 +245,7 @@ public final class ControlPlane {
     return loop.isWaitingSince(nanoTime);
   }
 
-  /** Returns whether a pod will reach its run time that has started by the given {@link VirtualTime#nanoTime}. */
+  /** Returns whether a pod that had started by the given {@link VirtualTime#nanoTime} has yet to reach its run time. */
   public boolean hasRunTimesSince(long nanoTime) {
     return kubelets.ends().isAwaitedSince(nanoTime);
   }

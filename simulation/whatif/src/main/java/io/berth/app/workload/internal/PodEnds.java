@@ -50,7 +50,7 @@ final class PodEnds {
     return overdue ? Fields.with(job, "status.startTime", null) : job;
   }
 
-  /** Returns whether a pod will reach its run time that has started by this {@link Timers#nanoTime}. */
+  /** Returns whether a pod that had started by this {@link Timers#nanoTime} has yet to reach its run time. */
   boolean isAwaitedSince(long nanoTime) {
     return !awaited.isEmpty() && awaited.values().iterator().next() <= nanoTime;
   }
