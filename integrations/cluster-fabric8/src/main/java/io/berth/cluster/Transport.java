@@ -46,6 +46,7 @@ final class Transport {
   private final AtomicReference<RequestListener> listener;
   private final Watchdog.Delays delays;
   private final Duration stallLimit;
+  private final EventLoop eventLoop;
 
   Transport(KubernetesClient client, Watchdog.Delays delays) {
     RequestConfig once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig()).withRequestRetryBackoffLimit(0).build();
@@ -56,6 +57,7 @@ final class Transport {
     this.http = derived.tag(newGuard(() -> null)).build();
     this.server = client.getMasterUrl().toString().replaceFirst("/$", "");
     this.delays = delays;
+    this.eventLoop = new EventLoop();
     long configured = once.getRequestTimeout();
     this.stallLimit = configured > 0 && configured < STALL_LIMIT.toMillis() ? Duration.ofMillis(configured) : STALL_LIMIT;
   }
@@ -67,6 +69,7 @@ final class Transport {
     this.listener = shared.listener;
     this.delays = shared.delays;
     this.stallLimit = shared.stallLimit;
+    this.eventLoop = shared.eventLoop;
   }
 
   SendGuard newGuard(Supplier<@Nullable String> refusal) {
@@ -102,9 +105,14 @@ final class Transport {
     return accept == null ? request(path) : request(path).header("Accept", accept);
   }
 
-  WebSocket.Builder webSocket(String path, @Nullable String accept) {
-    WebSocket.Builder socket = http.newWebSocketBuilder().uri(URI.create(server + path));
-    return accept == null ? socket : socket.header("Accept", accept);
+  /** Opens a WebSocket. Its first messages are safe only if a response has been read before, as a list is; see {@link EventLoop}. */
+  CompletionStage<WebSocket> webSocket(String path, @Nullable String accept, Duration limit, WebSocket.Listener messages) {
+    WebSocket.Builder socket =
+        http.newWebSocketBuilder().uri(URI.create(server + path)).connectTimeout(limit.toSeconds(), TimeUnit.SECONDS);
+    if (accept != null) {
+      socket.header("Accept", accept);
+    }
+    return CompletableFuture.completedFuture(messages).thenComposeAsync(socket::buildAsync, eventLoop);
   }
 
   Watchdog watchdog() {
@@ -155,6 +163,7 @@ final class Transport {
   void stream(HttpRequest request, IntConsumer onHead, Consumer<byte[]> onChunk, CompletableFuture<HttpResponse<?>> end) {
     AsyncBody.Consumer<List<ByteBuffer>> chunks =
         (buffers, body) -> {
+          eventLoop.noteCurrent();
           onChunk.accept(BufferUtil.toArray(buffers));
           body.consume();
         };

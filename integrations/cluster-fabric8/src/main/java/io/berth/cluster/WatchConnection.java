@@ -69,8 +69,7 @@ final class WatchConnection implements WebSocket.Listener {
     if (onlyHttp) {
       openHttp();
     } else {
-      WebSocket.Builder socket = transport.webSocket(path, accept).connectTimeout(OPEN_LIMIT.toSeconds(), TimeUnit.SECONDS);
-      Transport.onFailure(Transport.attempt(() -> socket.buildAsync(this)), failure -> openHttp());
+      Transport.onFailure(transport.webSocket(path, accept, OPEN_LIMIT, this), failure -> openHttp());
     }
   }
 

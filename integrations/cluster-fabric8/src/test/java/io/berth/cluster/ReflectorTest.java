@@ -12,8 +12,15 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.Interceptor;
+import io.vertx.core.Context;
 import java.time.Clock;
 import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -154,6 +161,29 @@ final class ReflectorTest {
     second.sends("DELETED", version(9, "a"));
     assertThat(sink.next(1)).containsExactly("deleted(default/a)");
     assertThat(server.requestsSoFar()).filteredOn(r -> !r.contains("watch=true")).hasSize(1);
+  }
+
+  @Test
+  void aWatchIsOpenedOnTheEventLoopSoThatItsFirstEventCannotBeLost() throws InterruptedException {
+    var onEventLoop = new LinkedBlockingQueue<Boolean>();
+    var spy = new Interceptor() {
+      @Override
+      public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
+        if (request.uri().toString().contains("watch=true")) {
+          onEventLoop.add(Context.isOnEventLoopThread());
+        }
+      }
+    };
+    server.serve(PODS, "7");
+    try (KubernetesClient client = new KubernetesClientBuilder().withConfig(server.client().getConfiguration())
+        .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("spy", spy)).build()) {
+      server.follow(new Fabric8Cluster(client, Clock.systemUTC(), Runnable::run, "test"), ResourceKind.PODS, sink);
+
+      server.nextWatch().ends();
+      server.nextWatch();
+
+      assertThat(onEventLoop).containsExactly(true, true);
+    }
   }
 
   @Test

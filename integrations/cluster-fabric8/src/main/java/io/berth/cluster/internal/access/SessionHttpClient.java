@@ -83,21 +83,26 @@ final class SessionHttpClient extends StandardHttpClient<SessionHttpClient, Sess
         }));
   }
 
+  /** Connects on the session's event loop. On another thread, a message that arrives before fabric8 has set its handler would be lost. */
   @Override
   public CompletableFuture<WebSocketResponse> buildWebSocketDirect(StandardWebSocketBuilder socket, WebSocket.Listener listener) {
+    return admit(socket.asHttpRequest()).thenCompose(session -> completedFuture(session)
+        .thenComposeAsync(admitted -> connect(admitted, socket, listener), VertxTransport.eventLoop(session.transport())));
+  }
+
+  private CompletableFuture<WebSocketResponse> connect(Session session, StandardWebSocketBuilder socket, WebSocket.Listener listener) {
     StandardHttpRequest request = socket.asHttpRequest();
-    return admit(request)
-        .thenCompose(session -> new StandardWebSocketBuilder(session.transport(), withHeaders(request.newBuilder(), session))
-            .subprotocol(socket.getSubprotocol())
-            .buildAsync(listener) // Not buildWebSocketDirect, whose result hides the status.
-            .thenApply(opened -> new WebSocketResponse(new WebSocketUpgradeResponse(request), opened))
-            .exceptionallyCompose(failure -> {
-              if (failure.getCause() instanceof WebSocketHandshakeException refusal) {
-                noteStatus(session, refusal.getResponse().code());
-                return completedFuture(new WebSocketResponse(refusal.getResponse(), refusal.getCause()));
-              }
-              return CompletableFuture.failedFuture(failure);
-            }));
+    return new StandardWebSocketBuilder(session.transport(), withHeaders(request.newBuilder(), session))
+        .subprotocol(socket.getSubprotocol())
+        .buildAsync(listener) // Not buildWebSocketDirect, whose result hides the status.
+        .thenApply(opened -> new WebSocketResponse(new WebSocketUpgradeResponse(request), opened))
+        .exceptionallyCompose(failure -> {
+          if (failure.getCause() instanceof WebSocketHandshakeException refusal) {
+            noteStatus(session, refusal.getResponse().code());
+            return completedFuture(new WebSocketResponse(refusal.getResponse(), refusal.getCause()));
+          }
+          return CompletableFuture.failedFuture(failure);
+        });
   }
 
   private CompletableFuture<Session> admit(StandardHttpRequest request) {

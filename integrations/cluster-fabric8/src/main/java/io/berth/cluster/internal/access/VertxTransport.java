@@ -2,18 +2,22 @@ package io.berth.cluster.internal.access;
 
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.http.StandardHttpClient;
+import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClient;
 import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClientFactory;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.internal.http.HttpClientInternal;
 import io.vertx.core.net.ClientOptionsBase;
 import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.net.ProxyOptions;
 import io.vertx.core.spi.tls.SslContextFactory;
 import io.vertx.ext.web.client.WebClientOptions;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -43,6 +47,12 @@ final class VertxTransport extends Vertx5HttpClientFactory {
     var builder = new VertxTransport(new ServerNameContext(tls, serverName), proxy).newBuilder();
     builder.tag(new RequestConfigBuilder().withRequestRetryBackoffLimit(0).build());
     return builder.connectTimeout(CONNECT_SECONDS, TimeUnit.SECONDS).preferHttp11().build();
+  }
+
+  /** Returns an executor for the event loops of a client from {@link #open}. */
+  static Executor eventLoop(StandardHttpClient<?, ?, ?> client) {
+    Vertx vertx = ((HttpClientInternal) ((Vertx5HttpClient<?>) client).getHttpClient()).vertx();
+    return task -> vertx.runOnContext(nothing -> task.run());
   }
 
   @Override
