@@ -16,6 +16,8 @@ type input struct {
 	Gates           []string
 	AllFit          bool // otherwise a run ends when each pod is bound or unschedulable
 	ClaimController bool
+	Backlog         bool  // the cluster is full, and the clock starts when all pods are unschedulable
+	Goal            int64 // the number of bindings that ends a run
 
 	cluster  []runtime.Object
 	pending  []*v1.Pod // before the measured ones. They come after the cluster, since each bound pod that is added rescans them

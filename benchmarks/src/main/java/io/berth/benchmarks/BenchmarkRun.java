@@ -1,10 +1,12 @@
 package io.berth.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
 import com.sun.management.OperatingSystemMXBean;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
+import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.Profile;
 import io.berth.framework.RealTime;
-import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.scheduler.PendingPod;
@@ -12,6 +14,7 @@ import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.controllers.ResourceClaimController;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.lang.management.ManagementFactory;
@@ -24,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -35,6 +39,7 @@ import java.util.stream.Collectors;
  */
 final class BenchmarkRun {
   private static final int POLL_MILLIS = 5;
+  private static final int CYCLES_PER_POLL = 1000;
   private static final Duration ARRIVAL_TIMEOUT = Duration.ofMinutes(5);
   private static final OperatingSystemMXBean PROCESS = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
@@ -67,7 +72,8 @@ final class BenchmarkRun {
       cluster.register(KaiPodGroup.KIND);
     }
     Map<Integer, List<Input.Change>> churn = input.changes().stream().collect(Collectors.groupingBy(Input.Change::after));
-    CountingBinder binder = new CountingBinder(bound -> churn.getOrDefault(bound, List.of()).forEach(change -> apply(change, cluster)));
+    IntConsumer progress = bound -> churn.getOrDefault(bound, List.of()).forEach(change -> apply(change, cluster));
+    CountingBinder binder = new CountingBinder(progress);
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     try (ResourceClaimController claims = new ResourceClaimController(cluster, timers, controllers, Duration.ZERO);
         Scheduler scheduler =
@@ -92,7 +98,10 @@ final class BenchmarkRun {
       }
       cluster.createAll(input.pods());
       await(() -> scheduler.queue().count(PendingPod.Place.ACTIVE) >= pods, scheduler);
-      return measure(scheduler, timers, binder);
+      if (input.workload().hasBacklog()) {
+        await(() -> triesAll(scheduler), scheduler);
+      }
+      return measure(scheduler, timers, binder, () -> progress.accept(0));
     } finally {
       end(scheduling);
       end(controllers);
@@ -111,13 +120,22 @@ final class BenchmarkRun {
   }
 
   private Profile profile(CountingBinder binder) {
-    Profile.Builder profile = DefaultProfile.profile().toBuilder().disable("DefaultBinder").enable(CountingBinder.NAME, handle -> binder);
-    contender.enablePlugins(profile);
-    return profile.build();
+    return contender.profile().disable("DefaultBinder").enable(CountingBinder.NAME, handle -> binder).build();
   }
 
-  private static void apply(Input.Change change, InMemoryCluster cluster) {
-    if (change.delete()) {
+  /** Runs some cycles, and returns whether all pods are unschedulable. */
+  private boolean triesAll(Scheduler scheduler) {
+    int cycles = 0;
+    while (cycles < CYCLES_PER_POLL && scheduler.scheduleOne()) {
+      cycles++;
+    }
+    return cycles == 0 && scheduler.queue().count(PendingPod.Place.UNSCHEDULABLE) >= pods;
+  }
+
+  private void apply(Input.Change change, InMemoryCluster cluster) {
+    if (change.delete() && contender.hasQueues()) { // a gang whose members are deleted before they finish would look broken
+      cluster.update(PodStates.finished(requireNonNull(cluster.get((Pod) change.object())), "Succeeded"));
+    } else if (change.delete()) {
       cluster.remove(change.object());
     } else {
       cluster.create(change.object());
@@ -140,14 +158,15 @@ final class BenchmarkRun {
     return CompletableFuture.supplyAsync(question, executor).join();
   }
 
-  private RunResult measure(Scheduler scheduler, RealTime timers, CountingBinder binder) throws InterruptedException {
+  private RunResult measure(Scheduler scheduler, RealTime timers, CountingBinder binder, Runnable firstChanges) throws InterruptedException {
     System.gc();
     Executor thread = scheduler.schedulingExecutor();
     IntSupplier done =
         input.workload().allFit() ? binder::bound : () -> binder.bound() + scheduler.queue().count(PendingPod.Place.UNSCHEDULABLE);
-    CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, done, pods, patience);
+    CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, done, input.goal(), patience);
     long processCpu = PROCESS.getProcessCpuTime();
     long start = System.nanoTime();
+    thread.execute(firstChanges);
     thread.execute(pump);
     pump.done().await();
     processCpu = PROCESS.getProcessCpuTime() - processCpu;

@@ -1,8 +1,12 @@
 package io.berth.benchmarks;
 
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.manifest.Problems;
 import io.berth.framework.Feature;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
+import io.berth.profile.DefaultProfile;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 record Contender(String name, Workload workload, FeatureGates gates) {
   /** The workload {@code basic} with {@link OwnPlugin}. */
   static final String OWN_PLUGIN = "own-plugin";
+
+  /** The suffix of a workload that runs with examples/config/gpu-cluster.yaml. */
+  private static final String GPU_CLUSTER = "-gpu-cluster";
 
   /**
    * Reads {@code WORKLOAD} or {@code WORKLOAD:GATE=true,GATE=false}.
@@ -27,6 +34,8 @@ record Contender(String name, Workload workload, FeatureGates gates) {
         switch (word) {
           case QueuedPods.NAME -> QueuedPods.WORKLOAD;
           case OWN_PLUGIN -> Workload.BASIC;
+          case "backlog" + GPU_CLUSTER -> Backlog.PODS.inQueues().workload().build();
+          case "gang-backlog" + GPU_CLUSTER -> Backlog.GANGS.inQueues().workload().build();
           default -> Workloads.find(word, openb);
         };
     return new Contender(name, workload, colon < 0 ? FeatureGates.defaults() : FeatureGates.parse(name.substring(colon + 1)));
@@ -34,16 +43,35 @@ record Contender(String name, Workload workload, FeatureGates gates) {
 
   /** Returns whether the pods are in queues that share the cluster. */
   boolean hasQueues() {
-    return name.startsWith(QueuedPods.NAME);
+    return name.startsWith(QueuedPods.NAME) || isGpuCluster();
   }
 
-  /** Adds the plugins that are measured beside the default ones. */
-  void enablePlugins(Profile.Builder profile) {
+  private boolean isGpuCluster() {
+    return workload.toString().endsWith(GPU_CLUSTER);
+  }
+
+  /** Returns the profile that is measured. */
+  Profile.Builder profile() {
+    if (isGpuCluster()) {
+      return gpuCluster().toBuilder();
+    }
+    Profile.Builder profile = DefaultProfile.profile().toBuilder();
     if (hasQueues()) {
       QueuedPods.enable(profile);
     } else if (name.startsWith(OWN_PLUGIN)) {
       profile.enable(OwnPlugin.NAME, handle -> new OwnPlugin());
     }
+    return profile;
+  }
+
+  private static Profile gpuCluster() {
+    var problems = new Problems();
+    Path file = Path.of(System.getProperty("berth.root", ".."), "examples/config/gpu-cluster.yaml");
+    SchedulerConfiguration configuration = SchedulerConfiguration.read(file, problems);
+    if (configuration == null) {
+      throw new IllegalStateException(problems.errors().toString());
+    }
+    return configuration.profiles().get(0);
   }
 
   /** What the workload needs, and what was said. */

@@ -14,7 +14,7 @@ import java.util.function.IntSupplier;
  * as were expected, or when no pod has been ready for a while.
  */
 final class CyclePump implements Runnable {
-  private static final Duration IDLE = Duration.ofMillis(1);
+  private static final Duration IDLE = Duration.ofNanos(100_000);
   private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
   private final Executor schedulingThread;

@@ -16,22 +16,24 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param cluster the nodes and all else that exists before the measured pods
  * @param pods the measured pods, in the order of their creation
+ * @param goal the number of bindings that ends a run: that of the pods, unless they are a backlog
  * @param changes the churn, in order
  */
-record Input(Workload workload, List<HasMetadata> cluster, List<Pod> pods, List<Change> changes) {
+record Input(Workload workload, List<HasMetadata> cluster, List<Pod> pods, int goal, List<Change> changes) {
   /** The prefix of the names of pods that churn creates. Their bindings do not count. */
   static final String CHURN = "churn-";
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** A creation or deletion that is made when {@code after} measured pods are bound. */
+  /** A creation or deletion that is made when {@code after} measured pods are bound; with 0, when the clock starts. */
   record Change(int after, boolean delete, HasMetadata object) {}
 
   /** Writes the JSON lines that {@code conformance/upstream/cmd/perf} reads: the settings, then one object a line. */
   void write(Path file) throws IOException {
     try (Writer out = Files.newBufferedWriter(file)) {
       List<String> gates = workload.gates().stream().map(Feature::name).toList();
-      line(out, Map.of("gates", gates, "allFit", workload.allFit(), "claimController", workload.hasClaimController()));
+      line(out, Map.of("gates", gates, "allFit", workload.allFit(), "claimController", workload.hasClaimController(),
+          "backlog", workload.hasBacklog(), "goal", goal));
       for (HasMetadata object : cluster) {
         line(out, "cluster", 0, object);
       }

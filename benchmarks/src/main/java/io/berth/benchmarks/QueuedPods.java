@@ -11,6 +11,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The workload {@code queues}: 4 departments, 20 teams and 100 leaves with one PodGroup each. Every third leaf wants twice its quota. */
 final class QueuedPods {
@@ -18,7 +22,8 @@ final class QueuedPods {
   static final Workload WORKLOAD =
       Workload.named(NAME).nodes(5000, Nodes::large).with((nodes, pods) -> queues(pods)).pods(5000, QueuedPods::pod).build();
 
-  private static final int LEAVES = 100;
+  static final int LEAVES = 100;
+
   private static final int FAN_OUT = 5;
   private static final int POD_MILLI_CPU = 100;
 
@@ -30,20 +35,34 @@ final class QueuedPods {
 
   private static List<HasMetadata> queues(int pods) {
     double request = Math.ceil((double) pods / LEAVES) * POD_MILLI_CPU;
-    List<HasMetadata> objects = new ArrayList<>();
+    Set<String> greedy = IntStream.range(0, LEAVES).filter(leaf -> leaf % 3 == 0).mapToObj(QueuedPods::leaf).collect(Collectors.toSet());
+    List<HasMetadata> objects = new ArrayList<>(tree((queue, leaves) -> {
+      KaiQueue withQuota = queue.withQuota("cpu", greedy.contains(queue.getMetadata().getName()) ? request / 2 : request * leaves);
+      return leaves == FAN_OUT * FAN_OUT ? withQuota.withLimit("cpu", request * LEAVES) : withQuota;
+    }));
+    objects.addAll(Workload.times(LEAVES, i -> KaiPodGroup.of("default", "job-" + i, leaf(i))));
+    return objects;
+  }
+
+  /** Returns the tree of queues. The function sets the quotas of a queue, given the number of leaves in it. */
+  static List<KaiQueue> tree(BiFunction<KaiQueue, Integer, KaiQueue> quotas) {
+    List<KaiQueue> queues = new ArrayList<>();
     for (int leaf = 0; leaf < LEAVES; leaf++) {
       String team = "team-" + leaf / FAN_OUT;
       String department = "department-" + leaf / FAN_OUT / FAN_OUT;
       if (leaf % (FAN_OUT * FAN_OUT) == 0) {
-        objects.add(KaiQueue.of(department, "").withQuota("cpu", request * FAN_OUT * FAN_OUT).withLimit("cpu", request * LEAVES));
+        queues.add(quotas.apply(KaiQueue.of(department, ""), FAN_OUT * FAN_OUT));
       }
       if (leaf % FAN_OUT == 0) {
-        objects.add(KaiQueue.of(team, department).withQuota("cpu", request * FAN_OUT));
+        queues.add(quotas.apply(KaiQueue.of(team, department), FAN_OUT));
       }
-      objects.add(KaiQueue.of("leaf-" + leaf, team).withQuota("cpu", leaf % 3 == 0 ? request / 2 : request));
-      objects.add(KaiPodGroup.of("default", "job-" + leaf, "leaf-" + leaf));
+      queues.add(quotas.apply(KaiQueue.of(leaf(leaf), team), 1));
     }
-    return objects;
+    return queues;
+  }
+
+  static String leaf(int i) {
+    return "leaf-" + i;
   }
 
   private static Pod pod(int i) {

@@ -32,7 +32,7 @@ final class Series {
   }
 
   int pods() {
-    return input.pods().size();
+    return input.goal();
   }
 
   /** One more run; those of the warm-up do not count. */

@@ -21,7 +21,7 @@ public final class Workload {
 
   /** Changes that are made while pods are scheduled. */
   interface Churn {
-    List<Input.Change> changes(int pods);
+    List<Input.Change> changes(int nodes, int pods);
   }
 
   private final Builder spec;
@@ -81,6 +81,11 @@ public final class Workload {
     return spec.allFit;
   }
 
+  /** Returns whether the cluster is full. The clock then starts when all pods have been tried, and only some of them are bound. */
+  boolean hasBacklog() {
+    return spec.waitingPerNode > 0;
+  }
+
   /** Returns whether the resource claim controller runs beside the scheduler. */
   boolean hasClaimController() {
     return spec.claimController;
@@ -95,7 +100,8 @@ public final class Workload {
   Input input(int nodes, int pods) {
     List<HasMetadata> cluster = new ArrayList<>(times(nodes, spec.node));
     spec.parts.forEach(part -> cluster.addAll(part.objects(nodes, pods)));
-    return new Input(this, cluster, times(pods, spec.pod), spec.churn.changes(pods));
+    int created = hasBacklog() ? nodes * spec.waitingPerNode : pods;
+    return new Input(this, cluster, times(created, spec.pod), pods, spec.churn.changes(nodes, pods));
   }
 
   static <T> List<T> times(int count, IntFunction<T> element) {
@@ -118,8 +124,9 @@ public final class Workload {
     private IntFunction<Node> node = Nodes::small;
     private int pods;
     private IntFunction<Pod> pod = Pods::plain;
-    private Churn churn = count -> List.of();
+    private Churn churn = (nodeCount, podCount) -> List.of();
     private int gangSize = 1;
+    private int waitingPerNode;
     private boolean batchable;
     private boolean allFit = true;
     private boolean claimController;
@@ -177,6 +184,12 @@ public final class Workload {
 
     Builder gangsOf(int members) {
       gangSize = members;
+      return this;
+    }
+
+    /** Lets so many pods wait for each node. The number of pods is then that of the bindings. */
+    Builder backlog(int perNode) {
+      waitingPerNode = perNode;
       return this;
     }
 

@@ -67,13 +67,15 @@ final class Workloads {
               .pods(5000, i -> Pods.requesting(Pods.light(i), "example.com/r-" + i, "1")),
           named("gated").after("SchedulingWhileGated").nodes(1, Nodes::firstRoomy).running(20_000, Pods::light)
               .with((nodes, pods) -> times(10_000, i -> Pods.gated(Pods.light(i), i))).pods(20_000, Pods::light)
-              .churn(pods -> times(Math.min(pods / 10, 20_000), i -> new Change(10 * i + 1, true, Pods.running(Pods.light(i), i, 0)))),
+              .churn((nodes, pods) -> times(Math.min(pods / 10, 20_000),
+                  i -> new Change(10 * i + 1, true, Pods.running(Pods.light(i), i, 0)))),
           named("gated-affinity").after("SchedulingGatedPodsWithPodAffinityImpactForThroughput").nodes(1, Nodes::firstRoomy)
               .with((nodes, pods) -> times(10_000, i -> Pods.gated(Term.AFFINITY.on(web(Pods.light(i)), Nodes.HOST), i)))
               .pods(20_000, i -> web(Pods.light(i))),
           named("unschedulable").after("Unschedulable").running(100, Pods::plain).pods(10_000, Pods::plain)
               .churn(arriving(i -> important(i, "9"))).batchable(),
-          named("churn").after("SchedulingWithMixedChurn").pods(10_000, Pods::plain).churn(Workloads::recreated).batchable(),
+          named("churn").after("SchedulingWithMixedChurn").pods(10_000, Pods::plain).churn((nodes, pods) -> recreated(pods))
+              .batchable(),
           named("preemption").after("PreemptionBasic").nodes(1000, Nodes::small).running(4000, i -> Pods.sized(i, "900m", "500Mi"))
               .pods(1000, i -> important(i, "3")),
           named("preemption-async").after("PreemptionAsync").running(20_000, i -> Pods.sized(i, "900m", "500Mi")).pods(5000, Pods::plain)
@@ -95,6 +97,8 @@ final class Workloads {
               .gates(FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING),
           gangs("gang-preempt", 1, 100, "3970m", 10_000, null).after("GangPreemptionBasic").nodes(100, Nodes::small)
               .running(1000, 10, i -> Pods.withHostPort(Pods.sized(i, "40m", "100Mi"), 8000 + i % 10)),
+          Backlog.PODS.workload(),
+          Backlog.GANGS.workload(),
           named("distinct").running(1000, Pods::plain).pods(10_000, i -> Pods.sized(i, 100 + i % 100 + "m", 512_000 + i + "Ki")),
           named("mixed").nodes(2000, MixedCluster::node).with(MixedCluster::objects).pods(10_000, MixedCluster::pod).batchable());
 
@@ -228,7 +232,7 @@ final class Workloads {
 
   /** Returns the creation of another pod for each 50 measured pods. */
   private static Workload.Churn arriving(IntFunction<Pod> shape) {
-    return pods -> times(pods / 50, i -> new Change(50 * i + 1, false, Pods.named(shape.apply(i), Input.CHURN + i)));
+    return (nodes, pods) -> times(pods / 50, i -> new Change(50 * i + 1, false, Pods.named(shape.apply(i), Input.CHURN + i)));
   }
 
   /** Returns the creation and deletion, in turn, of a node without room, a pod and a Service, for each 250 measured pods. */
@@ -247,7 +251,8 @@ final class Workloads {
 
   private static Workload.Builder gangs(String name, int gangs, int size, String cpu, int priority, @Nullable String topologyKey) {
     return named(name)
-        .with((nodes, pods) -> times((pods + size - 1) / size, i -> podGroup(i, Math.min(size, pods - i * size), priority, topologyKey)))
+        .with((nodes, pods) -> times((pods + size - 1) / size,
+            i -> podGroup("gang-" + i, Math.min(size, pods - i * size), priority, topologyKey)))
         .pods(gangs * size, i -> {
           Pod pod = Pods.withPriority(Pods.sized(i, cpu, "100Mi"), priority);
           pod.getSpec().setSchedulingGroup(new PodSchedulingGroup("gang-" + i / size));
@@ -258,8 +263,8 @@ final class Workloads {
         .batchable();
   }
 
-  private static PodGroup podGroup(int i, int minCount, int priority, @Nullable String topologyKey) {
-    var spec = new PodGroupBuilder().withMetadata(Nodes.metadata("default", "gang-" + i)).withNewSpec().withPriority(priority);
+  static PodGroup podGroup(String name, int minCount, int priority, @Nullable String topologyKey) {
+    var spec = new PodGroupBuilder().withMetadata(Nodes.metadata("default", name)).withNewSpec().withPriority(priority);
     spec.withNewSchedulingPolicy().withNewGang(minCount).endSchedulingPolicy();
     if (topologyKey != null) {
       spec.withNewSchedulingConstraints().addNewTopology(topologyKey).endSchedulingConstraints();

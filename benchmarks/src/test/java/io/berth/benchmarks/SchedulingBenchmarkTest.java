@@ -128,6 +128,15 @@ class SchedulingBenchmarkTest {
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"workload\":\"" + name + "\"", "\"bound\":600", "\"warmups\":1");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"backlog", "gang-backlog", "backlog-gpu-cluster", "gang-backlog-gpu-cluster"})
+  void aFullClusterBindsAsManyPodsAsEnd(String name) throws InterruptedException {
+    assertThat(run(name, "--nodes", "50", "--pods", "12", "--warmups", "0")).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"pods\":12,\"bound\":12");
+    assertThat(run(name, "--nodes", "50", "--pods", "304")).isEqualTo(2);
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("at most 300 on 50 nodes");
+  }
+
   @Test
   void aRunOfATraceEndsWhenEachPodIsBoundOrUnschedulable(@TempDir Path trace) throws Exception {
     Files.writeString(trace.resolve("openb_node_list.csv"), "sn,cpu_milli,memory_mib,gpu,model\nn,8000,8192,1,T4\n");
