@@ -6,6 +6,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.ExtensionPoint;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.resource.RequestRule;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
@@ -23,6 +24,7 @@ import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -201,6 +203,18 @@ final class QueueCapacityScenarioTest {
           assertThat(events(stage, "ResizeInfeasible")).anyMatch(note -> note.contains("cpu=9000m") && note.contains("charged {cpu=1000m"));
         })
         .run();
+  }
+
+  @Test
+  void aDeferredResizeFollowsThePriorityOfItsJob() {
+    cluster("4", Q).kubelets(options -> options.withResizes(ResizeRule.withinCapacity()))
+        .gate(FeatureGates.IN_PLACE_POD_VERTICAL_SCALING_SCHEDULER_PREEMPTION, true)
+        .running(in("job", "a", "1").label("priorityClassName", "urgent").on("n"), in("job", "b", "3").priority(10).on("n")).after(A_WHILE)
+        .when("a grows", resize("a", "2")).after(A_WHILE)
+        .then(stage -> assertThat(stage.world().removed()).isEmpty())
+        .when("the class is created",
+            stage -> stage.create(new PriorityClassBuilder().withNewMetadata().withName("urgent").endMetadata().withValue(75).build()))
+        .after(A_WHILE).then(stage -> assertThat(stage.world().removed()).containsExactly("b")).run();
   }
 
   private static Scenario whileCpuMovesBetweenContainers(String nodeCpu, int limit) {

@@ -411,7 +411,7 @@ final class SchedulerQueues implements QueueListener {
     }
   }
 
-  /** A pending pod has another place in the order now, and may have other victims. */
+  /** A pending pod or deferred resize has another place in the order now, and may have other victims. */
   @Override
   public void jobChanged(QueuePod pod) {
     listener.jobChanged(pod);
@@ -419,7 +419,7 @@ final class SchedulerQueues implements QueueListener {
     if (known != null) {
       jobListeners.forEach(callback -> callback.accept(known.pod()));
     }
-    if (known != null && !pod.placed()) {
+    if (known != null && (!pod.placed() || known.pod().resizeDeferred())) {
       handle.queueOrder().keysChanged(List.of(pod.uid()));
       if (!held.contains(known.pod()) || accounting.pod(pod.key()) == null) { // otherwise its queue wakes it
         retried.add(pod.uid());

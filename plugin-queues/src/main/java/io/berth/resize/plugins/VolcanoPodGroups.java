@@ -89,9 +89,8 @@ public final class VolcanoPodGroups
     warnings = new GroupWarnings(handle);
     VolcanoPhases.follow(handle, groups, pods, writePhase);
     GroupObjects.onChange(groups.informer(), group -> GroupObjects.text(group.getSpec(), CLASS),
-        group -> rerank(GroupObjects.keyOf(group)));
-    GroupObjects.onChange(priorityClasses, each -> requireNonNullElse(each.getValue(), 0),
-        each -> List.copyOf(ranked).forEach(this::rerank));
+        group -> rerank(List.of(GroupObjects.keyOf(group))));
+    GroupObjects.onChange(priorityClasses, each -> requireNonNullElse(each.getValue(), 0), each -> rerank(List.copyOf(ranked)));
   }
 
   /** Returns the plugin's factory with default arguments. */
@@ -210,17 +209,24 @@ public final class VolcanoPodGroups
     return ranked.isEmpty() ? VictimEligibility.ALL : (unused, victim, node) -> PreemptionEligibility.ELIGIBLE;
   }
 
-  private void rerank(String key) {
-    SpecObject group = groups.get(key);
-    boolean hasClass = group != null && !GroupObjects.text(group.getSpec(), CLASS).isEmpty();
-    if (hasClass) {
-      ranked.add(key);
-    } else if (!ranked.remove(key)) {
-      return;
+  /** The scheduling queue can restore its order only if one call names all pods whose rank has changed. */
+  private void rerank(List<String> keys) {
+    List<PodInfo> queued = new ArrayList<>();
+    for (String key : keys) {
+      SpecObject group = groups.get(key);
+      boolean hasClass = group != null && !GroupObjects.text(group.getSpec(), CLASS).isEmpty();
+      if (hasClass) {
+        ranked.add(key);
+      } else if (!ranked.remove(key)) {
+        continue;
+      }
+      pods.charges(key).stream().filter(charge -> !charge.allocated() || charge.pod().resizeDeferred()).map(Charge::pod)
+          .forEach(queued::add);
     }
-    List<PodInfo> pending = pods.charges(key).stream().filter(charge -> !charge.allocated()).map(Charge::pod).toList();
-    handle.queueOrder().keysChanged(pending.stream().map(PodInfo::uid).toList());
-    handle.activator().activate(pending);
+    if (!queued.isEmpty()) {
+      handle.queueOrder().keysChanged(queued.stream().map(PodInfo::uid).toList());
+      handle.activator().activate(queued);
+    }
   }
 
   /** As in Volcano, the minimums of the tasks count only if {@code minMember} covers their sum. */
