@@ -2,13 +2,16 @@ package io.berth.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.conformance.gangs.Gangs;
 import io.berth.framework.ExtensionPoint;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.plugins.DefaultPlugins;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.Scheduler;
+import io.berth.scheduler.SchedulerBuilder;
 import io.berth.simulator.Controller;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -59,8 +62,12 @@ class VolumeScenarioTest {
   private final Scheduler scheduler = scheduler(DefaultProfile.profile());
 
   private Scheduler scheduler(Profile profile) {
+    return builder(profile).build();
+  }
+
+  private SchedulerBuilder builder(Profile profile) {
     return Scheduler.builder().cluster(cluster).timers(time).schedulingExecutor(time.executor()).workExecutor(time.executor())
-        .random(new Random(1)).profile(profile).build();
+        .random(new Random(1)).profile(profile);
   }
 
   private void create(HasMetadata... objects) {
@@ -254,13 +261,39 @@ class VolumeScenarioTest {
 
   @Test
   void aPodBeyondTheCapacityIsGivenBackByTheProvisioner() {
+    createNodeWithRoomForOneOfTwoClaims();
+    create(pod("p", "x"), pod("q", "y"));
+    assertThat(Stream.of("p", "q").map(this::nodeOf)).containsExactly("n1", "");
+    assertThat(reason("q")).contains("did not have enough free storage");
+  }
+
+  private void createNodeWithRoomForOneOfTwoClaims() {
     create(node("n1", "n1"), delayedClass(DRIVER), claim("x"), claim("y"),
         new CSIDriverBuilder().withNewMetadata().withName(DRIVER).endMetadata().withNewSpec().withStorageCapacity(true).endSpec().build(),
         new CSIStorageCapacityBuilder().withNewMetadata().withNamespace("default").withName("n1").endMetadata().withStorageClassName("c")
             .withNewNodeTopology().addToMatchLabels(HOST, "n1").endNodeTopology().withCapacity(new Quantity("5Gi")).build());
-    create(pod("p", "x"), pod("q", "y"));
-    assertThat(Stream.of("p", "q").map(this::nodeOf)).containsExactly("n1", "");
+  }
+
+  /** Once the sibling's volume exists, only the published capacity decides. */
+  @Test
+  void aMemberOfAGangWaitsForStorageUntilTheVolumeOfItsSiblingIsBound() {
+    scheduler.close();
+    controller.stop();
+    builder(DefaultProfile.profile()).featureGates(FeatureGates.defaults().with(FeatureGates.GENERIC_WORKLOAD, true)).build().start();
+    createNodeWithRoomForOneOfTwoClaims();
+    create(Gangs.group("g", 1), member(pod("p", "x")));
+    create(volume("new", "3Gi", "n1").edit().editSpec().withNewClaimRef().withNamespace("default").withName("x").endClaimRef().endSpec()
+        .build(), member(pod("q", "y")));
     assertThat(reason("q")).contains("did not have enough free storage");
+    cluster.update(Objects.requireNonNull(cluster.get(claim("x"))).edit().editSpec().withVolumeName("new").endSpec()
+        .editMetadata().addToAnnotations("pv.kubernetes.io/bind-completed", "yes").endMetadata().build());
+    create();
+    assertThat(nodeOf("p")).isEqualTo("n1");
+    assertThat(stored("q").getStatus().getNominatedNodeName()).isEqualTo("n1");
+  }
+
+  private static Pod member(Pod pod) {
+    return pod.edit().editSpec().withNewSchedulingGroup("g").endSpec().build();
   }
 
   @Test

@@ -128,12 +128,23 @@ final class NaiveStorage {
     return switch (className(claim)) {
       case ZONAL -> true;
       case FENCED -> FIRST_ZONE.equals(labels.get(ZONE));
-      case THIN -> seen.all(CAPACITIES).stream().anyMatch(capacity -> bytes(capacity.getCapacity()) >= request(claim)
-          && labels.entrySet().containsAll(capacity.getNodeTopology().getMatchLabels().entrySet()));
+      case THIN -> hasCapacity(node, List.of(claim));
       case LOCAL -> candidates(claim).filter(volume -> reaches(node, volume) && !taken.contains(volume))
           .min(Comparator.comparing(NaiveStorage::size)).map(taken::add).orElse(false);
       default -> false;
     };
+  }
+
+  /** Returns whether the node's published capacity has room for the new volumes of all these claims together. */
+  boolean hasCapacity(Node node, List<PersistentVolumeClaim> together) {
+    long wanted = together.stream().mapToLong(NaiveStorage::request).sum();
+    return seen.all(CAPACITIES).stream().anyMatch(capacity -> bytes(capacity.getCapacity()) >= wanted
+        && node.getMetadata().getLabels().entrySet().containsAll(capacity.getNodeTopology().getMatchLabels().entrySet()));
+  }
+
+  /** Returns whether the claim's volume is yet to be taken from a published capacity. */
+  static boolean needsCapacity(PersistentVolumeClaim claim) {
+    return !isBound(claim) && className(claim).equals(THIN);
   }
 
   /** Returns the volumes that are reserved for the claim if there are any, else the available ones that are large enough. */

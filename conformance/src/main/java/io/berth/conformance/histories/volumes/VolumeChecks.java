@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The rules about bindings of pods and claims; conformance/HISTORIES.md lists them. Follows the claims that the scheduler may assume. */
@@ -66,6 +67,13 @@ final class VolumeChecks implements WorldObserver {
     return Stream.concat(placements.values().stream(), abandoned.stream()).filter(placement -> !placement.assumedUntil.isBefore(now))
         .flatMap(placement -> placement.claims.stream()).filter(other -> !NaiveStorage.isBound(other))
         .anyMatch(other -> key(other).equals(key(claim)) || Stream.of(other, claim).map(NaiveStorage::className).allMatch(LOCAL::equals));
+  }
+
+  /** Returns the claims, as they were at the placement, of those of the pods that are placed on the node and wait for their volumes. */
+  Stream<PersistentVolumeClaim> claimsUnderWay(String node, Predicate<Pod> pods) {
+    return placements.values().stream().filter(placement -> placement.assumedUntil.equals(Instant.MAX))
+        .filter(placement -> placement.node.getMetadata().getName().equals(node) && pods.test(placement.pod))
+        .flatMap(placement -> placement.claims.stream());
   }
 
   @Override

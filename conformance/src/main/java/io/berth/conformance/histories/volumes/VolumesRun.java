@@ -38,9 +38,15 @@ final class VolumesRun implements ThemeRun {
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final VolumeChecks checks = new VolumeChecks(this::count);
+  private List<ThemeRun> themes = List.of();
   private boolean driverRequired;
   private @Nullable World world;
   private @Nullable VolumeController controller;
+
+  @Override
+  public void meet(List<ThemeRun> all) {
+    themes = all;
+  }
 
   @Override
   public void configure(long seed) {
@@ -100,6 +106,8 @@ final class VolumesRun implements ThemeRun {
     } else if (question.surely() && storage.claimsOf(pod).stream().anyMatch(claim -> !NaiveStorage.isBound(claim)
         && (storage.isReserved(claim) || checks.mayBeAssumed(claim, requireNonNull(world).time().now())))) {
       return "a binding may be under way";
+    } else if (question.surely() && exceedsCapacityWithGang(storage, pod, question.node())) {
+      return "the new volumes of its gang need the capacity";
     }
     String node = question.node().getMetadata().getName();
     List<Pod> placed = others(question, name -> question.surely() || isKnown(question.seen(), name));
@@ -108,6 +116,18 @@ final class VolumesRun implements ThemeRun {
     // As in kube-scheduler, a nominated pod keeps an exclusive claim from others only while a placed pod uses the claim too.
     String conflict = storage.conflict(pod, onNode, question.surely() ? Stream.concat(placed.stream(), onNode.stream()).toList() : placed);
     return conflict != null ? conflict : excess(question, storage, onNode, detached);
+  }
+
+  /** The new volumes of a gang count together, until each member's volumes exist. */
+  private boolean exceedsCapacityWithGang(NaiveStorage storage, Pod pod, Node node) {
+    List<PersistentVolumeClaim> own = storage.claimsOf(pod).stream().filter(NaiveStorage::needsCapacity).toList();
+    if (own.isEmpty() || ThemeRun.gangOf(themes, pod) == null) {
+      return false;
+    }
+    Stream<PersistentVolumeClaim> ofSiblings = checks
+        .claimsUnderWay(node.getMetadata().getName(), other -> ThemeRun.areSiblings(themes, pod, other))
+        .filter(NaiveStorage::needsCapacity);
+    return !storage.hasCapacity(node, Stream.concat(own.stream(), ofSiblings).toList());
   }
 
   private static boolean isKnown(Seen seen, String node) {

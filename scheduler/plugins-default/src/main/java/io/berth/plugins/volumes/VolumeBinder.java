@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/volumebinding/binder.go (AssumePodVolumes, BindPodVolumes), v1.38.0-rc.0.
  */
 final class VolumeBinder {
+  private static final ClusterEvent<?> CAPACITY_FREED = ClusterEvent.of(VolumeKinds.CAPACITIES.events(), ActionType.UPDATE);
+
   private final Handle handle;
   private final Storage storage;
   private final NodeInfo node;
@@ -89,8 +91,18 @@ final class VolumeBinder {
     }
   }
 
-  /** Stops counting the new volumes for the other members of the gang. Once they exist, the driver's capacity shows them. */
-  void unbook() {
+  /**
+   * Stops counting the new volumes for the other members of the gang, and retries the pods that may have lacked that storage. Once the
+   * volumes exist, the driver's capacity shows them.
+   */
+  void endBookings() {
+    if (gang != null && booked.stream().anyMatch(provision -> provision.capacity() != null)) {
+      handle.schedulingExecutor().execute(() -> handle.publisher().publish(CAPACITY_FREED, null, null));
+    }
+    unbook();
+  }
+
+  private void unbook() {
     booked.forEach(provision -> book(provision, -1));
     booked.clear();
   }
@@ -107,7 +119,7 @@ final class VolumeBinder {
    * stay assumed for the pod's next attempt, at most for the given time.
    */
   void release(Duration keepForRetry) {
-    unbook();
+    endBookings();
     for (VolumeClaimInfo draft : assumedClaims) {
       if (storage.claims().restore(draft)) {
         publish(VolumeKinds.CLAIMS, draft.claim(), Objects.requireNonNull(storage.claims().get(draft.namespace(), draft.name())).claim());

@@ -268,7 +268,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
     }
     handle.explainWait(pod, name(), "waiting for the volumes of " + String.join(", ", binder.claimNames()));
     return binder.bind(bindTimeout, cancellation).whenComplete((status, failure) -> {
-      binder.unbook();
+      binder.endBookings();
       if (failure != null || !status.isSuccess()) {
         failures.increment("bind");
       }
