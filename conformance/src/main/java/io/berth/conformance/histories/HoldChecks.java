@@ -3,7 +3,6 @@ package io.berth.conformance.histories;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.conformance.histories.Promise.Excuse;
-import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.KnownCluster;
@@ -80,6 +79,8 @@ final class HoldChecks {
     Set<String> leaving = known.pods().stream().filter(Pod::isMarkedForDeletion).map(it -> it.getMetadata().getUid())
         .collect(Collectors.toCollection(HashSet::new));
     held.forEach(promise -> promise.room.victims().forEach(victim -> leaving.add(victim.uid())));
+    // A resumed request also waits for pods that are gone, and whose claims are still allocated.
+    held.forEach(promise -> promise.room.request().awaited().forEach(awaited -> leaving.add(awaited.uid())));
     leaving.addAll(unchecked);
     leaving.remove(pod.uid());
     Set<String> withoutPod = new HashSet<>(leaving);
@@ -96,7 +97,7 @@ final class HoldChecks {
         }
         count.accept("placements compared with a hold");
         boolean excluded = excludes(promise.room, winner, pod);
-        List<PodInfo> others = held.stream().filter(other -> other.room.cause() != EvictionCause.RESIZE)
+        List<PodInfo> others = held.stream().filter(other -> !other.room.isForResize())
             .flatMap(other -> other.waiting().stream().filter(it -> other.holdsFor(it) && (!excluded || excludes(other.room, it, pod))))
             .filter(other -> !other.uid().equals(winner.uid())).toList();
         String lack = lack(promise.room, current, winner.nodeName(), others, leaving);
@@ -133,7 +134,7 @@ final class HoldChecks {
     var fit = new NaiveFit(themes);
     NaiveWorld crowded = seen.with(nodeName, others.stream().filter(other -> other.nodeName().equals(nodeName))
         .map(other -> fit.asking(Seen.by(known), reader.read(other.pod()), node)).toList());
-    if (room.cause() == EvictionCause.RESIZE) {
+    if (room.isForResize()) {
       return crowded.objectionToResize(reader.read(winner), reader.read(node));
     }
     NaivePod pod = fit.asking(Seen.by(known), reader.read(winner), node);

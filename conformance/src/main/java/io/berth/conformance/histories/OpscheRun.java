@@ -152,10 +152,16 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   @Override
   public @Nullable String objection(Question question) {
     String node = question.node().getMetadata().getName();
-    boolean mayNotPreempt = checks != null && !question.gone().isEmpty() && !checks.allowsPreemption(question.pod(), node);
-    return question.surely() && (mayNotPreempt || mayHoldBack(question.pod(), node))
+    return protectsVictim(question) || (question.surely() && mayHoldBack(question.pod(), node))
         ? "a plan may keep the pod off the node"
         : null;
+  }
+
+  /** No pod preempts on a closed node, not even for its resize. */
+  @Override
+  public boolean protectsVictim(Question question) {
+    return question.surely() && checks != null && !question.gone().isEmpty()
+        && !checks.allowsPreemption(question.pod(), question.node().getMetadata().getName());
   }
 
   @Override

@@ -280,8 +280,12 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     return fairShare || plugin.equals(QueueCapacity.NAME) || (told == null && requireNonNull(reader).usesQueues(pod.pod()));
   }
 
+  /** A second after a change, the status is written, and the held pods that did not fit together with others are woken. */
   @Override
   public void atRest(World here) {
+    if (!requireNonNull(reclaims).isQuiet()) {
+      return;
+    }
     var queues = new NaiveQueues(Seen.in(here), List.of(), requireNonNull(reader));
     for (PendingPod pod : requireNonNull(here.scheduler()).queue().pods()) {
       Pod bean = pod.pod().pod();
@@ -290,7 +294,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
         here.violated("held in vain", "pod " + pod.key() + " has room in its queue, but is held");
       }
     }
-    if (!isBusy() && requireNonNull(reclaims).isQuiet() && !queues.hasDoubtfulPods()) { // the status is written a second after a change
+    if (!isBusy() && !queues.hasDoubtfulPods()) {
       checkStatus(here, queues);
     }
   }

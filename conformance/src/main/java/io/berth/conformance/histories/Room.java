@@ -27,6 +27,11 @@ public record Room(RoomRequest request) {
     return cause() != EvictionCause.PREEMPTION && cause() != EvictionCause.RESIZE;
   }
 
+  /** Returns whether the winner has its node already, and preempts or reclaims to grow there. */
+  boolean isForResize() {
+    return request.placements().stream().anyMatch(placement -> placement.pod().resizeDeferred());
+  }
+
   boolean isStandIn(PodInfo winner) {
     return request.placements().stream().anyMatch(placement -> placement.standIn() && placement.pod().uid().equals(winner.uid()));
   }

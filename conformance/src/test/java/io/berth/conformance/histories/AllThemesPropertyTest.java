@@ -54,6 +54,16 @@ final class AllThemesPropertyTest {
     assertThat(run(seed, "dra,opsche,preemption,profiles,queues,volumes,workloads").message()).as(rule).isEmpty();
   }
 
+  @ParameterizedTest(name = "{2}")
+  @CsvSource({
+    "4330031, 'failover,', a resumed preemptor gets the devices of victims that are gone",
+    "4410181, '', a resize that reclaims counts once on its node"
+  })
+  void holdsAreJudgedByWhatTheirWinnersNeed(long seed, String more, String rule) {
+    String themes = more + "backfill,dra,fit,groups,opsche,packing,preemption,profiles,queues,quotas,volumes,workloads";
+    assertThat(run(seed, themes).message()).as(rule).isEmpty();
+  }
+
   private static HistoryRun.Result run(long seed, String themes) {
     return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named(themes))));
   }
