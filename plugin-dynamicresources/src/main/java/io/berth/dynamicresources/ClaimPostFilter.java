@@ -10,10 +10,13 @@ import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Gives up an allocation that keeps the pod from its nodes and that nobody else uses. One claim at a time: the first.
@@ -21,21 +24,27 @@ import java.util.concurrent.CompletionStage;
  * <p>Source: pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go (PostFilter, deallocateOrDeletePodClaims), v1.38.0-rc.0.
  */
 final class ClaimPostFilter {
+  private final DeviceManager manager;
   private final ClaimWrites writes;
   private final ExtendedResources extendedResources;
+  private final ClaimPreFilter preFilter;
   private final DevicePreemption preemption;
 
-  ClaimPostFilter(ClaimWrites writes, ExtendedResources extendedResources, DevicePreemption preemption) {
-    this.preemption = preemption;
+  ClaimPostFilter(DeviceManager manager, ClaimWrites writes, ExtendedResources extendedResources, ClaimPreFilter preFilter) {
+    this.manager = manager;
+    this.preemption = manager.preemption();
     this.writes = writes;
     this.extendedResources = extendedResources;
+    this.preFilter = preFilter;
   }
 
   CompletionStage<PostFilterResult> giveUp(ClaimsState state, PodInfo pod) {
     BitSet unavailable = state.unavailable();
     for (int i = unavailable.nextSetBit(0); i >= 0 && i < state.userClaims(); i = unavailable.nextSetBit(i + 1)) {
-      if (isUnusedByOthers(state.claim(i), pod)) {
-        return deallocate(state.claim(i));
+      ClaimInfo claim = state.claim(i);
+      if (isUnusedByOthers(claim, Set.of(pod.uid()))) {
+        preemption.claimsGivenUp(pod, () -> preFilter.afterGivingUp(pod, state.demand(), List.of(claim)));
+        return deallocate(claim);
       }
     }
     int special = state.specialIndex();
@@ -54,19 +63,33 @@ final class ClaimPostFilter {
     return CompletableFuture.completedFuture(preemption.afterNoClaimFreed(pod));
   }
 
-  /** Deallocates the claims that an earlier attempt has left to a gang, which would tie it to those nodes and keep the devices. */
-  PostFilterResult giveUpIdle(List<ClaimInfo> claims) {
-    List<ClaimInfo> idle = claims.stream().filter(claim -> claim.isAllocated() && claim.reservedFor().isEmpty()).toList();
+  /**
+   * Gives up the claims that an earlier attempt has left to the pending members of a gang. Their allocations would tie it to those nodes
+   * and keep the devices, and a member with a claim for its extended resources fits nowhere.
+   */
+  PostFilterResult giveUpLeftovers(List<PodInfo> members) {
+    Set<String> uids = members.stream().map(PodInfo::uid).collect(Collectors.toSet());
+    Set<ClaimInfo> idle = members.stream().flatMap(manager.release()::namedBy)
+        .filter(claim -> claim.isAllocated() && manager.claims().pending(claim.uid()) == null && isUnusedByOthers(claim, uids))
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+    List<ClaimInfo> special = members.stream().flatMap(member -> Stream.ofNullable(manager.specialClaims().of(member))).toList();
+    if (idle.isEmpty() && special.isEmpty()) {
+      return PostFilterResult.unschedulable();
+    }
+    for (PodInfo member : members) {
+      List<ClaimInfo> own = manager.release().namedBy(member).filter(idle::contains).toList();
+      if (!own.isEmpty()) {
+        preemption.claimsGivenUp(member, () -> preFilter.afterGivingUp(member, preFilter.look(member).state().demand(), own));
+      }
+    }
     idle.forEach(this::deallocate);
-    return idle.isEmpty()
-        ? PostFilterResult.unschedulable()
-        : new PostFilterResult(
-            Status.unresolvable("deallocating " + idle.size() + " ResourceClaims"), NominatingInfo.NOOP, Set.of(DynamicResources.NAME));
+    special.forEach(extendedResources::delete);
+    return new PostFilterResult(Status.unresolvable("deallocating " + (idle.size() + special.size()) + " ResourceClaims"),
+        NominatingInfo.NOOP, Set.of(DynamicResources.NAME));
   }
 
-  private static boolean isUnusedByOthers(ClaimInfo claim, PodInfo pod) {
-    List<ResourceClaimConsumerReference> consumers = claim.reservedFor();
-    return consumers.isEmpty() || consumers.size() == 1 && pod.uid().equals(consumers.get(0).getUid());
+  private static boolean isUnusedByOthers(ClaimInfo claim, Set<String> podUids) {
+    return claim.reservedFor().stream().map(ResourceClaimConsumerReference::getUid).allMatch(podUids::contains);
   }
 
   private CompletionStage<PostFilterResult> deallocate(ClaimInfo claim) {

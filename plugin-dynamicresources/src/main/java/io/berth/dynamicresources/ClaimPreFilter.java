@@ -1,9 +1,13 @@
 package io.berth.dynamicresources;
 
+import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
+import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.claims.PendingAllocation;
+import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceSearch;
+import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.dynamicresources.internal.PodDemand;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
@@ -18,7 +22,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,13 +100,45 @@ final class ClaimPreFilter {
     if (special != null && special.isAllocated() && isBlocked(special)) {
       blocked.set(claims.size());
     }
-    DeviceSearch search = wanting.isEmpty() && !specialWants
-        ? null
-        : new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit(), link.orderFor(pod));
+    DeviceSearch search = wanting.isEmpty() && !specialWants ? null : searchFor(pod);
     KeptDevices kept = search == null ? KeptDevices.NONE : KeptDevices.from(pod, jobHolds);
     var demand = new PodDemand(claims, special, node -> trial.specialClaimOn(special, !claims.isEmpty(), pod, node), wanting, search,
         kept.addTo(trial.allocated()), trial.booked());
     return new Outcome(new ClaimsState(demand, blocked, kept), null);
+  }
+
+  private DeviceSearch searchFor(PodInfo pod) {
+    return new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit(), link.orderFor(pod));
+  }
+
+  /**
+   * Returns the demand that a nomination must provide for: that of the pod once these claims are deallocated, and once a claim that an
+   * earlier attempt made for its extended resources is deleted.
+   */
+  PodDemand afterGivingUp(PodInfo pod, PodDemand now, List<ClaimInfo> deallocated) {
+    ClaimInfo earlier = now.extendedResourceClaim();
+    boolean isLeftOver = earlier != null && !ClaimRelease.isUnwritten(earlier);
+    if (deallocated.isEmpty() && !isLeftOver) {
+      return now;
+    }
+    Set<String> givenUp = Stream.concat(deallocated.stream(), Stream.ofNullable(isLeftOver ? earlier : null)).map(ClaimInfo::uid)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+    AllocatedState allocated = now.allocated();
+    PersistentMap<String, ClaimAllocation> booked = now.booked();
+    for (String uid : givenUp) {
+      ClaimAllocation allocation = booked.get(uid);
+      if (allocation != null) {
+        allocated = allocated.without(allocation.taken());
+        booked = booked.without(uid);
+      }
+    }
+    List<ClaimInfo> claims =
+        now.claims().stream().map(claim -> givenUp.contains(claim.uid()) ? TrialClaims.withAllocation(claim, null) : claim).toList();
+    List<ClaimToAllocate> wanting =
+        claims.stream().filter(claim -> !claim.isAllocated()).map(claim -> claim.toAllocate(manager.allocator())).toList();
+    ClaimInfo special = isLeftOver ? trial.newSpecialClaim(pod) : earlier;
+    return new PodDemand(
+        claims, special, node -> trial.specialClaimOn(special, !claims.isEmpty(), pod, node), wanting, searchFor(pod), allocated, booked);
   }
 
   /** The members of a pod group are reserved together, so they share an allocation that is not written yet. */

@@ -122,7 +122,7 @@ public final class DynamicResources
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption);
     signatures = new FilterSignatures(manager, extendedResources);
-    postFilter = new ClaimPostFilter(writes, extendedResources, preemption);
+    postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter);
     reserve = new ClaimReserve(manager, extendedResources, handle.publisher());
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);
   }
@@ -211,7 +211,7 @@ public final class DynamicResources
     if (!claimLister.isAvailable()) {
       return PreFilterDecision.reject(Status.unresolvable("ResourceClaims cannot be listed, so it is unknown which devices are free"));
     }
-    preemption.preFilter(state, outcome.state().demand());
+    preemption.preFilter(state, preFilter.afterGivingUp(pod, outcome.state().demand(), List.of()));
     return PreFilterDecision.ALL_NODES;
   }
 
@@ -265,8 +265,7 @@ public final class DynamicResources
 
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
-    return postFilter.giveUpIdle(members.stream().flatMap(manager.release()::namedBy).distinct()
-        .filter(claim -> manager.claims().pending(claim.uid()) == null).toList());
+    return postFilter.giveUpLeftovers(members);
   }
 
   @Override

@@ -55,7 +55,12 @@ final class TrialClaims {
 
   /** Returns the pod's claim for extended resources; a removed pod gets a new one. */
   @Nullable ClaimInfo specialClaim(PodInfo pod) {
-    return removedPods.contains(pod.uid()) ? extendedResources.newSpecialClaim(pod) : extendedResources.specialClaim(pod);
+    return removedPods.contains(pod.uid()) ? newSpecialClaim(pod) : extendedResources.specialClaim(pod);
+  }
+
+  /** Returns the claim that the pod gets for its extended resources if the cluster has none for it. */
+  @Nullable ClaimInfo newSpecialClaim(PodInfo pod) {
+    return extendedResources.newSpecialClaim(pod);
   }
 
   /** Returns the claim for extended resources with its requests on a node, or {@code null} if it needs no devices there. */

@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,9 @@ public interface DevicePreemption {
   default AllocatedState allocated(CycleState cycle, PodDemand demand) {
     return demand.allocated();
   }
+
+  /** PostFilter is about to deallocate claims of the pod, which has this demand afterwards. */
+  default void claimsGivenUp(PodInfo pod, Supplier<PodDemand> demand) {}
 
   /** PostFilter: returns the result after a claim of the pod has been deallocated or deleted. */
   default PostFilterResult afterClaimFreed(String reason) {

@@ -20,6 +20,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The part of claim nomination that runs in scheduling and binding cycles. */
 final class ClaimPreemption implements DevicePreemption {
@@ -68,6 +69,11 @@ final class ClaimPreemption implements DevicePreemption {
   public AllocatedState allocated(CycleState cycle, PodDemand demand) {
     Simulation simulation = cycle.find(Simulation.KEY);
     return simulation == null ? demand.allocated() : simulation.allocated();
+  }
+
+  @Override
+  public void claimsGivenUp(PodInfo pod, Supplier<PodDemand> demand) {
+    lifecycle.renewHold(pod, demand);
   }
 
   @Override

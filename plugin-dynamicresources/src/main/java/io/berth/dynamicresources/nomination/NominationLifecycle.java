@@ -8,10 +8,13 @@ import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.DeviceState;
+import io.berth.dynamicresources.internal.PodDemand;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +87,21 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
         handle.nominator().nominatedPodsForNode(node.name()).stream().filter(other -> handle.room().isHeldAgainst(other, pod)).toList();
     Allocated found = claims.isEmpty() ? null : simulator.allocateWithout(victims, start, pod, node, wanting, nominated);
     return new ClaimNomination(pod, node.name(), claims, found);
+  }
+
+  /** Holds devices for a greater demand of a nominated pod. The earlier hold stays if its node cannot meet that demand. */
+  void renewHold(PodInfo pod, Supplier<PodDemand> demand) {
+    String node = handle.nominator().nominatedNode(pod.uid());
+    if (node == null || holds.find(pod.uid(), node) == null) {
+      return;
+    }
+    List<PodInfo> leaving = Stream.ofNullable(handle.room().reservationOf(pod)).map(Reservation::request)
+        .flatMap(request -> Stream.concat(request.victims().stream().map(RoomRequest.Victim::pod), request.awaited().stream()))
+        .filter(other -> other.nodeName().equals(node)).toList();
+    ClaimNomination hold = computeHold(new Simulation(demand.get()), pod, handle.snapshot().node(node), leaving);
+    if (Holds.hasDevices(hold)) {
+      addNomination(pod, node, hold);
+    }
   }
 
   private void recordClaims(List<PodInfo> victims, String node, String preemptorUid, Predicate<ClaimInfo> included) {

@@ -183,8 +183,9 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
       parts.cycle.pinningSnapshot(() -> commit(group, seats, attempts, seats.size() < result.seats().size()));
     } else {
       group.failed(failure.asStatus(), result.asFit().placed());
-      CycleFailure told = failure.unschedulable() ? postFilter(group, members, failure) : failure;
-      attempts.values().forEach(attempt -> bindings.failures.failed(attempt, told, nominationAfterFailure(attempt.pod())));
+      Verdict verdict = failure.unschedulable() ? postFilter(group, members, failure) : new Verdict(failure, false);
+      attempts.values()
+          .forEach(attempt -> bindings.failures.failed(attempt, verdict.failure, nominationAfterFailure(attempt.pod(), verdict)));
       boolean hasRoom = members.stream().anyMatch(member -> context.room().reservationOf(member) != null);
       outcome = !failure.unschedulable() ? "error" : hasRoom ? "waiting_on_preemption" : "unschedulable";
     }
@@ -298,7 +299,15 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
         trial, group, members, settings(trial, new NodeFinder(100, null), new Random(0), nominations(members), null)).run().asFit());
   }
 
-  private CycleFailure postFilter(IndexedGroup group, List<PodInfo> members, CycleFailure failure) {
+  /**
+   * The outcome of a failed cycle after PostFilter.
+   *
+   * @param provisional whether a plugin has ended PostFilter to wait for an event, such as the release of the members' own claims
+   */
+  private record Verdict(CycleFailure failure, boolean provisional) {}
+
+  private Verdict postFilter(IndexedGroup group, List<PodInfo> members, CycleFailure failure) {
+    boolean provisional = false;
     List<String> answers = new ArrayList<>();
     Set<String> rejectors = new TreeSet<>(failure.rejection().unschedulablePlugins());
     for (PodGroupPostFilterPlugin plugin : profileOf(members.get(0)).plugins().podGroupPostFilter()) {
@@ -307,6 +316,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
         PostFilterResult result = requireNonNull(plugin.podGroupPostFilter(group, members), "it returned null");
         rejectors.addAll(result.waitsFor());
         status = result.status();
+        provisional = status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !result.waitsFor().isEmpty();
       } catch (RuntimeException e) {
         status = PluginFailure.of(e);
       }
@@ -323,13 +333,13 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     for (int i = 0; i < answers.size(); i++) {
       message = (message.endsWith(".") ? message.substring(0, message.length() - 1) : message) + (i == 0 ? ". " : ", ") + answers.get(i);
     }
-    return new CycleFailure(true, message, new Rejection(rejectors, failure.rejection().pendingPlugins()), null);
+    return new Verdict(new CycleFailure(true, message, new Rejection(rejectors, failure.rejection().pendingPlugins()), null), provisional);
   }
 
-  /** A member keeps its nomination while its victims leave. After a restart, that may be all that holds its room. */
-  private NominatingInfo nominationAfterFailure(PodInfo member) {
+  /** A member keeps its nomination while its victims leave or its claims are released. After a restart, only that may hold its room. */
+  private NominatingInfo nominationAfterFailure(PodInfo member, Verdict verdict) {
     Reservation held = context.room().reservationOf(member);
-    return held != null && !held.isReplaceable() ? NominatingInfo.NOOP : NominatingInfo.CLEAR;
+    return held != null && (verdict.provisional || !held.isReplaceable()) ? NominatingInfo.NOOP : NominatingInfo.CLEAR;
   }
 
   /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */
