@@ -49,7 +49,25 @@ final class GangRestChecks implements WorldObserver {
 
   private boolean isJudged(World world, NaiveGang gang) {
     return gang.members().stream().filter(member -> !member.isPlaced()).map(Member::pod)
-        .allMatch(pod -> PodStates.waits(world, pod) && !PodRules.dependOnOthers(pod) && !fit.isKeptAway(world, pod));
+        .allMatch(pod -> PodStates.waits(world, pod) && !PodRules.dependOnOthers(pod) && !fit.isKeptAway(world, pod))
+        && !isHeldWithOneOfSeveralCores(gang);
+  }
+
+  /**
+   * As in KAI, a queue checks one choice of members against its bounds. Another choice may fit only if there are more members than the
+   * minimum, and of two each asks for more of some resource.
+   */
+  private boolean isHeldWithOneOfSeveralCores(NaiveGang gang) {
+    List<Pod> pending = gang.members().stream().filter(member -> !member.isPlaced()).map(Member::pod).toList();
+    List<Map<String, Long>> requests = pending.stream().map(pod -> fit.read(pod).wants()).toList();
+    return pending.size() > gang.leaves().keySet().stream().mapToLong(leaf -> gang.missing(leaf, Member::isPlaced)).sum()
+        && requests.stream().anyMatch(a -> requests.stream().anyMatch(b -> exceeds(a, b) && exceeds(b, a)))
+        && pending.stream().flatMap(pod -> pod.getStatus().getConditions().stream())
+            .anyMatch(condition -> String.valueOf(condition.getMessage()).contains(": the gang's "));
+  }
+
+  private static boolean exceeds(Map<String, Long> requests, Map<String, Long> other) {
+    return requests.entrySet().stream().anyMatch(request -> request.getValue() > other.getOrDefault(request.getKey(), 0L));
   }
 
   private void check(World world, NaiveGang gang) {

@@ -7,20 +7,25 @@ import static io.berth.conformance.dra.DevicePreemptions.user;
 import static io.berth.conformance.gangs.Gangs.group;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.FeatureGates;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.plugins.Backfill;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Devices are held with and without claim nomination. */
 class BackfillDevicesScenarioTest {
   private static final Duration DUE = Duration.ofMinutes(6);
+  private static final Duration LOST_MEMBER_HOLD = Duration.ofMinutes(2);
 
   private static Scenario cluster(boolean nomination, String... devices) {
     return DevicePreemptions.withNodes(node("n0")).gate(FeatureGates.DRA_PREEMPTION, nomination).gate(FeatureGates.GENERIC_WORKLOAD, true)
@@ -57,5 +62,19 @@ class BackfillDevicesScenarioTest {
         .after(SETTLED).arrives(job("small", "s")).when("a member is lost", stage -> end(stage, "g1", "a2")).after(Duration.ofMinutes(1))
         .then(stage -> assertThat(stage.pod("small")).isPendingBecause("had their devices held for a lost member of gang default/g"))
         .arrives(job("g2", "a3").podGroupName("g")).after(SETTLED).then(stage -> assertThat(stage.pod("g2")).isScheduled()).run();
+  }
+
+  @Test
+  void theTimeForAReleaseIsNotGivenTwiceWhenTheRoomIsLost() {
+    cluster(false, "d0", "d1").arrives(job("a", "a1")).after(SETTLED).arrives(job("large", "l1", "l2")).after(DUE)
+        .when("the node is cordoned, and its pod ends", stage -> {
+          stage.changeNode("n0", node -> node.editOrNewSpec().withUnschedulable(true).endSpec());
+          end(stage, "a", "a1");
+        })
+        .after(Duration.ofMinutes(1)).then(stage -> assertThat(stage.pod("large")).isPendingBecause("room is held"))
+        .after(LOST_MEMBER_HOLD.minusSeconds(25))
+        .then(stage -> assertThat(requireNonNull(stage.cluster().get(ResourceKind.PODS, "default", "large")).getStatus().getConditions())
+            .noneMatch(condition -> condition.getMessage().contains("room is held")))
+        .run();
   }
 }

@@ -14,16 +14,27 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.conformance.gangs.Gangs;
+import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.FeatureGates;
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
+import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.simulator.RecordedEvent;
+import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,5 +159,55 @@ final class QuotaEventsScenarioTest {
             pod("held-fraction").priority(2_000_000_000).annotation("gpu-fraction", "0.5"),
             pod("held-tenant").namespace("team").priority(2_000_000_000))
         .after(SETTLE).then(placed("exempt", 2)).then(placed("held", 0)).run();
+  }
+
+  /** The parent's limit is used up by a queue that is over its share. */
+  private static Scenario atTheParentsLimit() {
+    return cluster(4).with(queue("parent", "", 2).withLimit("gpu", 2), queue("a", "parent", 2), queue("b", "parent", 0))
+        .running(many("b", 2, "n0"));
+  }
+
+  @Test
+  void aPodAtALimitReclaimsOnlyOnceItsPodGroupExists() {
+    atTheParentsLimit().gate(FeatureGates.GENERIC_WORKLOAD, true).arrives(in("a", "member", 1).podGroupName("late")).after(SETTLE)
+        .then(evicted()).then(stage -> assertThat(stage.pod("member")).isHeldBecause("create PodGroup default/late"))
+        .when("the group arrives", stage -> stage.create(Gangs.group("late", 1))).after(SETTLE)
+        .then(evicted("b1")).then(placed("member", 1)).run();
+  }
+
+  @Test
+  void aPodAtALimitReclaimsOnlyOnceALaterPluginLetsItPass() {
+    atTheParentsLimit().using(Approval.NAME, handle -> new Approval()).arrives(in("a", "job", 1).annotation(Approval.NAME, "pending"))
+        .after(SETTLE).then(evicted()).then(stage -> assertThat(stage.pod("job")).isHeldBecause("not approved"))
+        .when("it is approved", stage -> stage.changePod("job", pod -> pod.editMetadata().withAnnotations(Map.of()).endMetadata()))
+        .after(SETTLE).then(evicted("b1")).then(placed("job", 1)).run();
+  }
+
+  private static final class Approval implements PreEnqueuePlugin, EnqueueExtensions {
+    static final String NAME = "Approval";
+
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public Status preEnqueue(PodInfo pod) {
+      return pod.pod().getMetadata().getAnnotations().containsKey(NAME) ? Status.unresolvable("not approved") : Status.SUCCESS;
+    }
+
+    @Override
+    public List<ClusterEventWithHint<?>> eventsToRegister() {
+      return List.of(ClusterEventWithHint.of(EventResource.TARGET_POD, ActionType.UPDATE));
+    }
+  }
+
+  /** KAI's AllocateJob likewise checks the tasks of GetTasksToAllocate against the queue, and tries no other choice. */
+  @Test
+  void aQueueJudgesAGangByItsSmallestMembersAlone() {
+    cluster(4).gate(FeatureGates.GENERIC_WORKLOAD, true).with(A.withLimit("memory", 1000), Gangs.group("g", 2))
+        .arrives(Stream.of("0", "1").flatMap(i -> Stream.of(in("a", "large" + i, 2), in("a", "small" + i, 1).memory("1Gi")))
+            .map(pod -> pod.podGroupName("g")).toArray(PodFixture[]::new))
+        .after(SETTLE).then(stage -> assertThat(stage.pod("large0")).isHeldBecause("the gang's memory request")).run();
   }
 }

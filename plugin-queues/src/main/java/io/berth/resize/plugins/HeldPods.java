@@ -42,6 +42,7 @@ final class HeldPods {
   private final Batch secondRound;
   private long nextSequence;
   private boolean rationPerLeaf;
+  private Runnable onNewlyHeld = () -> {};
 
   private record Held(PodInfo pod, Hold hold, long sequence) {}
 
@@ -59,6 +60,10 @@ final class HeldPods {
   /** Wakes the first pods of every leaf from now on, so that the order of queues decides who gets an ancestor's room. */
   void rationPerLeaf() {
     rationPerLeaf = true;
+  }
+
+  void onNewlyHeld(Runnable listener) {
+    onNewlyHeld = listener;
   }
 
   /** Returns the pods that an ancestor of their queue holds, in the order of waking. */
@@ -83,6 +88,9 @@ final class HeldPods {
     }
     byKey.put(key, new Held(pod, hold, old == null ? nextSequence++ : old.sequence()));
     keysByQueue.computeIfAbsent(hold.queue(), queue -> new HashSet<>()).add(key);
+    if (old == null) {
+      onNewlyHeld.run();
+    }
   }
 
   void roomReleased(String queue) {

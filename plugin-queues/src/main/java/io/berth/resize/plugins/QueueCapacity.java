@@ -30,8 +30,10 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.PreEnqueuePlugins;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.kai.KaiPodGroup;
@@ -183,6 +185,10 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
     }
     QueuePod pending = pending(pod);
     Hold hold = pending == null ? null : queues.gangs().hold(capacity, pod, pending);
+    if (hold != null && isHeldByAnother(pod)) {
+      held.set(pod, null);
+      return Status.SUCCESS;
+    }
     held.set(pod, hold);
     if (hold != null) {
       queues.nodeDemand().remove(pod.key());
@@ -191,6 +197,30 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
       warnOfGang(pod, accounting.job(pending));
     }
     return status(pod, hold);
+  }
+
+  /**
+   * PreEnqueue stops at the first refusal, and a pod that this plugin holds may reclaim, preempt and have room held. So a pod that room
+   * would not help, such as one whose PodGroup is missing, is left to the other plugin. Plugins that take part in evictions hold pods only
+   * for a while, and a gang is judged as a whole.
+   */
+  private boolean isHeldByAnother(PodInfo pod) {
+    if (!(handle.runner() instanceof PreEnqueuePlugins profile)) {
+      return false;
+    }
+    return profile.preEnqueuePlugins().stream()
+        .filter(plugin -> plugin.name().equals(PodGroupSource.GANG_SCHEDULING)
+            ? handle.podGroups().of(pod) == null
+            : !(plugin instanceof PreemptionExtensions))
+        .anyMatch(plugin -> refuses(plugin, pod));
+  }
+
+  private static boolean refuses(PreEnqueuePlugin plugin, PodInfo pod) {
+    try {
+      return !plugin.preEnqueue(pod).isSuccess();
+    } catch (RuntimeException failed) { // the engine asks it next, and reports the failure in its name
+      return true;
+    }
   }
 
   /** Only as many pods ask for nodes as the bounds of their queues have room for. Autoscalers pass over a nominated pod anyway. */

@@ -87,6 +87,7 @@ final class SharedFairShare implements QueueListener {
     QueueHolds.of(handle).use(this);
     queues.delays().onEnd(backlog::askAgain);
     queues.held().rationPerLeaf();
+    queues.held().onNewlyHeld(ticker::request);
     queues.planned().onChange(this::rankAgain);
     follow(ResourceKind.NODES, NodeUpdates::affectsScheduling, total::nodeChanged);
     follow(ResourceKind.RESOURCE_SLICES, total::sliceChanged);

@@ -58,7 +58,7 @@ final class Turn {
   private int fewestAwaited = Integer.MAX_VALUE;
   private Instant progressAt;
   private Instant lastEndAt = Instant.MIN;
-  /** When the turn is given up, if the last review has found no room. */
+  /** When the turn is given up, if the last review has confirmed no room. */
   private Instant hopelessAt = Instant.MAX;
   /** When the pods that the job's queues hold are told of the turn, unless they have been. */
   private Instant announceAt;
@@ -136,12 +136,13 @@ final class Turn {
       return awaited.isEmpty() ? "it has not started in its room" : "no awaited pod has ended in time";
     }
     var search = new SoonestRoom(handle, ends, queues, job);
-    Choice best = queues.leavesOthersTheirShares(job) ? withBounds(job, search, bestNodes(job, search), queues) : null;
+    Nodes nodes = queues.leavesOthersTheirShares(job) ? bestNodes(job, search) : new Nodes(null, false);
+    Choice best = withBounds(job, search, nodes.room, queues);
     if (best != null) {
-      hopelessAt = Instant.MAX;
+      hopelessAt = nodes.awaitsRelease ? endOfPatience(lastEndAt) : Instant.MAX;
       put(job, best);
-    } else if (hopelessAt.equals(Instant.MAX)) { // an awaited gang that ends member by member keeps their room for a while
-      hopelessAt = now.plus(RELEASE_TIME).plus(parts.args.lostMemberHold());
+    } else if (hopelessAt.equals(Instant.MAX)) {
+      hopelessAt = endOfPatience(now);
     } else if (!now.isBefore(hopelessAt)) {
       return "its room cannot come free any more";
     }
@@ -152,8 +153,16 @@ final class Turn {
     return null;
   }
 
+  /** An awaited gang that ends member by member keeps their room for a while. */
+  private Instant endOfPatience(Instant since) {
+    return since.plus(RELEASE_TIME).plus(parts.args.lostMemberHold());
+  }
+
+  /** The best room on nodes, and whether it is only expected to do once devices or volumes are released. */
+  private record Nodes(SoonestRoom.@Nullable Room room, boolean awaitsRelease) {}
+
   /** The held nodes stay while they will do, unless others are better. Otherwise room that has been kept for hours could be lost. */
-  private SoonestRoom.@Nullable Room bestNodes(WaitingJob job, SoonestRoom search) {
+  private Nodes bestNodes(WaitingJob job, SoonestRoom search) {
     SoonestRoom.Room held = choice.nodes;
     List<PodInfo> remaining = held.picture().vacating().stream().filter(pod -> awaited.containsKey(pod.uid())).flatMap(this::latest)
         .toList();
@@ -163,13 +172,13 @@ final class Turn {
         || remaining.stream().anyMatch(pod -> ends.of(pod) == null);
     var rest = new SoonestRoom.Room(placed, new JobHolds.Picture(remaining, held.picture().devices()));
     if (outdated || (found != null && search.isSooner(found, rest))) {
-      return found;
+      return new Nodes(found, false);
     }
     SoonestRoom.Room confirmed = search.confirm(placed, remaining);
     if (confirmed == null && handle.timers().now().isBefore(lastEndAt.plus(RELEASE_TIME)) && releasesLate(held)) {
-      return rest;
+      return new Nodes(rest, true);
     }
-    return confirmed == null ? found : confirmed;
+    return new Nodes(confirmed == null ? found : confirmed, false);
   }
 
   private static boolean releasesLate(SoonestRoom.Room room) {
