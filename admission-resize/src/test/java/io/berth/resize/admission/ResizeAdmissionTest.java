@@ -49,6 +49,15 @@ final class ResizeAdmissionTest {
         + "Allocated 2000m + delta 2001m = 4001m exceeds limit 4000m. For the whole pod, at most CPU 3000m passes");
   }
 
+  /** KAI's isAllocatedPod also goes by the phase alone. */
+  @Test
+  void aTerminatingPodIsChargedUntilItIsGone() {
+    given(LEAF.withLimit("cpu", 4000),
+        running("lost", "train", "2").edit().editMetadata().withDeletionTimestamp("2020-01-01T00:00:00Z").endMetadata().build());
+
+    assertThat(resize(running("a", "train", "1"), "3").reason()).isEqualTo("OverLimit");
+  }
+
   @Test
   void listsBreachesFromLeafToRootLimitFirstCpuFirst() {
     given(PARENT.withLimit("cpu", 2000), LEAF.withLimit("cpu", 3000).withLimit("memory", 2000).withQuota("cpu", 2500));

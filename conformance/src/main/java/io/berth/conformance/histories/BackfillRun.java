@@ -170,8 +170,8 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   }
 
   @Override
-  public boolean keepsRoom() {
-    return !holds.isEmpty();
+  public List<List<PodInfo>> keptRoom() {
+    return holds.values().stream().map(BackfillRun::membersOf).toList();
   }
 
   private static List<PodInfo> membersOf(JobHold hold) {

@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -107,7 +108,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
         .flatMap(promise -> promise.room.request().victims().stream()).filter(victim -> victim.cause() == EvictionCause.RECLAIM)
         .map(victim -> victim.pod().uid()).collect(Collectors.toSet());
     named.addAll(NaiveReclaim.uids(victims));
-    if (!resumed && isCertain(known) && others.stream().noneMatch(ThemeRun::keepsRoom)) { // an earlier scheduler has decided, on other facts
+    if (!resumed && isCertain(known)) { // an earlier scheduler has decided, on other facts
       count("reclaims compared with the rules");
       checkRules(known, reclaim, reclaimed);
     }
@@ -157,15 +158,27 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     List<Pod> running = staying(known, Set.of());
     Pod asker = reclaim.pod().pod();
     // A deferred resize is charged already, so its pod asks as a new one of that size would.
-    var naive = new NaiveShares(Seen.by(known), reader,
-        staying(known, open.keySet()).stream().filter(pod -> !pod.getMetadata().getUid().equals(reclaim.pod().uid())).toList());
+    List<Pod> charged =
+        staying(known, open.keySet()).stream().filter(pod -> !pod.getMetadata().getUid().equals(reclaim.pod().uid())).toList();
+    var naive = new NaiveShares(Seen.by(known), reader, charged);
     checkShares(naive);
     require(naive.mayAsk(asker), "reclaim", reclaim + ", but may not ask");
     require(PodStates.hasNode(asker) || naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
     // The search by brute force knows only KAI's flat groups. GangEvictionChecks judges which members leave together.
-    boolean allowed = victims.stream().anyMatch(victim -> ThemeRun.gangOf(others, victim) != null)
-        ? naive.isBalanced(asker, victims) : new NaiveReclaim(naive, running, asker, world.time().now()).allows(victims);
+    boolean ofGang = victims.stream().anyMatch(victim -> ThemeRun.gangOf(others, victim) != null);
+    boolean allowed = withAndWithoutKeptRoom(charged).stream().map(pods -> new NaiveShares(Seen.by(known), reader, pods))
+        .anyMatch(shares -> ofGang ? shares.isBalanced(asker, victims)
+            : new NaiveReclaim(shares, running, asker, world.time().now()).allows(victims));
     require(allowed, "reclaim", reclaim + " from forbidden victims");
+  }
+
+  /** A queue is charged for anything between none and all of the room that is kept for a job, depending on which pods it awaits. */
+  private List<List<Pod>> withAndWithoutKeptRoom(List<Pod> charged) {
+    List<List<Pod>> choices = new ArrayList<>(List.of(charged));
+    for (List<PodInfo> job : others.stream().flatMap(theme -> theme.keptRoom().stream()).toList()) {
+      List.copyOf(choices).forEach(pods -> choices.add(Stream.concat(pods.stream(), job.stream().map(PodInfo::pod)).toList()));
+    }
+    return choices;
   }
 
   /** Returns the pods that are placed or among the given ones, and that are not leaving. */

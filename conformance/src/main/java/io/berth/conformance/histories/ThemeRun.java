@@ -170,9 +170,9 @@ public interface ThemeRun {
     return List.of();
   }
 
-  /** Returns whether the theme's plugins keep room for any job just now. Other queues count that room as used. */
-  default boolean keepsRoom() {
-    return false;
+  /** Returns the pods of each job for which the theme's plugins keep room just now. Other queues count that room as used. */
+  default List<List<PodInfo>> keptRoom() {
+    return List.of();
   }
 
   /** Returns whether the winner needs something of the theme's that the scheduler is documented not to hold. */

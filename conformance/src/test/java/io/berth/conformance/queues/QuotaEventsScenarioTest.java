@@ -210,4 +210,13 @@ final class QuotaEventsScenarioTest {
             .map(pod -> pod.podGroupName("g")).toArray(PodFixture[]::new))
         .after(SETTLE).then(stage -> assertThat(stage.pod("large0")).isHeldBecause("the gang's memory request")).run();
   }
+
+  @Test
+  void aVictimOnALostNodeNeverEnds() {
+    cluster(2).with(A).running(in("a", "low", 2).terminationGracePeriodSeconds(5).on("n0"))
+        .when("the kubelet falls silent", stage -> stage.world().kubelets().disconnect("n0"))
+        .arrives(in("a", "urgent", 2).priority(9)).after(Duration.ofMinutes(2))
+        .then(stage -> assertThat(requireNonNull(stage.cluster().get(ResourceKind.PODS, "default", "low")).isMarkedForDeletion()).isTrue())
+        .then(placed("urgent", 0)).run();
+  }
 }
