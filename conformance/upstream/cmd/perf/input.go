@@ -16,7 +16,7 @@ type input struct {
 	Gates           []string
 	AllFit          bool // otherwise a run ends when each pod is bound or unschedulable
 	ClaimController bool
-	Backlog         bool  // the cluster is full, and the clock starts when all pods are unschedulable
+	Backlog         bool  // the cluster is full, and the clock starts when all pods have had a cycle
 	Goal            int64 // the number of bindings that ends a run
 
 	cluster  []runtime.Object

@@ -20,6 +20,8 @@ final class Match {
   /** The share by which the numbers of bound pods may differ where not all pods fit, since ties are broken at random. */
   private static final double TOLERANCE = 0.02;
 
+  private static final double CLEARLY_SLOWER = 0.6;
+
   private final String perf;
   private final String berth;
   private final @Nullable String baseline;
@@ -38,7 +40,7 @@ final class Match {
     this.nodesAsked = options.positive("nodes", 0);
     this.podsAsked = options.positive("pods", 0);
     this.runs = options.positive("runs", 3);
-    this.seconds = options.positive("seconds", 60);
+    this.seconds = options.positive("seconds", 10);
     this.progress = progress;
   }
 
@@ -95,12 +97,12 @@ final class Match {
   /** Tries each mode for a limited time, and then runs the better one. Its trial is the first counted run if it finished. */
   private Upstream runUpstream(Workload workload, int nodes, int fullPods, Path file) throws IOException, InterruptedException {
     workload.input(nodes, fullPods).write(file);
-    JsonNode best = runPerf(workload, file, false, seconds);
-    boolean batching = false;
-    if (workload.isBatchable()) {
-      JsonNode batched = runPerf(workload, file, true, seconds);
-      batching = pace(batched) > pace(best);
-      best = batching ? batched : best;
+    boolean batching = workload.isBatchable();
+    JsonNode best = runPerf(workload, file, batching, seconds);
+    if (batching) {
+      JsonNode defaults = tryDefaults(workload, file, pace(best));
+      batching = pace(best) > pace(defaults);
+      best = batching ? best : defaults;
     }
     List<JsonNode> counted = new ArrayList<>();
     int pods = fullPods;
@@ -109,11 +111,22 @@ final class Match {
     } else {
       pods = Math.min(fullPods, workload.wholeGangs(best.path("attempted").asInt()));
       workload.input(nodes, pods).write(file);
+      if (workload.hasBacklog() && best.path("bound").asInt() == pods) { // it had the same objects, and ended with its last binding
+        counted.add(best);
+      }
     }
     while (counted.size() < runs) {
       counted.add(runPerf(workload, file, batching, 0));
     }
     return new Upstream(batching, pods, counted);
+  }
+
+  /** Runs upstream's defaults for a fifth of the time, and again for the whole time unless they are clearly slower than batching. */
+  private JsonNode tryDefaults(Workload workload, Path file, double paceOfBatching) throws IOException, InterruptedException {
+    int briefly = Math.max(1, seconds / 5);
+    JsonNode sample = runPerf(workload, file, false, briefly);
+    boolean enough = briefly == seconds || sample.path("finished").asBoolean() || pace(sample) < CLEARLY_SLOWER * paceOfBatching;
+    return enough ? sample : runPerf(workload, file, false, seconds);
   }
 
   /** Returns the pods a second that had a cycle. Bindings would not do: all preemptors may have a cycle before any is bound. */

@@ -60,7 +60,7 @@ class ComparisonTest {
 
   @Test
   void theBetterModeCountsAndItsFinishedTrialIsTheFirstRun() throws Exception {
-    String perf = program("perf", upstream(true, 100, 4), upstream(true, 100, 1), upstream(true, 100, 2), upstream(true, 100, 0.5));
+    String perf = program("perf", upstream(true, 100, 1), upstream(false, 50, 2), upstream(true, 100, 2), upstream(true, 100, 0.5));
     String run = program("run", ours(100, 30, 400, 600, 500));
 
     assertThat(compare("basic", "--perf", perf, "--run", run, "--nodes", "3", "--pods", "100")).isZero();
@@ -68,21 +68,33 @@ class ComparisonTest {
     assertThat(printed().stream().map(Row::fromJson))
         .containsExactly(new Row("basic", 3, 100, 100, 3, "batching", 0.5, 5, 2, 12, 1, 500, 100, 100, 30, 0, 900, null));
     assertThat(calls("perf"))
-        .containsExactly("-batching=false -seconds 60", "-batching=true -seconds 60", "-batching=true -seconds 0",
+        .containsExactly("-batching=true -seconds 10", "-batching=false -seconds 2", "-batching=true -seconds 0",
             "-batching=true -seconds 0");
     assertThat(calls("run")).containsExactly("basic --nodes 3 --pods 100 --runs 3");
   }
 
   @Test
   void bothSidesGetTheWholeGangsThatUpstreamReachedInTime() throws Exception {
-    String perf = program("perf", upstream(false, 40, 2), upstream(false, 30, 2), upstream(true, 42, 2));
+    String perf = program("perf", upstream(false, 30, 2), upstream(false, 12, 1), upstream(false, 40, 2), upstream(true, 42, 2));
     String run = program("run", ours(42, 30, 420));
 
     assertThat(compare("gang", "--perf", perf, "--run", run, "--nodes", "3", "--pods", "90", "--runs", "1", "--seconds", "2")).isZero();
 
     assertThat(printed().get(0)).contains("\"pods\":42,\"fullPods\":90", "\"mode\":\"defaults\"", "\"ratio\":20.0");
-    assertThat(calls("perf")).containsExactly("-batching=false -seconds 2", "-batching=true -seconds 2", "-batching=false -seconds 0");
+    assertThat(calls("perf")).containsExactly("-batching=true -seconds 2", "-batching=false -seconds 1", "-batching=false -seconds 2",
+        "-batching=false -seconds 0");
     assertThat(calls("run")).containsExactly("gang --nodes 3 --pods 42 --runs 1");
+  }
+
+  @Test
+  void theStoppedTrialOfABacklogIsTheFirstRun() throws Exception {
+    String perf = program("perf", upstream(false, 8, 8), upstream(true, 8, 4));
+    String run = program("run", ours(8, 30, 15, 15));
+
+    assertThat(compare("gang-backlog", "--perf", perf, "--run", run, "--nodes", "50", "--pods", "40", "--runs", "2")).isZero();
+
+    assertThat(printed().get(0)).contains("\"pods\":8,\"fullPods\":40", "\"ratio\":10.0");
+    assertThat(calls("perf")).containsExactly("-batching=false -seconds 10", "-batching=false -seconds 0");
   }
 
   @Test
