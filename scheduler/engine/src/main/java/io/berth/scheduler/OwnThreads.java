@@ -2,7 +2,7 @@ package io.berth.scheduler;
 
 import io.berth.framework.RealTime;
 import io.berth.framework.Timers;
-import java.util.SplittableRandom;
+import io.berth.scheduler.internal.cycle.UnseededRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -45,7 +45,7 @@ final class OwnThreads implements AutoCloseable {
   }
 
   static RandomGenerator random() {
-    return new SplittableRandom();
+    return new UnseededRandom();
   }
 
   Executor schedulingExecutor() {

@@ -19,6 +19,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.SparseScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.NodeTaint;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/tainttoleration/taint_toleration.go, v1.38.0-rc.0.
  */
 public final class TaintToleration
-    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, ScoreExtensions, EnqueueExtensions {
+    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, SparseScore, ScoreExtensions, EnqueueExtensions {
   /** The plugin's name. */
   public static final String NAME = "TaintToleration";
 

@@ -157,10 +157,16 @@ final class NodeFinder {
       Status result = Status.SUCCESS;
       int at = count == 0 ? 0 : nextStartNodeIndex % count;
       // A rejected nominated node is in the diagnosis already, and must not be counted twice.
-      boolean inRuns = only == null && diagnosis.nodes().size() == 0;
+      boolean inRuns = diagnosis.nodes().size() == 0;
       for (int left = count; left > 0 && !feasible.isFull(); ) {
         int before = feasible.size();
-        int passed = filter != null && inRuns && before > 0 ? filter.passCached(at, Math.min(count, at + left), feasible) - at : 0;
+        int end = Math.min(count, at + left);
+        int passed = 0;
+        if (filter != null && before > 0 && only != null) {
+          passed = filter.passAccepted(only, at, end, feasible) - at;
+        } else if (filter != null && before > 0 && inRuns) {
+          passed = filter.passCached(at, end, feasible) - at;
+        }
         int index = only == null ? at : only[at];
         int step = Math.max(1, passed);
         left -= step;

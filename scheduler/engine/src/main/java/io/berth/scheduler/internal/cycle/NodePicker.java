@@ -42,13 +42,35 @@ final class NodePicker {
     if (!status.isSuccess()) {
       return new Choice(status, null);
     }
-    NodeScores scores = profile.score(state, pod, nodes, false);
+    NodeScores scores = profile.rank(state, pod, nodes);
     return scores.status().isSuccess()
         ? new Choice(Status.SUCCESS, nodes.get(best(scores.total(), nodes.size())))
         : new Choice(scores.status(), null);
   }
 
   private int best(long[] totals, int size) {
+    return random instanceof UnseededRandom ? bestByOneDraw(totals, size) : bestByDrawForEachTie(totals, size);
+  }
+
+  private int bestByOneDraw(long[] totals, int size) {
+    long highest = totals[0];
+    int equals = 0;
+    for (int i = 0; i < size; i++) {
+      if (totals[i] > highest) {
+        highest = totals[i];
+        equals = 0;
+      }
+      equals += totals[i] == highest ? 1 : 0;
+    }
+    int best = -1;
+    for (int toPass = random.nextInt(equals); toPass >= 0; toPass -= totals[best] == highest ? 1 : 0) {
+      best++;
+    }
+    return best;
+  }
+
+  /** These draws are the meaning of a seed: other ones would change the placements of every seeded run. */
+  private int bestByDrawForEachTie(long[] totals, int size) {
     int best = 0;
     int equals = 1;
     for (int i = 1; i < size; i++) {

@@ -26,9 +26,29 @@ public final class FeasibleNodes extends AbstractList<NodeInfo> implements Rando
     indexes[size++] = snapshotIndex;
   }
 
+  /** Adds the node {@code first + i} for each set bit {@code i}, from the lowest, until the list is full. */
+  void foundAll(int first, long bits) {
+    int end = Math.min(indexes.length, size + Long.bitCount(bits));
+    long left = bits;
+    for (int position = size; position < end; position++) {
+      indexes[position] = first + Long.numberOfTrailingZeros(left);
+      left &= left - 1;
+    }
+    size = end;
+  }
+
   /** Returns whether the list has as many nodes as its capacity. */
   public boolean isFull() {
     return size == indexes.length;
+  }
+
+  /** Returns the nodes at the first {@code count} of these positions. */
+  FeasibleNodes at(int[] positions, int count) {
+    var some = new FeasibleNodes(snapshot, cache, count);
+    for (int i = 0; i < count; i++) {
+      some.found(indexes[positions[i]]);
+    }
+    return some;
   }
 
   int snapshotIndex(int position) {

@@ -99,7 +99,7 @@ public final class NodeFilter {
    * when the list is full, and returns the index of the next node. The statuses of the rejected nodes are not reported.
    */
   public int passCached(int from, int end, FeasibleNodes feasible) {
-    if (pure == null || anyHeld || jobHolds || signatures.firstImpure() < count) {
+    if (pure == null || !isCacheEnough()) {
       return from;
     }
     int next = pure.addAccepted(from, end, feasible);
@@ -107,6 +107,23 @@ public final class NodeFilter {
       test(index, cache.nodes().get(index));
     }
     return next;
+  }
+
+  /** As {@link #passCached}, for positions in a list of indexes. It also stops at a rejected node, so that no status is lost. */
+  public int passAccepted(int[] indexes, int from, int end, FeasibleNodes feasible) {
+    if (pure == null || !isCacheEnough()) {
+      return from;
+    }
+    int next = pure.addWhileAccepted(indexes, from, end, feasible);
+    for (int position = from; position < next && cache.verifiesHits(); position++) {
+      test(indexes[position], cache.nodes().get(indexes[position]));
+    }
+    return next;
+  }
+
+  /** Returns whether a cached result of the pure plugins is a node's whole result. */
+  private boolean isCacheEnough() {
+    return !anyHeld && !jobHolds && signatures.firstImpure() == count;
   }
 
   /** Calls the plugins in order, except the pure ones whose results are known, and caches what the other pure ones return. */

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +122,30 @@ public final class NodeResultCache implements NodeChanges.Listener {
     return table;
   }
 
+  /** Returns the time of the latest change, for {@link #forEachChangeSince}. */
+  long clock() {
+    return clock;
+  }
+
+  /** Visits the indexes of the nodes that have changed after a time. Returns false, having visited none, if all count as changed. */
+  boolean forEachChangeSince(long since, IntConsumer visitor) {
+    if (since < allChangedAt) {
+      return false;
+    }
+    if (clock - since <= log.length) {
+      for (long time = since + 1; time <= clock; time++) {
+        visitor.accept(log[(int) (time % log.length)]);
+      }
+    } else {
+      for (int index = 0; index < changedAt.length; index++) {
+        if (changedAt[index] > since) {
+          visitor.accept(index);
+        }
+      }
+    }
+    return true;
+  }
+
   private int maxTables() {
     return Math.max(FEWEST_TABLES, Math.min(MOST_TABLES, MAX_ENTRIES / Math.max(1, log.length)));
   }
@@ -141,18 +166,8 @@ public final class NodeResultCache implements NodeChanges.Listener {
     private long upToDateAt;
 
     private void catchUp() {
-      if (upToDateAt < allChangedAt) {
+      if (!forEachChangeSince(upToDateAt, this::remove)) {
         clear();
-      } else if (clock - upToDateAt <= log.length) {
-        for (long time = upToDateAt + 1; time <= clock; time++) {
-          remove(log[(int) (time % log.length)]);
-        }
-      } else {
-        for (int index = 0; index < changedAt.length; index++) {
-          if (changedAt[index] > upToDateAt) {
-            remove(index);
-          }
-        }
       }
       upToDateAt = clock;
     }
@@ -219,16 +234,26 @@ public final class NodeResultCache implements NodeChanges.Listener {
         if (run == 0) {
           break;
         }
-        for (long bits = (~rejected[index >>> WORD] >>> index) & (-1L >>> -run); bits != 0; bits &= bits - 1) {
-          int accepted = index + Long.numberOfTrailingZeros(bits);
-          into.found(accepted);
-          if (into.isFull()) {
-            return accepted + 1;
-          }
+        into.foundAll(index, (~rejected[index >>> WORD] >>> index) & (-1L >>> -run));
+        if (into.isFull()) {
+          return into.snapshotIndex(into.size() - 1) + 1;
         }
         index += run;
       }
       return index;
+    }
+
+    /** Adds the nodes at these indexes to the list, up to the first that is rejected or has no entry, and returns the next position. */
+    int addWhileAccepted(int[] indexes, int from, int end, FeasibleNodes into) {
+      int position = from;
+      for (; position < end && !into.isFull(); position++) {
+        int index = indexes[position];
+        if ((valid[index >>> WORD] & ~rejected[index >>> WORD] & (1L << index)) == 0) {
+          break;
+        }
+        into.found(index);
+      }
+      return position;
     }
   }
 }

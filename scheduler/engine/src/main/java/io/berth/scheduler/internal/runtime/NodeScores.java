@@ -15,6 +15,10 @@ import io.berth.framework.Status;
 public record NodeScores(Status status, long[] total, long[][] raw, long[][] normalized, int[] plugins, long[] weights) {
   private static final long[] NONE = new long[0];
 
+  static NodeScores ofTotals(long[] total) {
+    return new NodeScores(Status.SUCCESS, total, new long[0][], new long[0][], new int[0], NONE);
+  }
+
   static NodeScores failed(Status status) {
     return new NodeScores(status, NONE, new long[0][], new long[0][], new int[0], NONE);
   }

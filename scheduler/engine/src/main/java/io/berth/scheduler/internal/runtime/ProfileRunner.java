@@ -183,6 +183,11 @@ public final class ProfileRunner implements PluginsRunner, PreEnqueuePlugins {
     return score.run(state, pod, nodes, keepRaw);
   }
 
+  /** Returns totals that order the nodes as those of {@link #score} do, ties included. The array is valid until the next call. */
+  public NodeScores rank(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
+    return score.rank(state, pod, nodes);
+  }
+
   /** The names of the Score plugins, in order. */
   public List<String> scorePluginNames() {
     return List.of(score.names());
