@@ -29,6 +29,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,14 @@ class GangRunsScenarioTest {
     gangOfThree(3).arrives(ofJob("server", 0)).after(SETTLE).arrives(ofJob("worker", 0), ofJob("worker", 1)).after(SETTLE)
         .when("the server ends", end("Succeeded", "server-0")).when("a worker fails", end("Failed", "worker-1"))
         .arrives(ofJob("worker", 2)).after(SETTLE).then(bound("worker-2", 1)).run();
+  }
+
+  @Test
+  void aReservedMemberIsBoundWithTheSuccessesOfItsOwnRunWhileALaterRunWaits() {
+    BiFunction<String, Integer, PodFixture> member = (job, index) -> ofJob(job, index).podGroupName("g");
+    upstream(nodes(2)).inThisOrderOnly().with(group("g", 2)).arrives(member.apply("a", 0), member.apply("a", 1)).after(SETTLE)
+        .when("one succeeds", end("Succeeded", "a-0")).when("one fails", end("Failed", "a-1")).after(SETTLE)
+        .arrives(member.apply("b", 0).cpu("3"), member.apply("a", 2)).after(SETTLE).then(bound("a-2", 1)).run();
   }
 
   @Test

@@ -87,6 +87,13 @@ final class QuotaEventsScenarioTest {
   }
 
   @Test
+  void aNewSchedulerWritesThePodOffBeforeItsFirstCycle() {
+    withTerminatingPodOnN0(true).when("the scheduler crashes", Stage::crashScheduler).after(Duration.ofMinutes(3))
+        .when("another starts", Stage::startScheduler).after(Duration.ofMillis(1))
+        .then(stage -> assertThat(stage.pod("new")).isOn("n1")).run();
+  }
+
+  @Test
   void aPodThatOverrunsOnAReachableNodeStaysCharged() {
     withTerminatingPodOnN0(false).after(Duration.ofMinutes(10)).then(placed("new", 0)).run();
   }

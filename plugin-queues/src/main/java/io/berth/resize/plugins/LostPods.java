@@ -86,7 +86,7 @@ final class LostPods {
     }
   }
 
-  private void review() {
+  void review() {
     Instant now = handle.timers().now();
     Map<Boolean, List<PodInfo>> byCharge = terminating.keys().stream().filter(ending -> unreachable.contains(ending.node))
         .flatMap(ending -> terminating.charges(ending).stream()).map(Charge::pod).sorted(Comparator.comparing(PodInfo::key))

@@ -6,6 +6,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
+import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PodWait;
@@ -64,7 +65,14 @@ import org.jspecify.annotations.Nullable;
  * but not on a node, preemption may evict only preemptible pods of the same queue; for a system-critical pod, of any queue. The job's
  * priority counts, and a PodGroup loses its surplus first and then all pods or none.
  */
-public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, FilterPlugin, EnqueueExtensions, PreemptionExtensions {
+public final class QueueCapacity
+    implements
+      PreEnqueuePlugin,
+      PreFilterPlugin,
+      FilterPlugin,
+      EnqueueExtensions,
+      PreemptionExtensions,
+      LifecycleExtensions {
   /** The plugin's name in a profile. */
   public static final String NAME = "QueueCapacity";
 
@@ -174,6 +182,12 @@ public final class QueueCapacity implements PreEnqueuePlugin, PreFilterPlugin, F
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
     return Set.of(KaiPodGroup.KIND, ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES);
+  }
+
+  /** Writes off the pods of lost nodes before the first cycle, as the previous scheduler had. */
+  @Override
+  public void start() {
+    queues.lost().review();
   }
 
   /** A nominated pod passes, because only a failed cycle releases the node's room that its nomination holds. */

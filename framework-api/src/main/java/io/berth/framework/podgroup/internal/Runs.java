@@ -45,7 +45,8 @@ final class Runs {
     String leaf = "";
     int existing;
     int living;
-    int pending;
+    /** The members that are pending or reserved. */
+    int unbound;
     @Nullable String firstStart;
     String lastStart = "";
     String lastEnd = "";
@@ -122,7 +123,7 @@ final class Runs {
     }
     run.existing += difference;
     run.living += member.isPlaced() || member.phase == Member.Phase.PENDING ? difference : 0;
-    run.pending += member.phase == Member.Phase.PENDING ? difference : 0;
+    run.unbound += member.phase == Member.Phase.PENDING || member.phase == Member.Phase.ASSUMED ? difference : 0;
     counted = null;
     return run;
   }
@@ -142,11 +143,11 @@ final class Runs {
     return runs.values().stream().filter(run -> run.living > 0).toList();
   }
 
-  /** Returns the succeeded members of a leaf that count for the oldest run with pending members, or else for any that has not ended. */
+  /** Returns the succeeded members of a leaf that count for the oldest run with unbound members, or else for any that has not ended. */
   int succeededIn(String leaf) {
     if (counted == null) {
       List<Run> living = living();
-      counted = countFor(living.stream().filter(run -> run.pending > 0).findFirst().map(List::of).orElse(living));
+      counted = countFor(living.stream().filter(run -> run.unbound > 0).findFirst().map(List::of).orElse(living));
     }
     return counted.getOrDefault(leaf, 0);
   }
