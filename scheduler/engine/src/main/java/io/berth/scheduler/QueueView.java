@@ -45,7 +45,8 @@ public final class QueueView {
 
   /** The pod with this {@code namespace/name}, if it waits. */
   public Optional<PendingPod> pod(String key) {
-    return pods().stream().filter(pod -> pod.key().equals(key)).findFirst();
+    guard.checkThread("QueueView.pod");
+    return Optional.ofNullable(queue.findByKey(key)).filter(entry -> !entry.pod().resizeDeferred()).map(QueueView::pod);
   }
 
   /** How many pods wait in a place. */

@@ -26,6 +26,15 @@ public final class QueueContents {
     return pod == null ? null : entry(pod);
   }
 
+  /** Returns the pod with this {@code namespace/name}. A queued pod comes before an earlier one whose attempt has not ended. */
+  public @Nullable QueueEntry findByKey(String key) {
+    QueuedPod pod = places.known.byKey(key);
+    if (pod == null) {
+      pod = places.inFlight.pods().stream().filter(flying -> flying.pod().key().equals(key)).findFirst().orElse(null);
+    }
+    return pod == null ? null : entry(pod);
+  }
+
   /** All pods: active ones in the order in which they would be popped, then backoff, then unschedulable and gated, then in flight. */
   public List<QueueEntry> entries() {
     List<QueuedPod> all = places.active.sorted();
