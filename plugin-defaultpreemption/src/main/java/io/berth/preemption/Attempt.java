@@ -30,6 +30,8 @@ final class Attempt {
   private final PreemptionEvaluator.PossibleVictims possible;
   private final VictimOrder order;
   private final Snapshot snapshot;
+  private final LowestRanks lowest;
+  private final int priority;
   private final Map<String, Boolean> mayLeaveWhole = new HashMap<>(0);
   private boolean sawGroups;
 
@@ -54,12 +56,15 @@ final class Attempt {
     }
   }
 
-  Attempt(PodInfo preemptor, VictimRules rules, PreemptionEvaluator.PossibleVictims possible, VictimOrder order, Snapshot snapshot) {
+  Attempt(PodInfo preemptor, VictimRules rules, PreemptionEvaluator.PossibleVictims possible, VictimOrder order, Snapshot snapshot,
+      LowestRanks lowest) {
     this.preemptor = preemptor;
     this.rules = rules;
     this.possible = possible;
     this.order = order;
     this.snapshot = snapshot;
+    this.lowest = lowest;
+    this.priority = rules.rankOf(preemptor).priority();
   }
 
   /** Returns what the choice of victims depends on beside the node and the preemptor's priority, or {@code null} if that is unknown. */
@@ -73,11 +78,15 @@ final class Attempt {
     return sawGroups;
   }
 
+  /** Returns false only if the node has no {@linkplain #possibleVictims possible victim}. Much cheaper than listing them. */
+  boolean mayHaveVictims(NodeInfo node) {
+    return !possible.equals(PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY) || lowest.mayHaveBelow(node, priority, rules);
+  }
+
   List<PodInfo> possibleVictims(NodeInfo node) {
     if (!possible.equals(PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY)) {
       return possible.on(preemptor, node);
     }
-    int priority = rules.rankOf(preemptor).priority();
     List<PodInfo> lower = new ArrayList<>(node.pods());
     lower.removeIf(pod -> rules.rankOf(pod).priority() >= priority);
     return lower;

@@ -18,6 +18,7 @@ import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes room for a pod that fits nowhere: finds the node where evicting pods of lower priority costs least, nominates the pod to it, and
@@ -39,7 +41,14 @@ import java.util.concurrent.CompletionStage;
  * (Preempt), v1.38.0-rc.0.
  */
 public final class DefaultPreemption
-    implements PostFilterPlugin, PodGroupPostFilterPlugin, PreEnqueuePlugin, EnqueueExtensions, RelevancePlugin, PreemptionExtensions {
+    implements
+      PostFilterPlugin,
+      PodGroupPostFilterPlugin,
+      PreEnqueuePlugin,
+      EnqueueExtensions,
+      RelevancePlugin,
+      PreemptionExtensions,
+      FailureSigner {
   /** The name under which it is configured. */
   public static final String NAME = "DefaultPreemption";
 
@@ -131,5 +140,11 @@ public final class DefaultPreemption
   @Override
   public VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
     return rules.victim().forCause(cause);
+  }
+
+  /** A user's rules may read anything of the preemptor. */
+  @Override
+  public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
+    return rules.equals(PreemptionRules.UPSTREAM) ? pod.neverPreempts() : null;
   }
 }

@@ -66,12 +66,15 @@ final class DryRun {
     int enough = args.enoughOf(count);
     List<Candidate> found = new ArrayList<>(enough);
     NodeTrial.Result.Fits best = null;
+    var noVictims = new NodeTrial.Result.Not(NodeTrial.noVictims(attempt.preemptor));
     int at = count == 0 ? 0 : handle.random().nextInt(count);
     for (int i = 0; i < count && (found.isEmpty() || found.size() + violating.size() < enough); i++) {
       NodeInfo node = potential.get(at);
       at = at + 1 == count ? 0 : at + 1;
       NodeTrial.Result result = earlier == null ? null : earlier.find(node);
-      if (result == null) {
+      if (result == null && !attempt.mayHaveVictims(node)) {
+        result = noVictims;
+      } else if (result == null) {
         NodeTrial trial = new NodeTrial(handle.runner(), attempt, budgets, state.copy(), node);
         result = trial.run();
         if (earlier != null && trial.isLasting()) {

@@ -22,6 +22,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
@@ -64,12 +65,14 @@ final class GangPreemption {
   private final PreemptionExtensions ownRules;
   private final VictimOrder order;
   private final DisruptionBudgets budgets;
+  private final LowestRanks lowestRanks;
 
   GangPreemption(Handle handle, PreemptionExtensions ownRules, VictimOrder order) {
     this.handle = handle;
     this.ownRules = ownRules;
     this.order = order;
     this.budgets = DisruptionBudgets.of(handle);
+    this.lowestRanks = new LowestRanks(handle);
   }
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
@@ -90,7 +93,7 @@ final class GangPreemption {
     }
     handle.metrics().preemptionAttempt();
     Snapshot snapshot = handle.planning().currentSnapshot();
-    var attempt = new Attempt(weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order, snapshot);
+    var attempt = new Attempt(weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order, snapshot, lowestRanks);
     int priority = ranks.rankOf(weakest).priority(); // the victims may outrank a weaker member
     return new Search(group, members.stream().filter(member -> ranks.rankOf(member).priority() >= priority).toList(), attempt).run();
   }
@@ -162,8 +165,14 @@ final class GangPreemption {
       Predicate<PodInfo> keepsDevices = keepsDevices();
       Map<String, PodInfo> allowed = new LinkedHashMap<>();
       List<PodInfo> going = new ArrayList<>();
+      boolean evicting = RoomTracker.of(handle).hasVictims();
       for (NodeInfo node : snapshot.nodes()) {
-        node.pods().stream().filter(handle.room()::isLeaving).forEach(going::add);
+        if (evicting || lowestRanks.mayHaveTerminatingPod(node, attempt.rules)) {
+          node.pods().stream().filter(handle.room()::isLeaving).forEach(going::add);
+        }
+        if (!attempt.mayHaveVictims(node)) {
+          continue;
+        }
         attempt.possibleVictims(node).stream()
             .filter(pod -> !pod.terminating() && !handle.room().isVictim(pod) && !own.contains(pod.uid()) && !keepsDevices.test(pod))
             .filter(pod -> attempt.rules.mayEvict(pod, node) instanceof PreemptionEligibility.Eligible)

@@ -59,6 +59,10 @@ final class NodeTrial {
     record Not(Status status) implements Result {}
   }
 
+  static Status noVictims(PodInfo preemptor) {
+    return preemptor.resizeDeferred() ? NO_VICTIMS_FOR_RESIZE : NO_VICTIMS;
+  }
+
   Result run() {
     Set<String> vetoes = new LinkedHashSet<>(0);
     Result result = run(vetoes);
@@ -71,7 +75,7 @@ final class NodeTrial {
     List<Attempt.Unit> potential = attempt.units(node, vetoes);
     lasting = !attempt.sawGroups();
     if (potential.isEmpty()) {
-      return new Result.Not(because(preemptor.resizeDeferred() ? NO_VICTIMS_FOR_RESIZE : NO_VICTIMS, vetoes));
+      return new Result.Not(because(noVictims(preemptor), vetoes));
     }
     ranFilter = true;
     for (Attempt.Unit unit : potential) {

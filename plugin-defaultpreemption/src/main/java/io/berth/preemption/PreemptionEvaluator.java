@@ -40,6 +40,7 @@ public final class PreemptionEvaluator {
   private final @Nullable PreemptionExtensions ownRules;
   private final PreemptorCheck preemptors;
   private final DryRun dryRun;
+  private final LowestRanks lowestRanks;
   private final PreemptionExecutor executor;
 
   /** The pods of a node that a preemptor may take, before the profile's victim rules are asked. */
@@ -65,6 +66,7 @@ public final class PreemptionEvaluator {
     ownRules = builder.ownRules;
     preemptors = new PreemptorCheck(handle);
     dryRun = new DryRun(handle, builder.args, DisruptionBudgets.of(handle));
+    lowestRanks = new LowestRanks(handle);
     executor = new PreemptionExecutor(handle, plugin);
   }
 
@@ -113,7 +115,7 @@ public final class PreemptionEvaluator {
     }
     EvictionCause cause = EvictionCause.ofPreemptor(latest);
     VictimRules rules = ownRules == null ? handle.room().victimRules(cause, latest) : handle.room().victimRules(cause, latest, ownRules);
-    var attempt = new Attempt(latest, rules, possibleVictims, order, handle.snapshot());
+    var attempt = new Attempt(latest, rules, possibleVictims, order, handle.snapshot(), lowestRanks);
     if (preemptors.eligible(attempt, statuses) instanceof PreemptionEligibility.NotEligible not) {
       Set<String> waitsFor = not.plugin() == null ? rules.refusedBy() : Set.of(not.plugin());
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);

@@ -40,6 +40,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
@@ -73,7 +74,8 @@ public final class DynamicResources
         PreBindPlugin,
         NominationExtensions,
         VictimExtensions,
-        TrialExtensions {
+        TrialExtensions,
+        FailureSigner {
   /** The plugin's name. */
   public static final String NAME = "DynamicResources";
 
@@ -413,5 +415,12 @@ public final class DynamicResources
   @Deprecated
   public void victimsSpared(PodInfo pod, String nodeName, List<PodInfo> spared) {
     forgetVictims(pod, nodeName, spared);
+  }
+
+  /** A pod with claims depends on their objects, which change without the pod. */
+  @Override
+  public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
+    ClaimsState claims = state.find(ClaimsState.KEY);
+    return claims != null && claims.isEmpty() ? "" : null;
   }
 }

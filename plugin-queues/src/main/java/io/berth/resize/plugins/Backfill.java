@@ -7,6 +7,7 @@ import io.berth.framework.NodeToStatus;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PostFilterResult;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
@@ -23,7 +24,7 @@ import java.util.concurrent.CompletionStage;
  * <p>It works with and without {@link QueueCapacity} and {@link FairShare}. Give it the same arguments in every profile; its holds apply to
  * the pods of all profiles.
  */
-public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugin {
+public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugin, FailureSigner {
   /** The plugin's name in a profile. */
   public static final String NAME = "Backfill";
 

@@ -3,6 +3,7 @@ package io.berth.resize.plugins;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import io.berth.framework.podgroup.PodGroupState;
@@ -26,6 +27,7 @@ final class Backlog {
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final Handle handle;
+  private final Followers followers;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
   /** The pods that have had their turn since the last complete round. */
   private final Set<String> served = new HashSet<>();
@@ -50,6 +52,7 @@ final class Backlog {
     this.shared = shared;
     this.queues = queues;
     this.handle = handle;
+    this.followers = Followers.of(handle);
   }
 
   boolean isEmpty() {
@@ -124,9 +127,68 @@ final class Backlog {
     changedSinceServed = !served.isEmpty() && (changedSinceServed || shared.ticker.requests() != requestsAtPause);
     addLastTried();
     queues.held().heldByAncestors().forEach(this::entry);
+    List.copyOf(byUid.values()).forEach(entry -> retryIfDue(entry, now));
+    boolean complete = runRound();
+    if (complete) {
+      served.clear();
+    }
+    if (!complete || changedSinceServed) {
+      shared.ticker.request();
+    }
+    requestsAtPause = shared.ticker.requests();
+  }
+
+  /**
+   * Runs a round, and returns whether all pods had their turn. Most rounds refuse every pod, and a pod that follows an equal one would
+   * get the same answer. So the followers are left out, unless the round reaches a pod that can reclaim. It then starts again with them.
+   */
+  private boolean runRound() {
+    List<Entry> first = withoutFollowers();
+    if (first.size() < byUid.size()) {
+      ReclaimRound.End end = shared.runRound(askers(first), this::refuse, ReclaimRound.Mode.UP_TO_FIRST_RECLAIM);
+      if (end != ReclaimRound.End.AT_RECLAIM) {
+        List.copyOf(byUid.values()).forEach(this::answerAsItsLeader);
+        return end == ReclaimRound.End.COMPLETE;
+      }
+    }
+    return shared.runRound(askers(List.copyOf(byUid.values())), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
+  }
+
+  /** Gives a follower its leader's answer. Only the first costs a cycle; for later ones the leader's cycle is enough. */
+  private void answerAsItsLeader(Entry entry) {
+    PodInfo leader = followers.leaderOf(entry.pod);
+    Entry first = leader == null || !served.contains(leader.uid()) ? null : byUid.get(leader.uid());
+    if (first == null || first.refusal == null) {
+      return;
+    }
+    if (entry.refusal == null) {
+      refuse(entry.pod, first.refusal);
+    } else {
+      entry.refusal = first.refusal;
+      entry.askedAgain = first.askedAgain;
+    }
+  }
+
+  /** A follower is kept if a member of its gang is kept. */
+  private List<Entry> withoutFollowers() {
+    Set<String> kept = new HashSet<>();
+    Set<PodGroupState> gangs = new HashSet<>();
+    for (Entry entry : byUid.values()) {
+      if (followers.leaderOf(entry.pod) == null) {
+        kept.add(entry.pod.uid());
+        PodGroupState gang = handle.podGroups().canBePlacedAlone(entry.pod) ? null : handle.podGroups().of(entry.pod);
+        if (gang != null && gangs.add(gang)) {
+          gang.pending().forEach(member -> kept.add(member.uid()));
+        }
+      }
+    }
+    return byUid.values().stream().filter(entry -> kept.contains(entry.pod.uid())).toList();
+  }
+
+  /** Returns the pods that ask in this round, by priority, and drops the entries of those that no longer wait. */
+  private List<Asker> askers(List<Entry> entries) {
     List<Asker> askers = new ArrayList<>();
-    for (Entry entry : List.copyOf(byUid.values())) {
-      retryIfDue(entry, now);
+    for (Entry entry : entries) {
       QueuePod counted = queues.counted(entry.pod);
       if (counted == null || (!mayAsk(counted) && !queues.planned().isReserved(counted) && entry.retryAt.equals(Instant.MAX))) {
         byUid.remove(entry.pod.uid());
@@ -135,14 +197,7 @@ final class Backlog {
       }
     }
     askers.sort(Comparator.comparingInt((Asker asker) -> queues.priority(asker.pod())).reversed());
-    boolean complete = shared.runRound(askers, this::refuse);
-    if (complete) {
-      served.clear();
-    }
-    if (!complete || changedSinceServed) {
-      shared.ticker.request();
-    }
-    requestsAtPause = shared.ticker.requests();
+    return askers;
   }
 
   /** Returns whether the pod is pending, or has a deferred resize that may reclaim. */

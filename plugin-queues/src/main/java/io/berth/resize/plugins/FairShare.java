@@ -30,6 +30,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
@@ -72,7 +73,8 @@ public final class FairShare
       PodGroupPostFilterPlugin,
       PreemptionExtensions,
       EnqueueExtensions,
-      RelevancePlugin {
+      RelevancePlugin,
+      FailureSigner {
   /** The plugin's name in a profile. */
   public static final String NAME = "FairShare";
 

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -73,10 +74,23 @@ final class PodEnds implements EventSink<Job> {
     return end.plus(OVERDUE).isAfter(now) ? end : null;
   }
 
+  /** Returns a value that is equal for pending pods whose known ends are equal whenever they start. */
+  Object deadlinesOf(PodInfo pod) {
+    PodSpec spec = pod.pod().getSpec();
+    Instant ofJob = deadlineOfJob(pod);
+    return spec.getActiveDeadlineSeconds() == null && ofJob.equals(UNKNOWN)
+        ? UNKNOWN
+        : Arrays.asList(spec.getActiveDeadlineSeconds(), ofJob, spec.getTerminationGracePeriodSeconds(), pod.startTime());
+  }
+
+  private Instant deadlineOfJob(PodInfo pod) {
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+    return owner == null ? UNKNOWN : deadlinesOfJobs.getOrDefault(owner.getUid(), UNKNOWN);
+  }
+
   private Instant deadlineOf(PodInfo pod, Instant now) {
     PodSpec spec = pod.pod().getSpec();
-    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
-    Instant ofJob = owner == null ? UNKNOWN : deadlinesOfJobs.getOrDefault(owner.getUid(), UNKNOWN);
+    Instant ofJob = deadlineOfJob(pod);
     Instant own = after(startOf(pod, now), spec.getActiveDeadlineSeconds());
     return after(own.isBefore(ofJob) ? own : ofJob, requireNonNullElse(spec.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS));
   }

@@ -52,15 +52,23 @@ final class PreemptionDelays {
 
   /** Returns whether the pod's delay is over. If not, the pod is retried when it is. */
   PreemptionEligibility mayPreempt(PodInfo pod) {
-    Duration delay = pod.nodeName().isEmpty() ? delayOf(pod) : Duration.ZERO;
-    Instant end = delay.isZero()
-        ? Instant.MIN
-        : RunningJobs.parseTime(pod.pod().getMetadata().getCreationTimestamp()).orElse(Instant.EPOCH).plus(delay);
+    Instant end = endOf(pod);
     if (!end.isAfter(handle.timers().now())) {
       return PreemptionEligibility.ELIGIBLE;
     }
     retryAt(pod, end);
     return new PreemptionEligibility.NotEligible("the job's preemption delay lasts until " + end, QueueCapacity.NAME);
+  }
+
+  boolean isDelayed(PodInfo pod) {
+    return endOf(pod).isAfter(handle.timers().now());
+  }
+
+  private Instant endOf(PodInfo pod) {
+    Duration delay = pod.nodeName().isEmpty() ? delayOf(pod) : Duration.ZERO;
+    return delay.isZero()
+        ? Instant.MIN
+        : RunningJobs.parseTime(pod.pod().getMetadata().getCreationTimestamp()).orElse(Instant.EPOCH).plus(delay);
   }
 
   private Duration delayOf(PodInfo pod) {

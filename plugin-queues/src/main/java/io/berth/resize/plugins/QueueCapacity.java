@@ -31,6 +31,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.PreEnqueuePlugins;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -72,7 +73,8 @@ public final class QueueCapacity
       FilterPlugin,
       EnqueueExtensions,
       PreemptionExtensions,
-      LifecycleExtensions {
+      LifecycleExtensions,
+      FailureSigner {
   /** The plugin's name in a profile. */
   public static final String NAME = "QueueCapacity";
 
@@ -404,5 +406,19 @@ public final class QueueCapacity
   static <T> QueueingHint ifChanged(@Nullable T before, @Nullable T after, Function<T, Object> relevantPart) {
     boolean same = before != null && after != null && relevantPart.apply(before).equals(relevantPart.apply(after));
     return same ? QueueingHint.QUEUE_SKIP : QueueingHint.QUEUE;
+  }
+
+  /** A preemption delay and a group's {@code minResources} are the pod's own. A changed job is reported as a changed key. */
+  @Override
+  public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
+    if (held.contains(pod) || queues.delays().isDelayed(pod) || MinResources.of(handle).startOf(pod) != null) {
+      return null;
+    }
+    QueuePod pending = pending(pod);
+    if (pending != null && accounting.minMember(pending) > 1 && handle.podGroups().canBePlacedAlone(pod)) {
+      return null; // its PodGroup reclaims as a whole, although it is placed one by one
+    }
+    Membership member = queues.job(pod).membership();
+    return Arrays.asList(member.queue(), member.preemptible(), rankOf(pod), pending == null ? null : accounting.demand(pending, ""));
   }
 }

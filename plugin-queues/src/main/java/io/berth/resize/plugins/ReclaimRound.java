@@ -55,6 +55,20 @@ final class ReclaimRound {
   private int reclaims;
   private int work;
 
+  enum Mode {
+    RECLAIM,
+    /** Refuses pods as usual, but ends instead of making the first reclaim. */
+    UP_TO_FIRST_RECLAIM
+  }
+
+  enum End {
+    /** All pods have had their turn. */
+    COMPLETE,
+    /** The work of a round is used up. */
+    EXHAUSTED,
+    AT_RECLAIM
+  }
+
   /** A leaf's pods, ranked when the round had made a number of reclaims. */
   private record Turn(Deque<Asker> askers, List<QueueRank> ranks, int reclaims) {}
 
@@ -66,8 +80,8 @@ final class ReclaimRound {
     this.preempting = new PreemptingReclaim(shared, this);
   }
 
-  /** Serves the pods, each leaf's in the given order, and returns whether all had their turn. */
-  boolean run(List<Asker> askers) {
+  /** Serves the pods, each leaf's in the given order. */
+  End run(List<Asker> askers, Mode mode) {
     var turns = new PriorityQueue<Turn>((a, b) -> Shares.comparePaths(a.ranks, b.ranks));
     Map<QueueShare, Deque<Asker>> byLeaf = new LinkedHashMap<>();
     askers.forEach(asker -> byLeaf.computeIfAbsent(asker.queue(), leaf -> new ArrayDeque<>()).add(asker));
@@ -75,13 +89,19 @@ final class ReclaimRound {
     while (!turns.isEmpty() && !isExhausted()) {
       Turn turn = turns.remove();
       if (turn.reclaims == reclaims) {
-        serveNext(turn.askers);
+        Handle profile = turn.askers.element().handle();
+        List<Reclaim> found = searchForNext(turn.askers);
+        if (!found.isEmpty() && mode == Mode.UP_TO_FIRST_RECLAIM) {
+          return End.AT_RECLAIM;
+        } else if (!found.isEmpty()) {
+          open(found, profile);
+        }
       }
       if (!turn.askers.isEmpty()) {
         turns.add(turn(turn.askers));
       }
     }
-    return turns.isEmpty();
+    return turns.isEmpty() ? End.COMPLETE : End.EXHAUSTED;
   }
 
   private Turn turn(Deque<Asker> askers) {
@@ -90,7 +110,8 @@ final class ReclaimRound {
     return new Turn(askers, shared.shares.rankPath(next.queue(), ShareAmounts.of(next.demand(accounting, ""))), reclaims);
   }
 
-  private void serveNext(Deque<Asker> askers) {
+  /** Takes the first job from the list, and returns its reclaims, or refuses it. */
+  private List<Reclaim> searchForNext(Deque<Asker> askers) {
     AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
     spend(job.isSingle() ? 0 : askers.size() / 100);
     Asker first = job.members().get(0);
@@ -101,9 +122,8 @@ final class ReclaimRound {
     }
     if (found.isEmpty()) {
       job.members().forEach(member -> refusals.accept(member.pod(), first.heldByOwnQueue() ? "" : search.refusal(member)));
-    } else {
-      open(found, first.handle());
     }
+    return found;
   }
 
   /**

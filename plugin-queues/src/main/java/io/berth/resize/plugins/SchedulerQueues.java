@@ -419,6 +419,9 @@ final class SchedulerQueues implements QueueListener {
     if (known != null) {
       jobListeners.forEach(callback -> callback.accept(known.pod()));
     }
+    if (pod.placed()) {
+      handle.nodeChanges().changed(pod.node()); // its rank as a victim may have changed
+    }
     if (known != null && (!pod.placed() || known.pod().resizeDeferred())) {
       handle.queueOrder().keysChanged(List.of(pod.uid()));
       if (!held.contains(known.pod()) || accounting.pod(pod.key()) == null) { // otherwise its queue wakes it

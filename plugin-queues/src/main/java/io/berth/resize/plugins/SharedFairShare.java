@@ -226,15 +226,14 @@ final class SharedFairShare implements QueueListener {
     List<String> refusals = new ArrayList<>();
     List<Asker> askers = pods.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod)))
         .flatMap(counted -> backlog.askerInItsQueue(counted).stream()).toList();
-    runRound(askers, (pod, reason) -> refusals.add(reason));
+    runRound(askers, (pod, reason) -> refusals.add(reason), ReclaimRound.Mode.RECLAIM);
     return refusals.isEmpty() ? "" : refusals.get(0);
   }
 
-  /** Runs a {@link ReclaimRound}, and returns whether all pods had their turn. */
-  boolean runRound(List<Asker> askers, BiConsumer<PodInfo, String> refusals) {
+  ReclaimRound.End runRound(List<Asker> askers, BiConsumer<PodInfo, String> refusals, ReclaimRound.Mode mode) {
     inRound = true;
     try {
-      return new ReclaimRound(this, handle, refusals).run(askers);
+      return new ReclaimRound(this, handle, refusals).run(askers, mode);
     } finally {
       inRound = false;
     }

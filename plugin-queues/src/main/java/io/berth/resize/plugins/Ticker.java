@@ -77,7 +77,10 @@ final class Ticker {
     if (pause().isZero()) {
       due = false;
       startPeriod();
+      long start = handle.timers().nanoTime();
       task.run();
+      long end = handle.timers().nanoTime();
+      earliestNanos = Math.max(earliestNanos, end + (end - start)); // slow runs leave half of the time to cycles
     } else {
       after(pause(), this::run);
     }

@@ -76,6 +76,7 @@ final class Turns {
     lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> leading && profiles.contains(pod.schedulerName()),
         this::clusterChanged);
     JobHolds.of(handle).onTakeover(this::takeOver);
+    JobHolds.of(handle).signAdmissionsWith(this::admissionKey);
     pods = handle.usage(PodState::of);
     pods.addListener(this::charged);
     queues.onBoundsChange(this::clusterChanged);
@@ -155,11 +156,18 @@ final class Turns {
 
   /** A Job gets its start time after its pods exist, so they may have been kept out for lack of a deadline. */
   private void deadlineChanged(String jobUid) {
+    List<PodInfo> pending =
+        pods.charges(new PodState(false, jobUid)).stream().filter(charge -> !charge.allocated()).map(Charge::pod).toList();
+    handle.queueOrder().keysChanged(pending.stream().map(PodInfo::uid).toList());
     if (turn != null) {
-      handle.activator().activate(
-          pods.charges(new PodState(false, jobUid)).stream().filter(charge -> !charge.allocated()).map(Charge::pod).toList());
+      handle.activator().activate(pending);
       clusterChanged();
     }
+  }
+
+  /** Holds admit a pod by its priority and its end, unless they are for its own job. A job is activated when its turn begins. */
+  private @Nullable Object admissionKey(PodInfo pod) {
+    return (turn != null && turn.isFor(pod)) || lostMembers.isReplacement(pod) ? null : ends.deadlinesOf(pod);
   }
 
   private void reviewIfMember(PodInfo pod) {

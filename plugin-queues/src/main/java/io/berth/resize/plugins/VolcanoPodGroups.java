@@ -24,6 +24,7 @@ import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
@@ -38,6 +39,7 @@ import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -54,7 +56,8 @@ public final class VolcanoPodGroups
       PreFilterPlugin,
       EnqueueExtensions,
       PreemptionExtensions,
-      LifecycleExtensions {
+      LifecycleExtensions,
+      FailureSigner {
   /** The plugin's name in a profile. */
   public static final String NAME = "VolcanoPodGroups";
 
@@ -220,6 +223,7 @@ public final class VolcanoPodGroups
       } else if (!ranked.remove(key)) {
         continue;
       }
+      pods.charges(key).stream().filter(Charge::allocated).forEach(charge -> handle.nodeChanges().changed(charge.pod().nodeName()));
       pods.charges(key).stream().filter(charge -> !charge.allocated() || charge.pod().resizeDeferred()).map(Charge::pod)
           .forEach(queued::add);
     }
@@ -250,5 +254,10 @@ public final class VolcanoPodGroups
     }
     tasks.add(PodGroupInfo.builder("task", OTHER_TASKS).build());
     return root.children(tasks, tasks.size()).build();
+  }
+
+  @Override
+  public Object failureSignature(CycleState state, PodInfo pod) {
+    return Optional.ofNullable(rankOf(pod));
   }
 }

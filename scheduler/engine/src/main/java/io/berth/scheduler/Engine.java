@@ -13,6 +13,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.guard.HandleGuard;
+import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PlacementFeasiblePlugin;
 import io.berth.framework.podgroup.PlacementGeneratePlugin;
@@ -104,6 +105,7 @@ final class Engine {
     if (parts.room().held().jobs().isInUse()) {
       queue.orderByAge(); // or the room that no hold covers would go to the pods that fail fastest
     }
+    Followers.of(handles.get(0)).connect(queue.view()::leaderOf);
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
     PodChanges changes = new PodChanges(parts.featureGates());
     PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);
@@ -332,19 +334,27 @@ final class Engine {
     if (pod == null) {
       return false;
     }
+    try {
+      runCycle(pod);
+    } finally {
+      queue.cycleEnded();
+    }
+    return true;
+  }
+
+  private void runCycle(QueuedPod pod) {
     if (requiredKinds.get(pod.pod().schedulerName()).isHolding()) { // queued before a kind turned out to be unavailable
       queue.done(pod.uid());
       queue.add(pod.pod());
-      return true;
+      return;
     }
     if (groupCycle != null && groupCycle.run(pod)) {
-      return true;
+      return;
     }
     if (!pod.pod().resizeDeferred()) {
       parts.observer().cycleBegins(pod.pod(), pod.attempts());
     }
     cycle.run(pod);
-    return true;
   }
 
   private boolean isRunning() {

@@ -219,4 +219,12 @@ public final class HeldRoom {
         .filter(term -> term.matches(other, Map.of("kubernetes.io/metadata.name", other.namespace())))
         .map(AffinityTerm::topologyKey);
   }
+
+  /**
+   * Returns a value that is equal for pods of one priority that all held room treats alike, provided that none is held for them. It is
+   * {@code null} while a topology domain is held, since that depends on a pod's labels.
+   */
+  public @Nullable Object signatureOf(PodInfo pod) {
+    return withRules.isEmpty() ? jobs.signatureOf(pod) : null;
+  }
 }

@@ -41,6 +41,7 @@ public final class JobHolds {
   private final Set<Entry> entries = new LinkedHashSet<>();
   private final Map<String, List<Entry>> byNode = new HashMap<>();
   private Function<PodInfo, List<AllocationResult>> deviceReader = pod -> List.of();
+  private Function<PodInfo, @Nullable Object> admissionKey = pod -> "";
   private @Nullable Runnable onTakeover;
 
   /** One hold with what Filter needs of it. Compared by identity. */
@@ -215,5 +216,15 @@ public final class JobHolds {
   /** Returns whether no room is kept. */
   public boolean isEmpty() {
     return entries.isEmpty();
+  }
+
+  /** Sets the function for everything of a pod that decides whether a present or future hold admits it. It may return {@code null}. */
+  public void signAdmissionsWith(Function<PodInfo, @Nullable Object> key) {
+    admissionKey = key;
+  }
+
+  @Nullable Object signatureOf(PodInfo pod) {
+    Object key = entries.stream().anyMatch(entry -> entry.hasRules) ? null : admissionKey.apply(pod);
+    return key == null ? null : List.of(key, OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet"));
   }
 }

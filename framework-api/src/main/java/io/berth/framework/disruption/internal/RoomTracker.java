@@ -414,6 +414,11 @@ public final class RoomTracker implements RoomService {
     return victims.contains(pod) || assumedVictims.containsKey(pod.uid());
   }
 
+  /** Returns whether any pod {@linkplain #isVictim is a victim}. */
+  public boolean hasVictims() {
+    return !victims.isEmpty() || !assumedVictims.isEmpty();
+  }
+
   @Override
   public boolean isLeaving(PodInfo pod) {
     return (pod.terminating() || isVictim(pod)) && OpenReservation.overdueAt(pod).isAfter(handle().timers().now());

@@ -28,6 +28,10 @@ final class Victims {
     this.handle = handle;
   }
 
+  boolean isEmpty() {
+    return byUid.isEmpty();
+  }
+
   boolean contains(PodInfo pod) {
     return byUid.containsKey(pod.uid());
   }

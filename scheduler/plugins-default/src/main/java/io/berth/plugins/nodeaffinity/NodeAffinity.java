@@ -15,6 +15,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.NodeSelectorMatcher;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/nodeaffinity/node_affinity.go, v1.38.0-rc.0.
  */
 public final class NodeAffinity
-    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, ScoreExtensions, EnqueueExtensions {
+    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, ScoreExtensions, EnqueueExtensions, FailureSigner {
   /** The plugin's name. */
   public static final String NAME = "NodeAffinity";
 

@@ -18,6 +18,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.DefaultScore;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.Placement;
@@ -46,7 +47,8 @@ public final class NodeResourcesFit
       DefaultScore,
       PlacementScorePlugin,
       EnqueueExtensions,
-      RelevancePlugin {
+      RelevancePlugin,
+      FailureSigner {
   /** The plugin's name. */
   public static final String NAME = "NodeResourcesFit";
 

@@ -13,6 +13,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.NodeTaint;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/framework/plugins/nodeunschedulable/node_unschedulable.go, v1.38.0-rc.0.
  */
-public final class NodeUnschedulable implements PreFilterPlugin, FilterPlugin, EnqueueExtensions {
+public final class NodeUnschedulable implements PreFilterPlugin, FilterPlugin, EnqueueExtensions, FailureSigner {
   /** The plugin's name. */
   public static final String NAME = "NodeUnschedulable";
 

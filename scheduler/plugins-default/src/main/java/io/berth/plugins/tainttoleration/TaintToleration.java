@@ -19,6 +19,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.SparseScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/tainttoleration/taint_toleration.go, v1.38.0-rc.0.
  */
 public final class TaintToleration
-    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, SparseScore, ScoreExtensions, EnqueueExtensions {
+    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, SparseScore, ScoreExtensions, EnqueueExtensions, FailureSigner {
   /** The plugin's name. */
   public static final String NAME = "TaintToleration";
 

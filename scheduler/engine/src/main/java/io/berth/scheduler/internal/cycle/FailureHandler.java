@@ -38,6 +38,11 @@ final class FailureHandler {
   }
 
   void failed(Attempt attempt, CycleFailure failure, NominatingInfo decided) {
+    failed(attempt, failure, decided, null);
+  }
+
+  /** With one of the {@link FailureSignatures}, the attempt also stands for those of equal pods. */
+  void failed(Attempt attempt, CycleFailure failure, NominatingInfo decided, @Nullable Object signature) {
     if (closed) {
       context.queue().done(attempt.uid());
       return;
@@ -61,7 +66,7 @@ final class FailureHandler {
       context.queue().done(attempt.uid());
       return;
     }
-    context.queue().addUnschedulableIfNotPresent(attempt.queued(), latest, failure.rejection());
+    context.queue().addUnschedulableIfNotPresent(attempt.queued(), latest, failure.rejection(), signature);
     boolean held = context.queue().gateBySoleRejector(attempt.queued(), failure.rejection());
     String pinned = context.room().pinnedNode(attempt.uid());
     NominatingInfo nominating = pinned == null ? decided : NominatingInfo.override(pinned);

@@ -22,8 +22,6 @@ import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
-import io.berth.scheduler.internal.queue.QueueContents;
-import io.berth.scheduler.internal.queue.QueuePlace;
 import io.berth.scheduler.internal.queue.QueuedPod;
 import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.scheduler.internal.runtime.PermitOutcome;
@@ -184,8 +182,10 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     } else {
       group.failed(failure.asStatus(), result.asFit().placed());
       Verdict verdict = failure.unschedulable() ? postFilter(group, members, failure) : new Verdict(failure, false);
+      Object signature = verdict.provisional ? null : signatureOf(group, members, failure.rejection(), verdict.failure);
       attempts.values()
-          .forEach(attempt -> bindings.failures.failed(attempt, verdict.failure, nominationAfterFailure(attempt.pod(), verdict)));
+          .forEach(
+              attempt -> bindings.failures.failed(attempt, verdict.failure, nominationAfterFailure(attempt.pod(), verdict), signature));
       boolean hasRoom = members.stream().anyMatch(member -> context.room().reservationOf(member) != null);
       outcome = !failure.unschedulable() ? "error" : hasRoom ? "waiting_on_preemption" : "unschedulable";
     }
@@ -193,13 +193,21 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     attemptDuration.observe((context.timers().nanoTime() - start) / 1e9);
   }
 
+  /** A gang is like another only if all its members have been tried, and none has a node. */
+  private @Nullable Object signatureOf(IndexedGroup group, List<PodInfo> members, Rejection ofSearch, CycleFailure failure) {
+    FailureSignatures signatures = parts.cycle.signatures;
+    boolean whole = group.root().count(group::placedIn) == 0 && members.size() == group.pending().size();
+    return whole && signatures.mayHaveOne(profileOf(members.get(0)), failure)
+        ? parts.trials.groupTrial(trial -> signatures.ofGang(trial, members, ofSearch))
+        : null;
+  }
+
   /**
    * Returns only the core if other pods wait for their turn. The elastic members then follow one at a time, after the minimums of the other
    * jobs. They have still had their say in the choice of the domain.
    */
   private List<Seating.Seat> seatsToTake(IndexedGroup group, List<Seating.Seat> found) {
-    QueueContents waiting = context.queue().view();
-    if (!group.root().putsCoreFirst() || group.hasMinimum() || waiting.count(QueuePlace.ACTIVE) + waiting.count(QueuePlace.BACKOFF) == 0) {
+    if (!group.root().putsCoreFirst() || group.hasMinimum() || !context.queue().view().hasPodsInLine()) {
       return found;
     }
     Map<PodGroupInfo, Integer> taken = new HashMap<>();

@@ -11,6 +11,7 @@ import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.queue.QueuedPod;
+import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.scheduler.internal.runtime.CancellationSource;
 import io.berth.scheduler.internal.runtime.FailedSearch;
 import io.berth.scheduler.internal.runtime.NodeResultCache;
@@ -39,6 +40,7 @@ public final class SchedulingCycle {
   private final Map<String, ProfileRunner> profiles;
   private final SnapshotFeed snapshots;
   final NodeResultCache results;
+  final FailureSignatures signatures;
   private final NodeFinder finder;
   private final NodePicker picker;
   private final FailureHandler failures;
@@ -65,6 +67,7 @@ public final class SchedulingCycle {
     this.snapshots = snapshots;
     this.results = new NodeResultCache(context.nodeChanges(), context.staleResults());
     this.finder = new NodeFinder(percentageOfNodesToScore, results);
+    this.signatures = new FailureSignatures(context);
     this.picker = new NodePicker(random);
     this.statuses = new PodStatusWriter(new PodPatches(context.cluster(), context.thread()), context.timers());
     this.failures = new FailureHandler(context, statuses);
@@ -161,7 +164,7 @@ public final class SchedulingCycle {
     } else if (profile.hasPostFilterPlugins()) {
       postFilter(attempt, new Unfit(attempt, search.diagnosis(), snapshot));
     } else {
-      fail(attempt, CycleFailure.unfit(search.diagnosis(), attempt.nodesConsidered(nodes)), NominatingInfo.CLEAR);
+      failUnfit(new Unfit(attempt, search.diagnosis(), snapshot), new PostFilterResult(Status.unschedulable(), NominatingInfo.CLEAR));
     }
   }
 
@@ -190,7 +193,7 @@ public final class SchedulingCycle {
         result -> {
           occupation = null;
           endStall();
-          postFiltered(attempt, unfit.diagnosis, unfit.snapshot.nodes().size(), prepareNomination(attempt, unfit.state, result));
+          postFiltered(unfit, prepareNomination(attempt, unfit.state, result));
           attempt.profile().nominations().discardPrepared(attempt.pod());
         });
     if (mine.equals(occupation)) {
@@ -229,7 +232,9 @@ public final class SchedulingCycle {
     return prepared.isSuccess() ? result : new PostFilterResult(prepared, NominatingInfo.NOOP);
   }
 
-  private void postFiltered(Attempt attempt, Diagnosis diagnosis, int nodes, PostFilterResult result) {
+  private void postFiltered(Unfit unfit, PostFilterResult result) {
+    Attempt attempt = unfit.attempt;
+    Diagnosis diagnosis = unfit.diagnosis;
     Status status = result.status();
     if (status.isError()) {
       // Plugins behind the PreFilter that turned the pod down had no turn, so that their PostFilter misses what they would have left.
@@ -239,16 +244,31 @@ public final class SchedulingCycle {
           .log("PostFilter failed for pod {}: {}", attempt.pod().key(), status.message());
     }
     diagnosis.postFilterMessage(result.status().message());
-    diagnosis.addUnschedulable(result.waitsFor());
-    fail(attempt, CycleFailure.unfit(diagnosis, attempt.nodesConsidered(nodes)), result.nominating());
+    failUnfit(unfit, result);
+  }
+
+  /** Ends an attempt that found no node. It stands for equal pods if PostFilter has found no way to help either. */
+  private void failUnfit(Unfit unfit, PostFilterResult result) {
+    Attempt attempt = unfit.attempt;
+    NominatingInfo nominating = result.nominating();
+    boolean hopeless = result.status().isRejected() && nominating.nominatedNodeName().isEmpty();
+    Rejection ofSearch = unfit.diagnosis.rejection();
+    unfit.diagnosis.addUnschedulable(result.waitsFor());
+    CycleFailure failure = CycleFailure.unfit(unfit.diagnosis, attempt.nodesConsidered(unfit.snapshot.nodes().size()));
+    boolean signed = hopeless && !unfit.diagnosis.isRejectedByPreFilter() && signatures.mayHaveOne(attempt.profile(), failure);
+    fail(attempt, failure, nominating, signed ? signatures.of(attempt.profile(), unfit.state, attempt.pod(), ofSearch) : null);
   }
 
   private void fail(Attempt attempt, CycleFailure failure, NominatingInfo nominating) {
+    fail(attempt, failure, nominating, null);
+  }
+
+  private void fail(Attempt attempt, CycleFailure failure, NominatingInfo nominating, @Nullable Object signature) {
     measureAlgorithm(attempt);
     if (attempt.pod().resizeDeferred()) {
       resizes.failed(attempt, failure);
     } else {
-      failures.failed(attempt, failure, nominating);
+      failures.failed(attempt, failure, nominating, signature);
     }
   }
 

@@ -70,11 +70,13 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
     cache.setNode(after.node());
     if (before == null) {
       queue.moveAllToActiveOrBackoffQueue(ADD, null, after, null);
+      queue.roomMayHaveGrown();
       meter.handled(ADD, start);
       return;
     }
     for (ClusterEvent<NodeInfo> event : changes.between(before, after)) {
       queue.moveAllToActiveOrBackoffQueue(event, before, after, null);
+      queue.roomMayHaveGrown();
       meter.handled(event, start);
     }
   }

@@ -140,6 +140,7 @@ public final class PodReactions {
     long start = meter.start();
     cache.removePod(pod);
     queue.moveAllToActiveOrBackoffQueue(QueueEvents.ASSIGNED_POD_DELETE, pod, null, null);
+    queue.roomMayHaveGrown();
     meter.handled(QueueEvents.ASSIGNED_POD_DELETE, start);
   }
 

@@ -1,5 +1,6 @@
 package io.berth.scheduler.internal.podgroups;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Handle;
 import io.berth.framework.PreEnqueuePlugin;
@@ -14,6 +15,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source of the gate: pkg/scheduler/framework/plugins/gangscheduling/gangscheduling.go, v1.38.0-rc.0.
  */
-public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions {
+public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions, FailureSigner {
   private static final PreemptionEligibility SIBLING = PreemptionEligibility.notEligible("pods belong to the same gang");
   private static final PreemptionEligibility.NotEligible NEEDED =
       new PreemptionEligibility.NotEligible(VictimRules.NEEDED_FOR_MINIMUM, PodGroupSource.GANG_SCHEDULING);
@@ -125,6 +127,19 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     }
     return minimum > (whole ? 0 : 1) || leaders > 0
         ? new VictimGroup(group.sourceName() + " " + unit, List.copyOf(ordered), minimum, leaders, !unit.children().isEmpty())
+        : null;
+  }
+
+  /** A member that is placed by itself equals only its siblings. Gangs of one level are compared by their rules. */
+  @Override
+  public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
+    IndexedGroup group = index.of(pod);
+    if (group == null || !index.needsGroupCycle(pod)) {
+      return group == null ? "" : group.id();
+    }
+    PodGroupInfo root = group.root();
+    return root.children().isEmpty() && !index.hasPlacementPlugins(pod)
+        ? List.of(root.minPods(), root.requiredKeys(), root.preferredKeys(), root.putsCoreFirst())
         : null;
   }
 }

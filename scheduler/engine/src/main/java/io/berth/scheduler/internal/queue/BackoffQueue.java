@@ -147,6 +147,12 @@ final class BackoffQueue {
     return end;
   }
 
+  /** Returns a value that is equal for rejected pods whose backoffs end in the same second, and will be equally long from then on. */
+  Object stageOf(QueuedPod pod) {
+    Instant end = end(pod);
+    return end == null ? List.of() : List.of(end.getEpochSecond(), backoffNanos(pod.unschedulableCount()));
+  }
+
   private long backoffNanos(int count) {
     int doublings = count - 1;
     return doublings > 62 || initialNanos > maxNanos >> doublings ? maxNanos : initialNanos << doublings;

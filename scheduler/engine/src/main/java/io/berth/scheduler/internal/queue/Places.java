@@ -9,6 +9,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulingObserver;
 import io.berth.scheduler.internal.holds.Holds;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +37,7 @@ final class Places {
   final BackoffQueue backoff;
   final UnschedulablePods pool;
   final InFlightEvents inFlight = new InFlightEvents();
+  final Cohorts cohorts;
   final Map<QueuePlace, Integer> resizeCounts = new EnumMap<>(QueuePlace.class);
 
   private final Timers timers;
@@ -53,6 +56,7 @@ final class Places {
 
   Places(QueueSettings settings, QueueMetrics metrics, boolean popFromBackoff) {
     this.timers = settings.timers();
+    this.cohorts = new Cohorts(this, timers);
     this.holds = settings.holds();
     this.gatekeeper = new Gatekeeper(settings.preEnqueue(), timers, settings.metrics(), holds);
     this.metrics = metrics;
@@ -82,7 +86,10 @@ final class Places {
       if (!pool.contains(pod)) {
         addToPool(pod, event);
       }
-    } else if (strategy == QueueingStrategy.AFTER_BACKOFF && backoff.isBackingOff(pod)) {
+      return;
+    }
+    cohorts.wake(pod);
+    if (strategy == QueueingStrategy.AFTER_BACKOFF && backoff.isBackingOff(pod)) {
       moveToBackoff(pod, event);
     } else {
       moveToActive(pod, event, false);
@@ -95,6 +102,7 @@ final class Places {
    * @param fromBackoff whether it comes from the backoff queue, where its gates may have been checked
    */
   void moveToActive(QueuedPod pod, String event, boolean fromBackoff) {
+    cohorts.wake(pod);
     boolean checked = fromBackoff && popFromBackoff;
     if (!checked && isGated(pod, event)) {
       return;
@@ -103,8 +111,9 @@ final class Places {
     classify(pod);
     pod.enteredActive(timers.now());
     pod.setPlace(QueuePlace.ACTIVE);
-    pod.sequence = sequence++;
+    number(pod);
     active.add(pod);
+    cohorts.queued(pod);
     metrics.incoming(QueueMetrics.ACTIVE, event);
     notifyObserver(pod, PendingPod.Place.ACTIVE, event);
   }
@@ -117,11 +126,33 @@ final class Places {
     pool.remove(pod);
     classify(pod);
     pod.setPlace(QueuePlace.BACKOFF);
-    pod.sequence = sequence++;
+    number(pod);
     backoff.add(pod);
+    cohorts.queued(pod);
     gangsBackOff |= pod.role instanceof Role.Member;
     metrics.incoming(QueueMetrics.BACKOFF, event);
     notifyObserver(pod, PendingPod.Place.BACKOFF, event);
+  }
+
+  private void number(QueuedPod pod) {
+    if (!pod.keepsPlaceInBacklog()) {
+      pod.sequence = sequence++;
+    }
+  }
+
+  /** Records a failed attempt of a pod that is in no place. */
+  void attemptFailed(QueuedPod pod, PodInfo latest, Rejection by, @Nullable Object signature) {
+    pod.attemptFailed(latest, by, timers.now());
+    if (signature != null && roles != null) { // a member that was popped with a sibling may not have had its role yet
+      pod.role = roles.apply(pod.pod());
+    }
+    cohorts.failed(pod, signature);
+    if (signature == null && !cohorts.hasFollowers()) {
+      pod.setPlaceInBacklog(null);
+    } else if (!pod.keepsPlaceInBacklog()) {
+      number(pod);
+      pod.setPlaceInBacklog(timers.now());
+    }
   }
 
   void classifyBy(Function<PodInfo, Role> function) {
@@ -153,12 +184,27 @@ final class Places {
     }
   }
 
+  boolean mayPopEarly(QueuedPod pod) {
+    return popFromBackoff && pod.mayPopEarly();
+  }
+
+  /** Ends the backoff of all pods that an event has woken, gangs included. */
+  void endBackoffOfRejected() {
+    for (QueuedPod pod : backoff.sorted()) {
+      if (pod.hasRejectors() && backoff.remove(pod)) {
+        moveToActive(pod, QueueEvents.POP_FROM_BACKOFF_Q, true);
+      }
+    }
+  }
+
   /** Takes the head of the active queue. A member whose group has got its core in the meantime goes back to its new place. */
   private @Nullable QueuedPod pollActive() {
     QueuedPod pod = active.poll();
     while (pod != null && !pod.isElastic() && !pod.isResize() && roles != null && roles.apply(pod.pod()) instanceof Role.Elastic elastic) {
       pod.role = elastic;
       active.add(pod);
+      cohorts.queued(pod);
+      cohorts.wakeSuccessors();
       pod = active.poll();
     }
     return pod;
@@ -166,7 +212,7 @@ final class Places {
 
   /** Runs PreEnqueue for a pod in any place, and returns whether it passes. A gated pod moves to the pool; any other stays where it is. */
   boolean passesGates(QueuedPod pod, String event) {
-    gatekeeper.check(pod);
+    checkGates(pod);
     if (pool.contains(pod)) {
       pool.reindex(pod);
     } else if (pod.gated() && (active.remove(pod) || backoff.remove(pod))) {
@@ -175,8 +221,15 @@ final class Places {
     return !pod.gated();
   }
 
-  private boolean isGated(QueuedPod pod, String event) {
+  private void checkGates(QueuedPod pod) {
     gatekeeper.check(pod);
+    if (pod.gated()) {
+      cohorts.remove(pod);
+    }
+  }
+
+  private boolean isGated(QueuedPod pod, String event) {
+    checkGates(pod);
     if (!pod.gated()) {
       return false;
     }
@@ -192,7 +245,7 @@ final class Places {
   /** Moves the pods of the active queue that PreEnqueue now refuses into the pool. The others keep their order. */
   void recheckActive(String event) {
     for (QueuedPod pod : active.sorted()) {
-      gatekeeper.check(pod);
+      checkGates(pod);
       if (pod.gated()) {
         active.remove(pod);
         addToPool(pod, event);
@@ -203,13 +256,14 @@ final class Places {
   /** Gates a pod of the pool if this plugin's PreEnqueue refuses it. */
   void gateIfRefused(QueuedPod pod, String plugin) {
     if (pod.place == QueuePlace.UNSCHEDULABLE && gatekeeper.checkOnly(plugin, pod) && pool.contains(pod)) {
+      cohorts.remove(pod);
       pool.reindex(pod);
       notifyObserver(pod, PendingPod.Place.GATED, QueueEvents.SCHEDULE_ATTEMPT_FAILURE);
     }
   }
 
   private void addToPool(QueuedPod pod, String event) {
-    pod.sequence = sequence++;
+    number(pod);
     pool.add(pod);
     metrics.incoming(QueueMetrics.UNSCHEDULABLE, event);
     notifyObserver(pod, pod.gated() ? PendingPod.Place.GATED : PendingPod.Place.UNSCHEDULABLE, event);
@@ -257,6 +311,7 @@ final class Places {
     QueuedPod replaced = known.put(pod);
     if (replaced != null) {
       LOG.warn("pod {}: UID {} takes the place of {}, whose deletion was never told", pod.pod().key(), pod.uid(), replaced.uid());
+      cohorts.remove(replaced);
       takeOut(replaced);
     }
   }
@@ -264,6 +319,14 @@ final class Places {
   /** The pod is gone for good. */
   void forget(QueuedPod pod) {
     known.remove(pod);
+    cohorts.remove(pod);
+    takeOut(pod);
+  }
+
+  /** Takes a pod out of its place for an attempt, although it is not the head. */
+  void take(QueuedPod pod) {
+    known.remove(pod);
+    cohorts.wake(pod);
     takeOut(pod);
   }
 
@@ -278,6 +341,9 @@ final class Places {
 
   /** The pod's object has changed, and with it perhaps what it is ordered by. */
   void refresh(QueuedPod pod, PodInfo latest) {
+    if (pod.cohort != null && !isScheduledAlike(pod.pod(), latest)) {
+      cohorts.release(pod);
+    }
     pod.refresh(latest);
     holds.refresh(latest);
     if (pod.place == QueuePlace.ACTIVE) {
@@ -287,12 +353,25 @@ final class Places {
     }
   }
 
+  /** Returns whether two versions of a pod differ only in what no plugin decides by, such as their conditions. */
+  static boolean isScheduledAlike(PodInfo before, PodInfo after) {
+    ObjectMeta old = before.pod().getMetadata();
+    ObjectMeta now = after.pod().getMetadata();
+    return before.terminating() == after.terminating() && before.nominatedNodeName().equals(after.nominatedNodeName())
+        && before.labels().equals(after.labels()) && Objects.equals(old.getAnnotations(), now.getAnnotations())
+        && Objects.equals(old.getOwnerReferences(), now.getOwnerReferences())
+        && Objects.equals(before.pod().getSpec(), after.pod().getSpec());
+  }
+
   /** What these pods are ordered by has changed. */
   void repositionAll(Collection<String> uids) {
     List<QueuedPod> inActive = new ArrayList<>();
     List<QueuedPod> inBackoff = new ArrayList<>();
     for (String uid : new LinkedHashSet<>(uids)) {
       QueuedPod pod = known.find(uid);
+      if (pod != null) {
+        cohorts.release(pod);
+      }
       if (pod != null && pod.place == QueuePlace.ACTIVE) {
         inActive.add(pod);
       } else if (pod != null && pod.place == QueuePlace.BACKOFF) {

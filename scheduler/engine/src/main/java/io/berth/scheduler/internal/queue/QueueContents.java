@@ -1,5 +1,6 @@
 package io.berth.scheduler.internal.queue;
 
+import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -56,6 +57,18 @@ public final class QueueContents {
     return all - places.resizeCounts.getOrDefault(place, 0);
   }
 
+  /** Returns whether any pod is due for an attempt, now or after its backoff. */
+  public boolean hasPodsInLine() {
+    return count(QueuePlace.ACTIVE) + count(QueuePlace.BACKOFF) > 0 || places.cohorts.hasWokenFollowers();
+  }
+
+  /** Returns the pod that is retried for the pod with this UID, or {@code null}. */
+  public @Nullable PodInfo leaderOf(String podUid) {
+    QueuedPod pod = places.known.find(podUid);
+    QueuedPod leader = pod == null || pod.cohort == null || !pod.isFollower() ? null : pod.cohort.leader();
+    return leader == null ? null : leader.pod();
+  }
+
   /** How many events are remembered for pods in flight. */
   public int inFlightEventCount() {
     return places.inFlight.eventCount();
@@ -68,6 +81,7 @@ public final class QueueContents {
     places.backoff.violations(found);
     places.pool.violations(found);
     places.inFlight.violations(found);
+    places.cohorts.violations(found);
     found.addAll(nominator.violations());
     Set<QueuedPod> seen = new LinkedHashSet<>();
     placed(places.active.unsorted(), Set.of(QueuePlace.ACTIVE), seen, found);

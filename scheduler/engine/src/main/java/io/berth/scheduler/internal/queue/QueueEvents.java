@@ -21,6 +21,9 @@ public final class QueueEvents {
   /** A pod's backoff has ended. */
   public static final String BACKOFF_COMPLETE = "BackoffComplete";
 
+  /** The pod that was retried for this one has been placed, or has left in another way. */
+  static final String EQUAL_POD_LEFT = "EqualPodLeft";
+
   /** A pod was taken out of its backoff, since nobody else was waiting. */
   public static final String POP_FROM_BACKOFF_Q = "PopFromBackoffQ";
 

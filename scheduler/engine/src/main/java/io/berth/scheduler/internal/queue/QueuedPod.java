@@ -25,6 +25,8 @@ public final class QueuedPod implements QueuedPodInfo {
   private Instant timestamp;
   /** The time that orders the pod for good, if failed attempts do not move it back. */
   private @Nullable Instant keptPlace;
+  /** The time that orders the pod while there are {@link Cohorts}. */
+  private @Nullable Instant placeInBacklog;
   private int attempts;
   private int unschedulableCount;
   private int consecutiveErrorsCount;
@@ -70,6 +72,15 @@ public final class QueuedPod implements QueuedPodInfo {
   /** The event that last looked at the pod. */
   long lookedAtBy;
 
+  /** The equal pods that this pod leads or follows. */
+  Cohorts.@Nullable Cohort cohort;
+
+  /** The number of its cohort's failures when the pod began to follow. */
+  int failuresOfCohort;
+
+  /** Whether the next attempt is made only because of {@link Cohorts}, so that its failure does not count for the backoff. */
+  boolean extraAttempt;
+
   QueuedPod(PodInfo pod, Instant now) {
     this.pod = pod;
     this.timestamp = now;
@@ -88,6 +99,19 @@ public final class QueuedPod implements QueuedPodInfo {
   boolean mayPopEarly() {
     return hasRejectors() && !(role instanceof Role.Member member && !member.broken())
         && !(role instanceof Role.Elastic elastic && elastic.needsGroupCycle());
+  }
+
+  boolean isFollower() {
+    return cohort != null && !cohort.isLedBy(this);
+  }
+
+  /** Returns whether the pod keeps its {@link #timestamp} and its {@link #sequence}. */
+  boolean keepsPlaceInBacklog() {
+    return placeInBacklog != null;
+  }
+
+  void setPlaceInBacklog(@Nullable Instant time) {
+    placeInBacklog = time;
   }
 
   boolean isElastic() {
@@ -114,7 +138,7 @@ public final class QueuedPod implements QueuedPodInfo {
   /** Returns the time by which QueueSort plugins order equal priorities. */
   @Override
   public Instant timestamp() {
-    Instant time = keptPlace == null ? timestamp : keptPlace;
+    Instant time = keptPlace == null ? requireNonNullElse(placeInBacklog, timestamp) : keptPlace;
     if (isElastic()) {
       return time.plus(ChronoUnit.CENTURIES.getDuration()); // after all other pods, and in order among themselves
     }
@@ -209,6 +233,11 @@ public final class QueuedPod implements QueuedPodInfo {
   void attemptFailed(PodInfo latest, Rejection by, Instant now) {
     pod = latest;
     rejection = by;
+    boolean counts = !extraAttempt || by.isEmpty();
+    flushCameToNothing();
+    if (!counts) {
+      return;
+    }
     if (by.isEmpty()) {
       consecutiveErrorsCount++;
     } else {
@@ -217,8 +246,14 @@ public final class QueuedPod implements QueuedPodInfo {
     }
     timestamp = now;
     backoffEnd = null;
-    flushed = false;
     flushTimestamp = null;
+  }
+
+  /** Counts the failed attempts of equal pods as the pod's own, so that its backoff is the same as if it had been tried. */
+  void othersFailedForIt(int times, Instant last) {
+    unschedulableCount += times;
+    timestamp = last;
+    backoffEnd = null;
   }
 
   void gate(String plugin) {
@@ -246,6 +281,7 @@ public final class QueuedPod implements QueuedPodInfo {
   }
 
   void flushCameToNothing() {
+    extraAttempt = false;
     flushed = false;
   }
 

@@ -11,6 +11,10 @@ final class QueuedPods {
   private final Map<String, QueuedPod> byUid = new HashMap<>();
   private final Map<String, QueuedPod> byKey = new HashMap<>();
 
+  int size() {
+    return byUid.size();
+  }
+
   @Nullable QueuedPod find(String uid) {
     return byUid.get(uid);
   }

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * next; in <em>backoff</em>, until its time is up or until nobody else waits; in the <em>unschedulable</em> pool, until an event
  * helps, a gate opens, or it has been there for too long; or <em>in flight</em>, from {@link #pop()} until {@link #done} or
  * {@link #addUnschedulableIfNotPresent}. What happens while a pod is in flight is remembered for it.
+ * In a long queue, an event wakes only the first of equal pods; see {@link Cohorts}.
  *
  * <p>A bound pod with a deferred resize takes the same way, unseen by the observer and by the gauges of pending pods.
  *
@@ -47,6 +48,8 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   private final WakeUp backoffEnds;
   private final WakeUp stayEnds;
   private boolean ordersByAge;
+  /** Whether the attempt of the last popped pod is {@linkplain QueuedPod#extraAttempt extra}, and so those of its siblings. */
+  private boolean headIsExtra;
   private boolean closed;
 
   /** Makes an empty queue. */
@@ -189,6 +192,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     QueuedPod pod = places.poll();
     if (pod != null) {
       metrics.unblocked(pod);
+      headIsExtra = pod.extraAttempt;
       beginAttempt(pod);
     }
     return pod;
@@ -199,7 +203,20 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     pod.nextResize = null;
     pod.startAttempt();
     places.inFlight.begin(pod);
+    places.cohorts.popped(pod);
     settle();
+  }
+
+  /** Must be called after each cycle, before the next pop. Wakes the pods whose turn comes after those that the cycle has placed. */
+  public void cycleEnded() {
+    if (places.cohorts.cycleEnded()) {
+      settle();
+    }
+  }
+
+  /** Returns whether a failed attempt should come with a signature. */
+  public boolean wantsSignatures() {
+    return places.cohorts.areInUse();
   }
 
   /** Has pods of equal priority ordered by their creation instead of their last attempt. Call it before the first pod is added. */
@@ -227,7 +244,8 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   /** Begins the attempt of an {@linkplain #ungated ungated} pod, wherever it waits, because another member of its group was popped. */
   public void popSibling(QueuedPod pod) {
-    places.forget(pod);
+    places.take(pod);
+    pod.extraAttempt = headIsExtra;
     pod.enteredActive(timers.now());
     beginAttempt(pod);
   }
@@ -237,6 +255,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     QueuedPod pod = places.inFlight.find(podUid);
     if (pod != null) {
       pod.setPlace(null);
+      places.cohorts.remove(pod);
       places.inFlight.end(podUid);
       if (pod.nextResize != null && !closed) {
         add(pod.nextResize);
@@ -255,6 +274,15 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
    * @return whether the pod is back; false when it was deleted meanwhile, is another one now, or is queued already
    */
   public boolean addUnschedulableIfNotPresent(QueuedPod attempt, PodInfo latest, Rejection by) {
+    return addUnschedulableIfNotPresent(attempt, latest, by, null);
+  }
+
+  /**
+   * As the method above, for an attempt that may stand for those of other pods.
+   *
+   * @param signature a value that is equal only for pods that fail together in any state of the cluster, or {@code null}
+   */
+  public boolean addUnschedulableIfNotPresent(QueuedPod attempt, PodInfo latest, Rejection by, @Nullable Object signature) {
     String uid = attempt.uid();
     QueuedPod flying = places.inFlight.find(uid);
     boolean stale = (flying != null && flying != attempt) || places.inFlight.isGone(uid);
@@ -262,13 +290,17 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       done(uid);
       return false;
     }
-    attempt.attemptFailed(latest, by, timers.now());
+    Object shared = signature != null && Places.isScheduledAlike(attempt.pod(), latest) ? signature : null;
+    places.attemptFailed(attempt, latest, by, shared);
     metrics.blocked(attempt);
     QueueingStrategy strategy = strategyAfterAttempt(attempt);
     attempt.setPlace(null);
     places.inFlight.end(uid);
     places.remember(attempt);
     places.requeue(attempt, strategy, QueueEvents.SCHEDULE_ATTEMPT_FAILURE);
+    if (shared != null) {
+      places.cohorts.rest(attempt, shared);
+    }
     LOG.debug("{} after a failed attempt, rejected by {}", attempt, by);
     settle();
     return true;
@@ -342,6 +374,17 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     settle();
   }
 
+  /**
+   * Must be called after the events for a pod that has left its node and for a new or changed node, so that no gang waits longer for being
+   * a follower. Events that a failed attempt causes do not count, or two gangs could wake each other without a pause.
+   */
+  public void roomMayHaveGrown() {
+    if (places.cohorts.wouldStillBeRetrying()) {
+      places.endBackoffOfRejected();
+      settle();
+    }
+  }
+
   @Override
   public void activate(Collection<PodInfo> pods) {
     for (PodInfo pod : pods) {
@@ -394,7 +437,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     for (QueuedPod pod : overdue) {
       if (places.pool.contains(pod)) {
         places.pool.remove(pod);
-        pod.flush(now);
+        places.cohorts.flush(pod, now);
         places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, QueueEvents.UNSCHEDULABLE_TIMEOUT.label());
       }
     }
@@ -406,6 +449,9 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   /** After each change: timers are set for what is due next, and gauges are told. */
   private void settle() {
+    if (!closed) {
+      places.cohorts.wakeSuccessors();
+    }
     places.putMinimumsBeforeElastic();
     if (!closed) {
       backoffEnds.at(places.backoff.nextEnd());

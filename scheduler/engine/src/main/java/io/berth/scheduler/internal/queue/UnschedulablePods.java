@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pods that wait for an event, or for a gate to open. Indexed by the plugins that rejected them, so that an event costs nothing for
- * pods that it cannot help; a gated pod only by the plugin that gates it.
+ * pods that it cannot help; a gated pod only by the plugin that gates it, and a {@linkplain Cohorts follower} not at all.
  *
  * <p>Source: pkg/scheduler/backend/queue/unschedulable_entities.go, v1.38.0-rc.0, without an index there.
  */
@@ -145,6 +145,8 @@ final class UnschedulablePods {
       gated++;
       pod.setPlace(QueuePlace.GATED);
       pod.indexedIn = List.of(byGate.computeIfAbsent(gate, name -> new LinkedHashSet<>()));
+    } else if (pod.isFollower()) {
+      pod.setPlace(QueuePlace.UNSCHEDULABLE);
     } else {
       pod.setPlace(QueuePlace.UNSCHEDULABLE);
       Map<String, Set<QueuedPod>> plugins = byRejector.computeIfAbsent(pod.pod().schedulerName(), name -> new HashMap<>());
@@ -186,7 +188,7 @@ final class UnschedulablePods {
       List<Set<QueuedPod>> due = new ArrayList<>();
       if (pod.gated()) {
         due.add(byGate.getOrDefault(pod.gatingPlugin(), Set.of()));
-      } else {
+      } else if (!pod.isFollower()) {
         Map<String, Set<QueuedPod>> plugins = byRejector.getOrDefault(pod.pod().schedulerName(), Map.of());
         pod.rejectors().forEach(plugin -> due.add(plugins.getOrDefault(plugin, Set.of())));
       }

@@ -5,6 +5,7 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.ExtensionPoint;
+import io.berth.framework.FilterPlugin;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.PluginsRunner;
@@ -136,6 +137,13 @@ public final class ProfileRunner implements PluginsRunner, PreEnqueuePlugins {
   @Override
   public @Nullable Object filterSignature(CycleState state, PodInfo pod) {
     return filter.signature(state, pod);
+  }
+
+  /** Returns the signatures of the Filter plugins alone, without held room; {@code null} if a plugin has none. */
+  public @Nullable Object signatureOfFilterPlugins(CycleState state, PodInfo pod) {
+    Active.Selection<FilterPlugin> selection = filter.select(state);
+    var signatures = new CycleSignatures(selection, state, pod);
+    return signatures.firstUnsigned() < selection.plugins().length ? null : signatures.ofLeading();
   }
 
   /** The Filter plugins of a cycle have been run on all nodes: measures the time, and tells how often each was called. */

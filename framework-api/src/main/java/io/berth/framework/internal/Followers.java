@@ -1,0 +1,28 @@
+package io.berth.framework.internal;
+
+import io.berth.framework.Handle;
+import io.berth.framework.model.PodInfo;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The waiting pods that follow an earlier pod with the same {@linkplain FailureSigner signature}. For the scheduling thread. */
+public final class Followers {
+  private Function<String, @Nullable PodInfo> leaderByUid = uid -> null;
+
+  private Followers() {}
+
+  /** Returns those of the handle's scheduler. */
+  public static Followers of(Handle handle) {
+    return handle.shared(Followers.class, Followers::new);
+  }
+
+  /** Sets the scheduling queue's function from the UID of a follower to its leader. */
+  public void connect(Function<String, @Nullable PodInfo> leaders) {
+    leaderByUid = leaders;
+  }
+
+  /** Returns the equal pod that waits before this one and is retried in its place, or {@code null}. */
+  public @Nullable PodInfo leaderOf(PodInfo pod) {
+    return leaderByUid.apply(pod.uid());
+  }
+}

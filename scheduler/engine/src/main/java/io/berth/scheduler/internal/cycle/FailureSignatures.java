@@ -1,0 +1,112 @@
+package io.berth.scheduler.internal.cycle;
+
+import io.berth.framework.CycleState;
+import io.berth.framework.NominationExtensions;
+import io.berth.framework.Plugin;
+import io.berth.framework.PostFilterPlugin;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.QueueSortPlugin;
+import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
+import io.berth.scheduler.internal.runtime.ProfileRunner;
+import io.berth.scheduler.internal.queue.Rejection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Computes the signatures by which the scheduling queue lets one failed attempt stand for those of equal pods. */
+final class FailureSignatures {
+  private static final Logger LOG = LoggerFactory.getLogger(FailureSignatures.class);
+
+  private final CycleContext context;
+  /** By profile and name. Empty for a profile whose failures have no signatures. */
+  private final Map<String, Map<String, FailureSigner>> signers = new HashMap<>();
+
+  FailureSignatures(CycleContext context) {
+    this.context = context;
+  }
+
+  /** Returns whether the queue wants a signature, and whether the plugins that have a part in this failure can give one. */
+  boolean mayHaveOne(ProfileRunner profile, CycleFailure failure) {
+    Rejection by = failure.rejection();
+    return context.queue().wantsSignatures() && !by.isEmpty() && by.pendingPlugins().isEmpty()
+        && signersOf(profile).keySet().containsAll(by.unschedulablePlugins());
+  }
+
+  private Map<String, FailureSigner> signersOf(ProfileRunner profile) {
+    return signers.computeIfAbsent(profile.name(), name -> {
+      Map<String, FailureSigner> byName = new LinkedHashMap<>();
+      if (profile.plugins().all().stream().filter(FailureSignatures::decidesBeyondFilter).allMatch(FailureSigner.class::isInstance)) {
+        profile.plugins().of(FailureSigner.class).forEach(plugin -> byName.put(plugin.name(), plugin));
+      }
+      return byName;
+    });
+  }
+
+  /** Such a plugin can help one of two pods that Filter treats alike, without having rejected the other. */
+  private static boolean decidesBeyondFilter(Plugin plugin) {
+    return plugin instanceof QueueSortPlugin || plugin instanceof PostFilterPlugin || plugin instanceof PodGroupPostFilterPlugin
+        || plugin instanceof PreemptionExtensions || plugin instanceof NominationExtensions;
+  }
+
+  /**
+   * Returns the signature of one pod whose state has passed PreFilter, or {@code null}. Room that is made for a pod sets it apart.
+   *
+   * @param before the rejection before PostFilter. It is part of the signature so that a new reason reaches the conditions of all pods
+   */
+  @Nullable Object of(ProfileRunner profile, CycleState state, PodInfo pod, Rejection before) {
+    if (pod.resizeDeferred() || !pod.nominatedNodeName().isEmpty() || context.queue().nominator().nominatedNode(pod.uid()) != null
+        || context.room().reservationOf(pod) != null) {
+      return null;
+    }
+    List<@Nullable Object> parts = new ArrayList<>(List.of(profile.name(), pod.priority(), before));
+    parts.add(profile.signatureOfFilterPlugins(state, pod));
+    parts.add(context.room().held().signatureOf(pod));
+    for (FailureSigner plugin : signersOf(profile).values()) {
+      try {
+        parts.add(plugin.failureSignature(state, pod));
+      } catch (RuntimeException e) {
+        PluginExceptions.report(e);
+        LOG.error("failureSignature of plugin {} failed; pod {} is retried by itself", plugin.name(), pod.key(), e);
+        return null;
+      }
+    }
+    return parts.contains(null) ? null : new Signature(parts, parts.hashCode());
+  }
+
+  /** Returns the signature of the members of a gang that has no placed member, or {@code null}. */
+  @Nullable Object ofGang(SearchTrial trial, List<PodInfo> members, Rejection before) {
+    List<Object> parts = new ArrayList<>();
+    for (PodInfo member : members) {
+      ProfileRunner profile = trial.runnerOf(member);
+      var state = new CycleState();
+      boolean passes = profile.runPreFilterPlugins(state, member, trial.snapshot()).status().isSuccess();
+      Object own = passes ? of(profile, state, member, before) : null;
+      if (own == null) {
+        return null;
+      }
+      parts.add(own);
+    }
+    return new Signature(parts, parts.hashCode());
+  }
+
+  /** A list that is hashed once, since each member of a gang carries the signature of all. */
+  private record Signature(List<? extends @Nullable Object> parts, int hash) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Signature that && hash == that.hash && parts.equals(that.parts);
+    }
+
+    @Override
+    public int hashCode() {
+      return hash;
+    }
+  }
+}
