@@ -39,7 +39,8 @@ import java.util.stream.Collectors;
  */
 final class BenchmarkRun {
   private static final int POLL_MILLIS = 5;
-  private static final int CYCLES_PER_POLL = 1000;
+  /** A write, its answer and its echo each pass between the threads. */
+  private static final int HANDOVERS = 3;
   private static final Duration ARRIVAL_TIMEOUT = Duration.ofMinutes(5);
   private static final OperatingSystemMXBean PROCESS = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
@@ -99,7 +100,7 @@ final class BenchmarkRun {
       cluster.createAll(input.pods());
       await(() -> scheduler.queue().count(PendingPod.Place.ACTIVE) >= pods, scheduler);
       if (input.workload().hasBacklog()) {
-        await(() -> triesAll(scheduler), scheduler);
+        tryAll(scheduler, timers, deliveries);
       }
       return measure(scheduler, timers, binder, () -> progress.accept(0));
     } finally {
@@ -123,13 +124,17 @@ final class BenchmarkRun {
     return contender.profile().disable("DefaultBinder").enable(CountingBinder.NAME, handle -> binder).build();
   }
 
-  /** Runs some cycles, and returns whether all pods are unschedulable. */
-  private boolean triesAll(Scheduler scheduler) {
-    int cycles = 0;
-    while (cycles < CYCLES_PER_POLL && scheduler.scheduleOne()) {
-      cycles++;
+  /** Returns when all pods are unschedulable, and the writes of their status have come back. */
+  private void tryAll(Scheduler scheduler, RealTime timers, Executor deliveries) throws InterruptedException {
+    Executor thread = scheduler.schedulingExecutor();
+    IntSupplier tried = () -> scheduler.queue().count(PendingPod.Place.UNSCHEDULABLE);
+    CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, tried, pods, patience);
+    thread.execute(pump);
+    pump.done().await();
+    for (int i = 0; i < HANDOVERS; i++) {
+      ask(() -> true, deliveries);
+      ask(() -> true, thread);
     }
-    return cycles == 0 && scheduler.queue().count(PendingPod.Place.UNSCHEDULABLE) >= pods;
   }
 
   private void apply(Input.Change change, InMemoryCluster cluster) {
