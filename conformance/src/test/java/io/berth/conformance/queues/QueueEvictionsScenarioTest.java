@@ -29,6 +29,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
+import io.berth.simulator.ResizeRule;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.testkit.Fixtures;
@@ -177,6 +178,24 @@ class QueueEvictionsScenarioTest {
         .then(stage -> assertThat(stage.cluster().pod("db").getStatus().getContainerStatuses().get(0).getAllocatedResources())
             .containsEntry("cpu", new Quantity("6")))
         .run();
+  }
+
+  /** Queue a has a share of six CPUs but no quota, so queue c may take from it. */
+  @Test
+  void aResizeIsNotReclaimedWhileItsOwnVictimTerminates() {
+    Scenario.withNodes(node("n").hostname().cpu("8"), node("spare").cpu("2")).without(PrioritySort.NAME)
+        .kubelets(options -> options.withResizes(ResizeRule.withinCapacity()).withTerminationDelay(Duration.ofMinutes(2)))
+        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory(Map.of("reclaimForResizes", true)))
+        .with(KaiQueue.of("a", "").withQuota("cpu", 0), KaiQueue.of("c", "").withQuota("cpu", 2000))
+        .with(KaiQueue.of("b", "").withQuota("cpu", 2000).withLimit("cpu", 2000))
+        .running(onCpus("a", "db", "4"), onCpus("b", "b0", "2").priority(5), onCpus("b", "b1", "2").terminationGracePeriodSeconds(120))
+        .after(SETTLE)
+        .when("db grows", stage -> stage.changePod("db", pod -> pod.editSpec().editFirstContainer().editResources()
+            .addToRequests("cpu", new Quantity("6")).endResources().endContainer().endSpec()))
+        .after(SETTLE).then(stage -> assertThat(stage.cluster().pod("b1").isMarkedForDeletion()).isTrue())
+        .arrives(Fixtures.pod("new").label("kai.scheduler/queue", "c").cpu("2").nodeSelector("kubernetes.io/hostname", "n")).after(SETTLE)
+        .then(stage -> assertThat(stage.cluster().pod("db").isMarkedForDeletion()).isFalse())
+        .after(Duration.ofMinutes(3)).then(placed("new", 1)).inThisOrderOnly().run();
   }
 
   @Test

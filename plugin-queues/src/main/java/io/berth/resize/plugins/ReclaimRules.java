@@ -99,6 +99,9 @@ final class ReclaimRules {
     if (shared.replaced.isProtected(pod)) {
       return "pods were already reclaimed once";
     }
+    if (pod.resizeDeferred() && shared.reclaims.of(pod) != null) { // its victims would have gone for nothing
+      return "pods are reclaiming room for their resize";
+    }
     return rules.mayEvict(pod, node) instanceof PreemptionEligibility.NotEligible not ? not.reason() : null;
   }
 }
