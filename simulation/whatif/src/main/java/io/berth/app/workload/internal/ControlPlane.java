@@ -101,7 +101,8 @@ public final class ControlPlane {
     ownership.learn(Stream.concat(input.stream(), omitted.stream()).map(Manifest::object).toList());
     long errors = problems.errorCount();
     input.forEach(manifest -> applier
-        .load(manifest.object() instanceof Job job ? new Manifest(PodEnds.withinDeadline(job, time.now()), manifest.origin()) : manifest));
+        .load(
+            manifest.object() instanceof Job job ? new Manifest(TimedEnds.withinDeadline(job, time.now()), manifest.origin()) : manifest));
     if (problems.errorCount() == errors) {
       start(input, omitted);
     }

@@ -28,7 +28,7 @@ final class Kubelets {
   /** The pods that have not started for lack of a volume, by UID. */
   private final Map<String, Pod> withoutVolume = new LinkedHashMap<>();
   private final ExclusiveDisks disks;
-  private final PodEnds ends;
+  private final TimedEnds ends;
   private boolean started;
   private @Nullable SimulatedKubelet delegate;
 
@@ -37,7 +37,7 @@ final class Kubelets {
     this.timers = timers;
     this.departures = departures;
     disks = new ExclusiveDisks(cluster);
-    ends = new PodEnds(cluster, timers);
+    ends = new TimedEnds(cluster, timers);
   }
 
   static boolean isUnreachable(@Nullable Node node) {
@@ -67,7 +67,7 @@ final class Kubelets {
     cluster.list(ResourceKind.NODES).forEach(this::connect);
   }
 
-  PodEnds ends() {
+  TimedEnds ends() {
     return ends;
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Ends running pods by time. A pod succeeds when its {@linkplain RunTimes run time} is over. If its {@code activeDeadlineSeconds} are over
  * first, its kubelet stops it, and it fails after its grace period.
  */
-final class PodEnds {
+final class TimedEnds {
   private static final long DEFAULT_GRACE_SECONDS = 30;
 
   private final InMemoryCluster cluster;
@@ -33,7 +33,7 @@ final class PodEnds {
 
   private record Scheduled(End end, Timers.Timer timer) {}
 
-  PodEnds(InMemoryCluster cluster, Timers timers) {
+  TimedEnds(InMemoryCluster cluster, Timers timers) {
     this.cluster = cluster;
     this.timers = timers;
     runStart = timers.now();
