@@ -31,6 +31,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
@@ -315,6 +316,7 @@ public final class FairShare
         return PreemptionEligibility.ELIGIBLE;
       }
       shared.backlog.retryAt(preemptor, end);
+      TimedRefusals.of(handle).report(preemptor, end, "preemptMinRuntime");
       return TOO_YOUNG;
     };
   }

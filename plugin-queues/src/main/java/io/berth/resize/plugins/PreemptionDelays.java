@@ -5,6 +5,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.config.GoDurations;
+import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.PodJob;
@@ -57,6 +58,7 @@ final class PreemptionDelays {
       return PreemptionEligibility.ELIGIBLE;
     }
     retryAt(pod, end);
+    TimedRefusals.of(handle).report(pod, end, FIELD);
     return new PreemptionEligibility.NotEligible("the job's preemption delay lasts until " + end, QueueCapacity.NAME);
   }
 

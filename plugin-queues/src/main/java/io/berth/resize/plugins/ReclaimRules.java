@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
@@ -79,6 +80,7 @@ final class ReclaimRules {
     if (end != null) {
       obstacles.add("jobs have not reached their reclaimMinRuntime");
       shared.ticker.requestAt(end);
+      TimedRefusals.of(asker.handle()).report(asker.pod(), end, "reclaimMinRuntime");
     }
     return end != null;
   }

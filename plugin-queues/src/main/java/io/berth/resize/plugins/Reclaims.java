@@ -11,6 +11,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
@@ -76,7 +77,10 @@ final class Reclaims {
     }
     RoomService.Opening opening = handle.room().open(request.build(), new Reporter(reclaims, handle));
     if (opening instanceof RoomService.Opening.Refused refused) {
-      Optional.ofNullable(refused.retryAt()).ifPresent(shared.ticker::requestAt);
+      Optional.ofNullable(refused.retryAt()).ifPresent(time -> {
+        shared.ticker.requestAt(time);
+        TimedRefusals.of(handle).report(reclaims.get(0).pod(), time, "maxEvictionsPerMinute");
+      });
       return refused.status();
     }
     if (!overBudget.isEmpty()) {

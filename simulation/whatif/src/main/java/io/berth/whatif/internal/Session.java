@@ -118,6 +118,9 @@ public final class Session {
 
   private Optional<RunReport> run(SimulationInput input, Script script, World world) {
     setup.listener.begins(world);
+    if (setup.until == null) {
+      world.awaitTimedRefusals();
+    }
     var plan = new Plan(script, setup.until, setup.listener::step);
     var wishes = new Simulation.Wishes(setup.explain, setup.ignoreVolumes, plan, setup.allRejections);
     Report report = Simulation.run(input, world, wishes, setup.progress, problems);

@@ -11,7 +11,9 @@ import io.berth.whatif.result.Preemption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the evictions that the room service reports, except those of plans, which have a section of their own. */
@@ -21,6 +23,8 @@ final class Preemptions implements SimulationFeature, RoomListener {
   private final Timers timers;
   private final Instant start;
   private final List<Preemption> all = new ArrayList<>();
+  /** By a victim's UID. Two preemptors may both delete it before the watch shows that; an unbound pod may be a victim again later. */
+  private final Map<String, Instant> evictedAt = new HashMap<>();
   private @Nullable Recorder recorder;
 
   Preemptions(Timers timers) {
@@ -60,6 +64,9 @@ final class Preemptions implements SimulationFeature, RoomListener {
   }
 
   private void add(PodInfo victim, @Nullable PodInfo preemptor, String message) {
+    if (timers.now().equals(evictedAt.put(victim.uid(), timers.now()))) {
+      return;
+    }
     String winner = preemptor == null ? "" : preemptor.key();
     String why = why(victim, preemptor, message);
     all.add(new Preemption(victim.namespace(), victim.name(), victim.nodeName(), Duration.between(start, timers.now()), winner, why));

@@ -178,6 +178,7 @@ public final class Simulation {
   public void warnOfGaps(boolean evictions, Problems out) {
     List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
     List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
+    world.warnOfTimedRefusals(out);
     VolumeGaps.warn(input, world.cluster(), scheduled, out);
     plane.warnOfIdleWorkloads(known, out);
     InputGaps.warn(known, scheduled, evictions, world.pluginInputs().kinds(), out);

@@ -78,6 +78,7 @@ public final class World implements AutoCloseable {
   private final ResizeSimulation resizes;
   private final SimulatedGangs gangs;
   private final JobWaits waits;
+  private final AwaitedRefusals refusals;
 
   private Runnable beforeStart = () -> {};
 
@@ -112,6 +113,7 @@ public final class World implements AutoCloseable {
     gangs = assembly.join(new SimulatedGangs(assembly));
     assembly.join(new SimulatedTenants(resizes, configuration.profiles(), this::kinds));
     waits = assembly.join(new JobWaits(time, gangs, requests));
+    refusals = assembly.join(new AwaitedRefusals(assembly, loops));
   }
 
   private static World create(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start) {
@@ -313,6 +315,15 @@ public final class World implements AutoCloseable {
   void runToEnd(Runnable look) {
     controllers.awaitRunTimes();
     settle(look);
+  }
+
+  /** Has {@link #settle} also wait for minimum run times and the like. Call it before the start, unless the question is about the present. */
+  public void awaitTimedRefusals() {
+    refusals.enable();
+  }
+
+  void warnOfTimedRefusals(Problems problems) {
+    refusals.warn(problems);
   }
 
   JobWaits waits() {

@@ -92,13 +92,18 @@ public record Inquiry(
 
   /** Returns a simulation in which the input's changes are applied and its pending pods have been tried. That state is marked. */
   public Simulation start() {
-    return start(Set.of());
+    World world = World.of(configuration, input);
+    world.awaitTimedRefusals();
+    return start(world, Set.of());
   }
 
-  /** Does the same as {@link #start()}, but cordons these nodes before any pod is tried. */
+  /** Starts the simulation for a plan, which holds for the present: no minimum run time is waited for. The nodes are cordoned first. */
   public Simulation start(Set<String> cordoned) {
-    World world = World.of(configuration, input).reportingTo(renderer);
-    worlds.add(world);
+    return start(World.of(configuration, input), cordoned);
+  }
+
+  private Simulation start(World world, Set<String> cordoned) {
+    worlds.add(world.reportingTo(renderer));
     Simulation simulation = Simulation.load(input, world, progress, problems);
     if (simulation != null) {
       simulation.afterSettling(() -> simulation.world().loops().forEach(loop -> loops.put(loop.subject(), loop)));

@@ -31,6 +31,7 @@ public enum Wording {
       new Rule("--scheduler-name", "withConfiguration(SchedulerConfiguration.ofDefaults(names))"),
       new Rule("--skip-unknown-plugins", "SchedulerConfiguration.readSkippingUnknown()"),
       new Rule("--time-limit", "withTimeLimit()"),
+      new Rule("--until", "until()"),
       new Rule("--workload-rules", "withWorkloadRules()"),
       new Rule("-o kubectl prints", "toKubectl() returns"),
       new Rule("-o json", "toJson()"),

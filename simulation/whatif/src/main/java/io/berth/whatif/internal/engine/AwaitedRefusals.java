@@ -1,0 +1,95 @@
+package io.berth.whatif.internal.engine;
+
+import static java.time.temporal.ChronoUnit.SECONDS;
+
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.framework.Profile;
+import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.TimedRefusals.Refusal;
+import io.berth.resize.plugins.QueueCapacity;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a run going while a pending pod is refused its victims for a short time only. A longer wait is no answer to whether the pod
+ * fits, so it is left to a warning.
+ */
+final class AwaitedRefusals implements SimulationFeature {
+  private static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
+
+  private final Assembly assembly;
+  private final Loops loops;
+  /** The refusal that ends first, by the pod's key. The plugin reports the later ones again when it retries the pod. */
+  private final Map<String, Refusal> byPod = new HashMap<>();
+  private final TreeSet<Refusal> byEnd = new TreeSet<>(Comparator.comparing(Refusal::until).thenComparing(each -> each.pod().key()));
+  private boolean enabled;
+
+  AwaitedRefusals(Assembly assembly, Loops loops) {
+    this.assembly = assembly;
+    this.loops = loops;
+  }
+
+  void enable() {
+    enabled = true;
+  }
+
+  @Override
+  public Profile adapt(Profile profile) {
+    Profile.Builder builder = profile.toBuilder();
+    profile.plugins().stream().filter(plugin -> plugin.name().equals(QueueCapacity.NAME))
+        .forEach(plugin -> builder.replace(QueueCapacity.NAME, handle -> {
+          TimedRefusals.of(handle).onRefusal(this::add);
+          return plugin.factory().create(handle);
+        }));
+    return builder.build();
+  }
+
+  private void add(Refusal refusal) {
+    Refusal known = byPod.get(refusal.pod().key());
+    if (!enabled || (known != null && isInForce(known) && !refusal.until().isBefore(known.until()))) {
+      return;
+    }
+    if (known != null) {
+      byEnd.remove(known);
+    }
+    byPod.put(refusal.pod().key(), refusal);
+    byEnd.add(refusal);
+  }
+
+  private boolean isInForce(Refusal refusal) {
+    return refusal.until().isAfter(assembly.time().now());
+  }
+
+  /** Returns the refusal of a waiting pod that ends first, or {@code null}. */
+  private @Nullable Refusal first() {
+    while (!byEnd.isEmpty()) {
+      Refusal first = byEnd.first();
+      if (isInForce(first) && assembly.scheduler().queue().waitOf(first.pod().key()).isPresent()) {
+        return first;
+      }
+      byEnd.remove(first);
+      byPod.remove(first.pod().key());
+    }
+    return null;
+  }
+
+  @Override
+  public boolean isAwaited() {
+    Refusal first = first();
+    return first != null && !loops.isActive() && !first.until().isAfter(assembly.time().now().plus(LONGEST_WAIT));
+  }
+
+  /** Warns of the first refusal that the run has not waited for. */
+  void warn(Problems problems) {
+    Refusal first = first();
+    if (first != null) {
+      String what = "may start later: " + first.rule() + " keeps it from evicting pods until " + first.until().truncatedTo(SECONDS);
+      problems.guess("timed refusals", new Problem(null, "Pod " + first.pod().key(), "", what, "a run with --until lets more time pass"));
+    }
+  }
+}
