@@ -16,6 +16,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.FeatureGates;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.plugins.queuesort.PrioritySort;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Stage;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
@@ -196,6 +200,25 @@ class DevicePreemptionScenarioTest {
           assertThat(stage.world().removed()).containsExactly("low");
           assertThat(devices(stage, "d")).hasSize(1);
           assertThat(stage.pod("thief")).isPending();
+        })
+        .run();
+  }
+
+  /** A preemption would not count on such a claim, because one of its devices belongs to no node. */
+  @Test
+  void aReclaimHoldsTheDeviceOfAVictimWhoseOtherDeviceIsNoLongerPublished() {
+    withNodes(node("n").cpu("4")).without(PrioritySort.NAME)
+        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory())
+        .with(KaiQueue.of("a", "").withQuota("cpu", 4000).withQuota("gpu", 2), KaiQueue.of("b", "").withQuota("cpu", 0))
+        .with(slice("n", "d1", "d2"), claim("pair", "gpu", 2)).with(claims("a", "b"))
+        .when("the claim controller starts", controller::start)
+        .arrives(user("victim", 0, "pair").cpu("3").label("kai.scheduler/queue", "b"))
+        .when("a device fails", stage -> stage.update(slice("n", "d1")))
+        .arrives(user("winner", 0, "a").cpu("2").label("kai.scheduler/queue", "a"), meek("thief", 5, "b"))
+        .after(VICTIMS_ARE_GONE).after(SETTLED)
+        .then(stage -> {
+          assertThat(stage.world().removed()).containsExactly("victim");
+          assertThat(devices(stage, "a")).containsExactly("n/d1");
         })
         .run();
   }

@@ -127,11 +127,29 @@ final class DeviceSimulator implements PreFilterExtensions {
     return search.on(node, simulation.allocated(), claims);
   }
 
-  /** Returns the devices that both passes of Filter would give the pod once the victims are gone, beside these pods; or {@code null}. */
-  @Nullable Allocated allocateWithout(
-      List<PodInfo> victimPods, Simulation start, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims, List<PodInfo> nominated) {
-    Simulation secondPass = start.copy();
-    victimPods.forEach(victim -> setRemoved(secondPass, victim, node.name(), true));
+  /** Returns a copy of the simulation in which the victims have left the node. */
+  Simulation without(List<PodInfo> victimPods, Simulation start, String node) {
+    Simulation copy = start.copy();
+    victimPods.forEach(victim -> setRemoved(copy, victim, node, true));
+    return copy;
+  }
+
+  /** Also frees the claims of removed victims that have a device which is not the node's alone. Returns whether there are any. */
+  boolean releaseNonLocalClaims(Simulation simulation, List<PodInfo> victimPods, String node) {
+    int before = simulation.releasedClaims().size();
+    PodDemand demand = simulation.demand();
+    for (ClaimInfo claim : victimPods.stream().flatMap(victim -> release.heldBy(victim).stream()).toList()) {
+      ClaimAllocation booked = demand.booked().get(claim.uid());
+      if (booked != null && !demand.names(claim.uid()) && release.isLeftByAll(claim, node, simulation.removedPods())) {
+        simulation.setReleased(claim.uid(), booked.taken(), true);
+      }
+    }
+    return simulation.releasedClaims().size() > before;
+  }
+
+  /** Returns the devices that both passes of Filter would give the pod beside these pods, or {@code null}. */
+  @Nullable Allocated allocateBeside(
+      List<PodInfo> nominated, Simulation secondPass, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims) {
     Simulation firstPass = secondPass.copy();
     nominated.forEach(other -> addNominatedPod(firstPass, other, node.name()));
     if (firstPass.hasNominatedPods() && !(allocate(firstPass, pod, node, claims, true).outcome() instanceof Allocated)) {

@@ -70,23 +70,37 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   @Override
   public @Nullable ClaimNomination prepareNomination(CycleState cycle, PodInfo pod, String nodeName, List<PodInfo> victims) {
     preparedCycle = cycle;
-    ClaimNomination hold = computeHold(cycle.find(Simulation.KEY), pod, handle.snapshot().node(nodeName), victims);
+    Prepared prepared = computeHold(cycle.find(Simulation.KEY), pod, handle.snapshot().node(nodeName), victims);
     List<ClaimInfo> own = devices.release().namedBy(pod).toList();
-    recordClaims(victims, nodeName, pod.uid(), claim -> !own.contains(claim));
-    return hold;
+    recordClaims(victims, nodeName, pod.uid(), claim -> !own.contains(claim), prepared.released);
+    return prepared.hold;
   }
 
-  private @Nullable ClaimNomination computeHold(@Nullable Simulation start, PodInfo pod, @Nullable NodeInfo node, List<PodInfo> victims) {
+  /** A hold, and the UIDs of the victims' claims whose devices it counts as free. */
+  private record Prepared(@Nullable ClaimNomination hold, Set<String> released) {}
+
+  /**
+   * A preemption counts only on claims whose devices all belong to the node. The trial of a reclaim, a plan or a gang frees every claim,
+   * such as one with a device that has failed and is no longer published. So the others are freed too if the pod needs them.
+   */
+  private Prepared computeHold(@Nullable Simulation start, PodInfo pod, @Nullable NodeInfo node, List<PodInfo> victims) {
     if (start == null || node == null || !devices.release().takesPart(pod)) {
-      return null;
+      return new Prepared(null, Set.of());
     }
     List<ClaimInfo> claims = Stream.concat(start.demand().claims().stream().filter(claim -> !claim.isAllocated()),
         Stream.ofNullable(start.demand().extendedResourcesOn().apply(node))).toList();
     List<ClaimToAllocate> wanting = claims.stream().map(claim -> claim.toAllocate(devices.allocator())).toList();
     List<PodInfo> nominated =
         handle.nominator().nominatedPodsForNode(node.name()).stream().filter(other -> handle.room().isHeldAgainst(other, pod)).toList();
-    Allocated found = claims.isEmpty() ? null : simulator.allocateWithout(victims, start, pod, node, wanting, nominated);
-    return new ClaimNomination(pod, node.name(), claims, found);
+    if (claims.isEmpty()) {
+      return new Prepared(new ClaimNomination(pod, node.name(), claims, null), Set.of());
+    }
+    Simulation freed = simulator.without(victims, start, node.name());
+    Allocated found = simulator.allocateBeside(nominated, freed, pod, node, wanting);
+    if (found == null && simulator.releaseNonLocalClaims(freed, victims, node.name())) {
+      found = simulator.allocateBeside(nominated, freed, pod, node, wanting);
+    }
+    return new Prepared(new ClaimNomination(pod, node.name(), claims, found), found == null ? Set.of() : freed.releasedClaims());
   }
 
   /** Holds devices for a greater demand of a nominated pod. The earlier hold stays if its node cannot meet that demand. */
@@ -98,18 +112,20 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     List<PodInfo> leaving = Stream.ofNullable(handle.room().reservationOf(pod)).map(Reservation::request)
         .flatMap(request -> Stream.concat(request.victims().stream().map(RoomRequest.Victim::pod), request.awaited().stream()))
         .filter(other -> other.nodeName().equals(node)).toList();
-    ClaimNomination hold = computeHold(new Simulation(demand.get()), pod, handle.snapshot().node(node), leaving);
+    ClaimNomination hold = computeHold(new Simulation(demand.get()), pod, handle.snapshot().node(node), leaving).hold;
     if (Holds.hasDevices(hold)) {
       addNomination(pod, node, hold);
     }
   }
 
-  private void recordClaims(List<PodInfo> victims, String node, String preemptorUid, Predicate<ClaimInfo> included) {
+  /** Records the included claims that the evictions free on the node, or that a hold counts on. */
+  private void recordClaims(List<PodInfo> victims, String node, String preemptorUid, Predicate<ClaimInfo> included, Set<String> countedOn) {
     Set<String> evicted = victims.stream().filter(devices.release()::takesPart).map(PodInfo::uid).collect(Collectors.toSet());
     for (PodInfo victim : victims) {
       for (ClaimInfo claim : devices.release().heldBy(victim)) {
         ClaimAllocation booked = devices.claims().booked(claim.uid());
-        if (booked != null && included.test(claim) && devices.release().isFreed(claim, booked, node, evicted, devices.pools())) {
+        if (booked != null && included.test(claim)
+            && (countedOn.contains(claim.uid()) || devices.release().isFreed(claim, booked, node, evicted, devices.pools()))) {
           // Consumers that are terminating now cannot be looked up once they are gone.
           Set<String> leaving = new HashSet<>(evicted);
           claim.reservedFor().forEach(consumer -> leaving.add(consumer.getUid()));
@@ -154,7 +170,8 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     String node = victim.nodeName();
     if (devices.release().mayHoldClaims(victim) && (handle.pod(victim.key()) == null || devices.release().isBound(victim))) {
       List<ClaimInfo> kept = handle.nominator().nominatedPodsForNode(node).stream().flatMap(devices.release()::namedBy).toList();
-      recordClaims(List.of(victim), node, victim.uid(), claim -> !victimClaims.isSettling(node, claim.uid()) && !kept.contains(claim));
+      recordClaims(List.of(victim), node, victim.uid(), claim -> !victimClaims.isSettling(node, claim.uid()) && !kept.contains(claim),
+          Set.of());
     }
   }
 
