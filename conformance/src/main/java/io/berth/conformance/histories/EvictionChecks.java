@@ -126,7 +126,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     InMemoryCluster cluster = here.cluster();
     return promise.isHeld() && !promise.room.cause().isPlan() && promise.choseAllVictims()
         && promise.room.victims().stream().map(victim -> cluster.get(victim.pod())).allMatch(it -> it == null || it.isMarkedForDeletion())
-        && promise.waiting().stream().allMatch(winner -> promise.room.cause() == EvictionCause.RESIZE
+        && promise.waiting().stream().allMatch(winner -> promise.room.isForResize()
             || Optional.ofNullable(cluster.get(winner.pod())).map(Pod::getStatus)
                 .filter(status -> winner.nodeName().equals(status.getNominatedNodeName())).isPresent());
   }
@@ -420,12 +420,12 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     if (promise.isHeld()) {
       return false;
     }
-    if (promise.room.cause() == EvictionCause.RESIZE && promise.excuse() == null
+    if (promise.room.isForResize() && promise.excuse() == null
         && promise.room.victims().stream().flatMap(victim -> Stream.ofNullable(here.cluster().get(victim.pod())))
             .anyMatch(Pod::isMarkedForDeletion)) {
       promise.endAgain(here.time().now()); // a resize needs no hold, so a new scheduler only waits for its victims
     }
-    if (promise.room.cause() == EvictionCause.RESIZE) {
+    if (promise.room.isForResize()) {
       promise.waiting().stream().filter(winner -> !isDeferred(here, winner)).forEach(promise::fulfil);
     }
     if (promise.isFulfilled()) {

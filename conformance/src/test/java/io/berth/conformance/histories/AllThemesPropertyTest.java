@@ -57,7 +57,8 @@ final class AllThemesPropertyTest {
   @ParameterizedTest(name = "{2}")
   @CsvSource({
     "4330031, 'failover,', a resumed preemptor gets the devices of victims that are gone",
-    "4410181, '', a resize that reclaims counts once on its node"
+    "4410181, '', a resize that reclaims counts once on its node",
+    "4410851, '', a resize that reclaims has its room when the kubelet grants it"
   })
   void holdsAreJudgedByWhatTheirWinnersNeed(long seed, String more, String rule) {
     String themes = more + "backfill,dra,fit,groups,opsche,packing,preemption,profiles,queues,quotas,volumes,workloads";
