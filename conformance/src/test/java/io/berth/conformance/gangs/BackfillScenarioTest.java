@@ -13,6 +13,7 @@ import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.cluster.ResourceKind;
@@ -196,6 +197,20 @@ class BackfillScenarioTest {
         .with(ending(job("a0", 1).on("a0"), 10), ending(job("a1", 1).on("a1"), 60), ending(job("b0", 1).on("b0"), 30),
             ending(job("b1", 1).on("b1"), 40))
         .arrives(gang("g", 2, 1)).after(DUE).then(waits("g-0", "on nodes b0, b1; it can start by ", "T00:40:30Z")).run();
+  }
+
+  @Test
+  void aHoldMovesWhenItsNodesAreNoLongerInOneRack() {
+    cluster(racks(2, 2)).with(Gangs.in(RACK, group("g", 2)))
+        .with(ending(job("a0", 1).on("a0"), 60), ending(job("a1", 1).on("a1"), 60), ending(job("b0", 1).on("b0"), 30),
+            ending(job("b1", 1).on("b1"), 40))
+        .arrives(gang("g", 2, 1)).after(DUE).then(waits("g-0", "on nodes b0, b1"))
+        .when("a node moves", stage -> stage.changeNode("b1", node -> node.editMetadata().addToLabels(RACK, "c").endMetadata()))
+        .after(SETTLE).then(waits("g-0", "on nodes a0, a1"))
+        .when("no rack is left", stage -> stage.changeNode("a1", node -> node.editMetadata().addToLabels(RACK, "d").endMetadata()))
+        .after(SETTLE).then(stage -> assertThat(stage.cluster().pod("g-0").getStatus().getConditions().get(0).getMessage())
+            .doesNotContain("room is held"))
+        .run();
   }
 
   @Test

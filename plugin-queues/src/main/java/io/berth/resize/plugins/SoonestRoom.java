@@ -9,6 +9,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import java.time.Instant;
@@ -187,6 +188,18 @@ final class SoonestRoom {
       }
     }
     return needed;
+  }
+
+  /**
+   * Returns whether the nodes of an earlier choice still suit the gang's topology, which {@link #confirm} does not see. Labels may have
+   * changed, or other members may run elsewhere by now.
+   */
+  boolean suitsTopology(List<PodInfo> placed, List<PodInfo> vacating) {
+    PodGroupState gang = job.gang();
+    return gang == null || gang.root().tree().noneMatch(PodGroupInfo::hasTopology) || queues.nodeTrial(trial -> {
+      vacating.forEach(trial::remove);
+      return gang.fits(trial, placed).isSuccess();
+    });
   }
 
   /** Returns the room with its devices if these members fit their nodes without these pods, or {@code null}. */

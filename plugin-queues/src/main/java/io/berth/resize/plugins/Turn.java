@@ -175,6 +175,10 @@ final class Turn {
       return new Nodes(found, false);
     }
     SoonestRoom.Room confirmed = search.confirm(placed, remaining);
+    if (confirmed != null && !search.suitsTopology(placed, remaining)) {
+      hopelessAt = handle.timers().now(); // no wait makes these nodes suit, so the turn ends unless others are found
+      return new Nodes(found, false);
+    }
     if (confirmed == null && handle.timers().now().isBefore(lastEndAt.plus(RELEASE_TIME)) && releasesLate(held)) {
       return new Nodes(rest, true);
     }
