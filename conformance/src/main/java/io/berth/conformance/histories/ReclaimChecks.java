@@ -203,6 +203,9 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     for (Pod pod : known.pods()) {
       seen = isLeaving(pod) ? seen.without(pod.getMetadata().getUid()) : seen;
     }
+    if (node != null && asker != null && PodStates.hasNode(asker)) {
+      return seen.with(reclaim.node(), newcomers).objectionToResize(fit.read(asker), fit.read(node)) == null;
+    }
     return node != null && asker != null
         && seen.without(reclaim.pod().uid()).with(reclaim.node(), newcomers)
             .objectionOfNode(themed.asking(Seen.by(known), fit.read(asker), node), fit.read(node)) == null;

@@ -85,6 +85,12 @@ final class FairShareMetricsTest {
   }
 
   @Test
+  void aSliceWithoutDevicesBeginsAGenerationToo() {
+    start(node("n").obj(), slice("old", 1, "d0"), slice("counters", 2), queue("a", "", 0), in("a", "a0", 5).obj()).close();
+    assertThat(metrics.value("queue_fair_share_gpu", "a")).isZero();
+  }
+
+  @Test
   void devicesOfPodsWithoutAQueueAreNotDivided() {
     ResourceClaim claim = new ResourceClaimBuilder().withNewMetadata().withNamespace("default").withName("c").endMetadata()
         .withNewSpec().withNewDevices().addNewRequest().withName("r").withNewExactly().withDeviceClassName("gpu").withCount(2L)

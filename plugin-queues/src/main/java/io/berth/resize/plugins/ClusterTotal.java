@@ -26,9 +26,11 @@ final class ClusterTotal {
 
   private final Map<String, QueueAmounts> byNode = new HashMap<>();
   private final Set<String> ready = new HashSet<>(Set.of(NO_NODE));
-  /** The number of devices by pool, generation and node. */
-  private final Map<String, TreeMap<Long, Map<String, Integer>>> pools = new HashMap<>();
+  /** The number of slices by pool, generation and content. A slice without devices, such as one of counters, begins a generation too. */
+  private final Map<String, TreeMap<Long, Map<Content, Integer>>> pools = new HashMap<>();
   private QueueAmounts total = QueueAmounts.ZERO;
+
+  private record Content(String node, int devices) {}
 
   QueueAmounts get() {
     return total;
@@ -69,25 +71,26 @@ final class ClusterTotal {
   /** While a driver republishes a pool, the slices of its older generations offer nothing. */
   private void count(@Nullable ResourceSlice slice, int sign) {
     ResourceSliceSpec spec = slice == null ? null : slice.getSpec();
-    if (spec == null || spec.getDevices() == null || spec.getPool() == null || !requireNonNullElse(spec.getDriver(), "").contains("gpu")) {
+    if (spec == null || spec.getPool() == null || !requireNonNullElse(spec.getDriver(), "").contains("gpu")) {
       return;
     }
     String key = spec.getDriver() + "/" + spec.getPool().getName();
     long generation = requireNonNullElse(spec.getPool().getGeneration(), 0L);
-    TreeMap<Long, Map<String, Integer>> pool = pools.computeIfAbsent(key, unused -> new TreeMap<>());
+    TreeMap<Long, Map<Content, Integer>> pool = pools.computeIfAbsent(key, unused -> new TreeMap<>());
     countNewest(pool, -1);
-    Map<String, Integer> devices = pool.computeIfAbsent(generation, unused -> new HashMap<>());
-    String node = requireNonNullElse(spec.getNodeName(), NO_NODE);
-    devices.merge(node, sign * spec.getDevices().size(), Integer::sum);
-    devices.remove(node, 0);
+    Map<Content, Integer> slices = pool.computeIfAbsent(generation, unused -> new HashMap<>());
+    var content = new Content(requireNonNullElse(spec.getNodeName(), NO_NODE), spec.getDevices() == null ? 0 : spec.getDevices().size());
+    slices.merge(content, sign, Integer::sum);
+    slices.remove(content, 0);
     pool.remove(generation, Map.of());
     countNewest(pool, 1);
     pools.remove(key, Map.of());
   }
 
-  private void countNewest(NavigableMap<Long, Map<String, Integer>> pool, long sign) {
+  private void countNewest(NavigableMap<Long, Map<Content, Integer>> pool, long sign) {
     if (!pool.isEmpty()) {
-      pool.lastEntry().getValue().forEach((node, devices) -> add(node, QueueAmounts.ZERO.plusGpus(BigDecimal.valueOf(sign * devices))));
+      pool.lastEntry().getValue()
+          .forEach((content, slices) -> add(content.node, QueueAmounts.ZERO.plusGpus(BigDecimal.valueOf(sign * slices * content.devices))));
     }
   }
 
