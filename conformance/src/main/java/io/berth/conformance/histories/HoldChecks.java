@@ -139,10 +139,19 @@ final class HoldChecks {
     }
     NaivePod pod = fit.asking(Seen.by(known), reader.read(winner), node);
     String lack = crowded.lacks(pod, reader.read(node));
-    if (lack == null && room.holdsAgainstAll()) {
-      lack = seen.objection(pod, reader.read(node));
+    if (lack == null && room.holdsAgainstAll() && seen.objection(pod, reader.read(node)) != null) {
+      lack = withWinnersOf(room, others, seen).objection(pod, reader.read(node));
     }
     var question = new ThemeRun.Question(Seen.by(known), winner, node, others, gone, false);
     return lack != null ? lack : themes.stream().flatMap(theme -> Stream.ofNullable(theme.lack(question))).findFirst().orElse(null);
+  }
+
+  /** A winner's spread constraint may hold only once the other winners of its request are on their nodes. */
+  private NaiveWorld withWinnersOf(Room room, List<PodInfo> waiting, NaiveWorld seen) {
+    NaiveWorld later = seen;
+    for (PodInfo other : waiting) {
+      later = room.isFor(other.uid()) ? later.with(other.nodeName(), List.of(reader.read(other.pod()))) : later;
+    }
+    return later;
   }
 }

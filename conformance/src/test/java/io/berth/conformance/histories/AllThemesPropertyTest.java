@@ -57,6 +57,7 @@ final class AllThemesPropertyTest {
   @ParameterizedTest(name = "{2}")
   @CsvSource({
     "4330031, 'failover,', a resumed preemptor gets the devices of victims that are gone",
+    "4420227, 'failover,', the pods of a plan meet their spread constraint together",
     "4410181, '', a resize that reclaims counts once on its node",
     "4410851, '', a resize that reclaims has its room when the kubelet grants it"
   })
