@@ -30,6 +30,7 @@ import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -326,6 +327,15 @@ class BackfillScenarioTest {
         .running(members("g", 2, (pod, i) -> in("a", pod).on("n0"))).arrives(in("a", job("small", 1)))
         .when("a member is lost", ends("g-1")).after(GONE).then(bound("small", 0))
         .arrives(in("a", pod("g-2").podGroupName("g").cpu("1"))).after(SETTLE).then(bound("g", 2)).run();
+  }
+
+  @Test
+  void aLostMemberKeepsItsRoomAgainstTheClassOfItsJob() {
+    withQueues(nodes(2)).with(KaiQueue.of("a", ""), group("g", 2))
+        .with(new PriorityClassBuilder().withNewMetadata().withName("urgent").endMetadata().withValue(75).build())
+        .running(members("g", 2, (pod, i) -> in("a", pod).label("priorityClassName", "urgent").on("n0")))
+        .arrives(in("a", job("small", 1)).label("priorityClassName", "urgent"))
+        .when("a member is lost", ends("g-1")).after(GONE).then(waits("small", "held for a lost member of gang default/g")).run();
   }
 
   @Test

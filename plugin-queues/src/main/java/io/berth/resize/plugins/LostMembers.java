@@ -70,8 +70,9 @@ final class LostMembers {
         .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
     var hold = new JobHold("a lost member of gang " + gang.root().name(),
         lost.stream().map(member -> new RoomRequest.Placement(member, member.nodeName(), true)).toList(), lost, null);
+    int priority = lost.stream().mapToInt(queues::priorityOfDeparted).max().orElseThrow();
     var entry = new JobHolds.Entry(Backfill.NAME, hold, new JobHolds.Picture(lost, devices),
-        other -> name.equals(gangOf(other)) || lost.stream().allMatch(member -> queues.priority(other) > queues.priority(member)));
+        other -> name.equals(gangOf(other)) || queues.priority(other) > priority);
     Instant now = handle.timers().now();
     Instant gone = RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).filter(now::isBefore).orElse(now);
     Instant until = Collections.max(List.of(gone.plus(period), earlier == null ? now : earlier.until));

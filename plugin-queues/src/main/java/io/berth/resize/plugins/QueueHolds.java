@@ -12,6 +12,7 @@ import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
@@ -95,6 +96,12 @@ final class QueueHolds {
 
   int priority(PodInfo pod) {
     return queues == null ? pod.priority() : queues.priority(pod);
+  }
+
+  /** Returns the priority of the job of a pod that the accounting may have forgotten already. */
+  int priorityOfDeparted(PodInfo pod) {
+    PodJob job = queues == null || pod.isSystemCritical() ? null : queues.job(pod);
+    return job != null && job.usesQueues() ? job.priority() : pod.priority();
   }
 
   <T> T nodeTrial(Function<Trial, T> steps) {
