@@ -224,6 +224,20 @@ class DevicePreemptionScenarioTest {
   }
 
   @Test
+  void aNewSchedulerResumesNoReclaimForANomineeThatLacksMoreThanTheDevicesOfDepartedPods() {
+    withNodes(node("n").cpu("4")).without(PrioritySort.NAME)
+        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory())
+        .with(KaiQueue.of("a", "").withQuota("cpu", 4000), slice("n", "d1")).with(claims("a", "b"))
+        .arrives(user("departed", 0, "a"), user("stays", 0).cpu("2"))
+        .when("the scheduler crashes", stage -> stage.crashScheduler().cluster().remove(stage.cluster().pod("departed")))
+        .when("the node is tainted",
+            stage -> stage.changeNode("n", node -> node.editOrNewSpec().addNewTaint("NoSchedule", "closed", null, null).endSpec()))
+        .arrives(user("nominee", 0).cpu("1").label("kai.scheduler/queue", "a").nominatedNodeName("n"))
+        .when("another one starts", stage -> stage.startScheduler())
+        .then(stage -> assertThat(stage.cluster().events()).noneMatch(event -> event.reason().equals("Reclaiming"))).run();
+  }
+
+  @Test
   void anEvictionThatFailsIsTriedAgain() {
     withNodes(node("n").cpu("4"))
         .with(slice("n", "d1")).with(claims("a", "b"))

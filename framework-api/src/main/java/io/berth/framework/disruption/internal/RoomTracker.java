@@ -10,6 +10,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.VictimExtensions;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
@@ -126,6 +127,10 @@ public final class RoomTracker implements RoomService {
 
   List<PreemptionExtensions> pluginsOf(PodInfo pod) {
     return profiles.apply(pod.schedulerName()).runner().preemptionExtensions();
+  }
+
+  List<VictimExtensions> victimPluginsOf(PodInfo pod) {
+    return profiles.apply(pod.schedulerName()).runner().victimExtensions();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.Status;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
@@ -175,13 +176,19 @@ public final class Takeover {
         && (gang.hasMinimum() || !gang.missingCore().isEmpty());
   }
 
-  /** Returns the UIDs of the pods that fit once the leaving pods are gone. A trial cannot release the resources of departed pods. */
+  /** Returns the UIDs of the pods that fit once the leaving pods are gone. */
   private Set<String> fitting(List<Nominee> nominees, Collection<PodInfo> pods) {
     return handle.planning().trial(trial -> {
       Stream.concat(pods.stream().filter(Evictor::isEvicted), nominees.stream().flatMap(nominee -> nominee.terminating.stream()))
           .filter(pod -> !pod.nodeName().isEmpty()).sorted(Comparator.comparing(PodInfo::key)).forEach(trial::remove);
-      return nominees.stream().filter(nominee -> !nominee.departed.isEmpty() || trial.fits(nominee.pod, nominee.node.name()).isSuccess())
+      return nominees.stream().filter(nominee -> mayFit(nominee, trial.fits(nominee.pod, nominee.node.name())))
           .map(nominee -> nominee.pod.uid()).collect(Collectors.toSet());
     });
+  }
+
+  /** A trial cannot release the resources of departed pods, so the rejection by a plugin that manages such resources does not count. */
+  private boolean mayFit(Nominee nominee, Status inTrial) {
+    return inTrial.isSuccess() || (!nominee.departed.isEmpty()
+        && room.victimPluginsOf(nominee.pod).stream().anyMatch(plugin -> plugin.name().equals(inTrial.plugin())));
   }
 }
