@@ -3,12 +3,14 @@ package io.berth.conformance.histories;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.conformance.histories.Promise.Excuse;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -79,8 +81,8 @@ final class HoldChecks {
     Set<String> leaving = known.pods().stream().filter(Pod::isMarkedForDeletion).map(it -> it.getMetadata().getUid())
         .collect(Collectors.toCollection(HashSet::new));
     held.forEach(promise -> promise.room.victims().forEach(victim -> leaving.add(victim.uid())));
-    // A resumed request also waits for pods that are gone, and whose claims are still allocated.
     held.forEach(promise -> promise.room.request().awaited().forEach(awaited -> leaving.add(awaited.uid())));
+    leaving.addAll(departedConsumers(known));
     leaving.addAll(unchecked);
     leaving.remove(pod.uid());
     Set<String> withoutPod = new HashSet<>(leaving);
@@ -153,5 +155,13 @@ final class HoldChecks {
       later = room.isFor(other.uid()) ? later.with(other.nodeName(), List.of(reader.read(other.pod()))) : later;
     }
     return later;
+  }
+
+  /** Returns the UIDs of the pods that are gone, and whose claims are still to be released. A winner may wait for their devices. */
+  private static List<String> departedConsumers(KnownCluster known) {
+    Set<String> present = known.pods().stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
+    return Seen.by(known).all(ResourceKind.RESOURCE_CLAIMS).stream().flatMap(claim -> Stream.ofNullable(claim.getStatus()))
+        .flatMap(status -> status.getReservedFor().stream()).filter(consumer -> "pods".equals(consumer.getResource()))
+        .map(ResourceClaimConsumerReference::getUid).filter(uid -> !present.contains(uid)).toList();
   }
 }
