@@ -156,6 +156,13 @@ class BackfillScenarioTest {
   }
 
   @Test
+  void aSpareMemberOfALowerPriorityOpensTheHoldToNobody() {
+    cluster(nodes(4)).with(group("g", 2)).running(job("a", 1).on("n0"))
+        .arrives(members("g", 3, (pod, i) -> i < 2 ? pod.cpu("2").priority(9) : pod.cpu("1").nodeSelector("pool", "none"))).after(DUE)
+        .arrives(job("middle", 1).priority(5)).after(SETTLE).then(waits("middle", "held for gang default/g")).run();
+  }
+
+  @Test
   void aJobOfHigherPriorityTakesTheTurn() {
     cluster(nodes(2)).running(job("a", 1).priority(9).on("n0")).arrives(job("old", 2)).after(DUE)
         .arrives(job("urgent", 2).priority(5)).after(DUE).then(waits("urgent", "room is held for this job"))

@@ -29,6 +29,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
+import io.berth.simulator.RecordedEvent;
 import io.berth.simulator.ResizeRule;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.simulator.WriteInterceptor.Verb;
@@ -178,6 +179,22 @@ class QueueEvictionsScenarioTest {
         .then(stage -> assertThat(stage.cluster().pod("db").getStatus().getContainerStatuses().get(0).getAllocatedResources())
             .containsEntry("cpu", new Quantity("6")))
         .run();
+  }
+
+  @Test
+  void aResizeWhosePodIsAVictimOfTheSameRoundReclaimsNothing() {
+    Scenario.withNodes(node("n").cpu("4")).without(PrioritySort.NAME)
+        .kubelets(options -> options.withResizes(ResizeRule.withinCapacity()).withTerminationDelay(Duration.ofMinutes(1)))
+        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory(Map.of("reclaimForResizes", true)))
+        .with(KaiQueue.of("a", "").withQuota("cpu", 0), KaiQueue.of("b", "").withQuota("cpu", 4000))
+        .running(onCpus("a", "db", "1"), onCpus("a", "other", "3")).after(SETTLE)
+        .when("db grows, and a pod arrives", stage -> stage.changePod("db", pod -> pod.editSpec().editFirstContainer().editResources()
+            .addToRequests("cpu", new Quantity("2")).endResources().endContainer().endSpec())
+            .create(Fixtures.pod("new").label("kai.scheduler/queue", "b").cpu("4")))
+        .after(SETTLE)
+        .then(stage -> assertThat(stage.cluster().events()).filteredOn(event -> event.reason().equals("Reclaiming"))
+            .extracting(RecordedEvent::regarding).containsExactly("default/new"))
+        .inThisOrderOnly().run();
   }
 
   /** Queue a has a share of six CPUs but no quota, so queue c may take from it. */

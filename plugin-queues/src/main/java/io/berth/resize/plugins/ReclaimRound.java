@@ -245,6 +245,9 @@ final class ReclaimRound {
     if (asker.pod().neverPreempts()) {
       return "the pod's preemptionPolicy is Never";
     }
+    if (asker.isResize() && shared.queues.planned().isLeaving(asker.pod())) {
+      return "the pod is being evicted";
+    }
     if (asker.rules().mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
       return not.reason();
     }

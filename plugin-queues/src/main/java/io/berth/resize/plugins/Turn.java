@@ -240,12 +240,13 @@ final class Turn {
         .collect(Collectors.toMap(PodInfo::uid, pod -> List.of(pod.nodeName(), pod.resources().onNode(), pod.labels())));
   }
 
-  /** Returns the test for the pods that may use the held room. */
+  /** Returns the test for the pods that may use the held room. A gang has the lowest priority of the members that room is held for. */
   private Predicate<PodInfo> admissionTo(JobHold hold, WaitingJob job) {
     Set<String> own = uids(job.pods());
-    PodInfo head = job.head();
+    PodInfo lowest = Collections.min(hold.placements().stream().map(RoomRequest.Placement::pod).toList(),
+        Comparator.comparingInt(queues::priority));
     Instant start = hold.start();
-    return pod -> own.contains(pod.uid()) || queues.priority(pod) > queues.priority(head) || parts.lostMembers.isReplacement(pod)
+    return pod -> own.contains(pod.uid()) || queues.priority(pod) > queues.priority(lowest) || parts.lostMembers.isReplacement(pod)
         || (start != null && requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start));
   }
 
