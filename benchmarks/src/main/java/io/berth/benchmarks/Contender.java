@@ -76,7 +76,7 @@ record Contender(String name, Workload workload, FeatureGates gates) {
 
   /** What the workload needs, and what was said. */
   FeatureGates allGates() {
-    FeatureGates all = gates;
+    FeatureGates all = workload.hasBacklog() ? gates.with(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS, true) : gates;
     for (Feature feature : workload.gates()) {
       all = all.with(feature, true);
     }

@@ -103,6 +103,8 @@ public final class FeatureGates {
   public static final Feature STORAGE_CAPACITY_SCORING = Feature.beta("StorageCapacityScoring", true);
   /** A CSIDriver can keep its volumes off the nodes on which it is not installed. */
   public static final Feature VOLUME_LIMIT_SCALING = Feature.beta("VolumeLimitScaling", true);
+  /** In a long queue, an event retries only the first of equal pods, and pods keep their places. Has no counterpart upstream. */
+  public static final Feature RETRY_FIRST_OF_EQUAL_PODS = Feature.alpha("RetryFirstOfEqualPods");
   /** Claims of devices. Kubernetes 1.38 has removed the gate, and the feature is always on. */
   public static final Feature DYNAMIC_RESOURCE_ALLOCATION = Feature.locked("DynamicResourceAllocation");
 
@@ -139,6 +141,7 @@ public final class FeatureGates {
           COMPOSITE_POD_GROUP,
           STORAGE_CAPACITY_SCORING,
           VOLUME_LIMIT_SCALING,
+          RETRY_FIRST_OF_EQUAL_PODS,
           DYNAMIC_RESOURCE_ALLOCATION);
 
   private static final FeatureGates DEFAULTS = new FeatureGates(Map.of());

@@ -7,6 +7,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.Backfill;
 import io.berth.scenario.KnownCluster;
@@ -56,6 +57,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   private final Set<String> unchecked = new HashSet<>();
   private List<ThemeRun> others = List.of();
   private @Nullable World world;
+  private @Nullable Followers followers;
   private boolean enabled;
   private Instant changedAt = Instant.MIN;
   private Instant unreviewedUntil = Instant.MIN;
@@ -74,7 +76,11 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   @Override
   public void complete(Profile.Builder profile) {
     if (enabled) {
-      profile.enable(Backfill.NAME, Backfill.factory(ARGS));
+      profile.enable(Backfill.NAME, handle -> {
+        followers = Followers.of(handle);
+        followers.enableFrom(1); // the queue of a history is never long
+        return Backfill.factory(ARGS).create(handle);
+      });
     }
   }
 
@@ -333,6 +339,13 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   @Override
   public void atRest(World here) {
     afterEvent(here);
+    Stream.ofNullable(here.scheduler()).flatMap(scheduler -> scheduler.queue().pods().stream())
+        .filter(waiting -> leaderOf(waiting.pod()) != null).forEach(follower -> count("pods at rest that follow an equal pod"));
+  }
+
+  @Override
+  public @Nullable PodInfo leaderOf(PodInfo pod) {
+    return followers == null ? null : followers.leaderOf(pod);
   }
 
   private void count(String name) {

@@ -62,7 +62,7 @@ final class HistoryRun {
     themes.forEach(theme -> theme.meet(themes.stream().filter(other -> other != theme).toList()));
     themes.forEach(theme -> theme.configure(history.seed()));
     NaiveFit fit = new NaiveFit(themes);
-    WaitingChecks waiting = new WaitingChecks(fit, history.flushes());
+    WaitingChecks waiting = new WaitingChecks(fit, themes, history.flushes());
     NaiveChecks naive = new NaiveChecks(fit, waiting, asks(history), themes);
     AtomicReference<@Nullable World> self = new AtomicReference<>();
     UnrelatedRetries retries = new UnrelatedRetries(themes);

@@ -15,6 +15,7 @@ import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Status;
 import io.berth.framework.WaitingPod;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Counts attempts from its scheduler's start.
  */
-final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugin, PostFilterPlugin {
+final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugin, PostFilterPlugin, FailureSigner {
   static final String NAME = "SlowPlugins";
   private static final int CLEARED_NOMINATIONS = 10;
   /** As upstream, a flush of the queue retries the pod in flight. Pods that are slow for ever could keep the queue busy for ever. */
@@ -137,6 +138,11 @@ final class SlowPlugins implements EnqueueExtensions, PermitPlugin, PreBindPlugi
     cancellation.onCancel(() -> done.complete(PostFilterResult.unschedulable()));
     after(seconds(think), () -> done.complete(result));
     return done;
+  }
+
+  @Override
+  public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
+    return pod.pod().getMetadata().getAnnotations().getOrDefault(PodBeans.HELD, "").isEmpty() ? "" : null;
   }
 
   /** Returns whether this plugin nominates the pod to the node, whatever room is there. */

@@ -170,6 +170,11 @@ public interface ThemeRun {
     return List.of();
   }
 
+  /** Returns the equal pod that is retried in the place of this one, or {@code null}. */
+  default @Nullable PodInfo leaderOf(PodInfo pod) {
+    return null;
+  }
+
   /** Returns the pods of each job for which the theme's plugins keep room just now. Other queues count that room as used. */
   default List<List<PodInfo>> keptRoom() {
     return List.of();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class WaitingChecks implements WorldObserver {
   private static final NaiveWorld NOWHERE = new NaiveWorld(List.of(), Map.of(), Map.of(), true);
 
   private final NaiveFit fit;
+  private final List<ThemeRun> themes;
   private final boolean flushes;
   private final Map<String, Long> triedAt = new HashMap<>();
   private long relabelled;
@@ -40,8 +42,9 @@ final class WaitingChecks implements WorldObserver {
    *
    * @param flushes whether pods are tried again without an event, too
    */
-  WaitingChecks(NaiveFit fit, boolean flushes) {
+  WaitingChecks(NaiveFit fit, List<ThemeRun> themes, boolean flushes) {
     this.fit = fit;
+    this.themes = themes;
     this.flushes = flushes;
   }
 
@@ -114,13 +117,20 @@ final class WaitingChecks implements WorldObserver {
       // Pods of a node that is gone keep nobody away any more; as upstream, this is heard when they are removed themselves.
       boolean keptAwayFromThere =
           pod.rejectedBy().contains("InterPodAffinity") && nodeGone > triedAt.getOrDefault(pod.pod().uid(), 0L);
-      if (alone && !keptAwayFromThere && pod.place() == PendingPod.Place.UNSCHEDULABLE && UnrelatedRetries.knowsAll(pod.rejectedBy())) {
+      if (alone && !keptAwayFromThere && isAsleep(world, pod) && UnrelatedRetries.knowsAll(pod.rejectedBy())) {
         String node = fit.nodeFor(Asked.surely(world, Seen.by(known)), expected(seen, read), read);
         if (node != null) {
           world.violated("sleeps", "pod " + pod.key() + " was not woken when room became free, and fits on node " + node);
         }
       }
     }
+  }
+
+  /** A pod that follows an equal one is awake when that one is, and gets its attempt next. */
+  private boolean isAsleep(World world, PendingPod pod) {
+    String uid = themes.stream().flatMap(theme -> Stream.ofNullable(theme.leaderOf(pod.pod()))).findFirst().orElse(pod.pod()).uid();
+    return PendingPods.after(world).stream()
+        .anyMatch(other -> other.pod().uid().equals(uid) && other.place() == PendingPod.Place.UNSCHEDULABLE);
   }
 
   /** Whether a pod's status, as it is known or as it will be told, has a nomination that the scheduler has not. */

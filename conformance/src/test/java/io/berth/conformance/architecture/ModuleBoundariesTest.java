@@ -44,7 +44,7 @@ final class ModuleBoundariesTest {
           "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
           "resize-accounting", "simulator", "cluster-fabric8", "admission-webhook", "manifests", "config", "whatif", "app", "testkit",
           "testkit-scenario",
-          "api-defaults", "fit-check"),
+          "api-defaults", "fit-check", "conformance"),
       "scheduler", Set.of("fit-check"),
       "api-defaults", Set.of("simulator", "fit-check"),
       "manifests", Set.of("whatif", "app"),

@@ -3,6 +3,7 @@ package io.berth.conformance.gangs;
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
 import io.berth.framework.NodeToStatus;
@@ -150,8 +151,9 @@ class EqualPodsScenarioTest {
   }
 
   private Scenario cluster(Setup setup, NodeFixture... nodes) {
-    Scenario scenario = !setup.queued ? upstream(nodes) : kai(nodes).with(KaiQueue.of("r", "").withQuota("cpu", -1))
-        .without("PrioritySort").using(FairShare.NAME, FairShare.factory()).using(Backfill.NAME, Backfill.factory());
+    Scenario scenario = !setup.queued ? upstream(nodes).gate(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS, true)
+        : kai(nodes).with(KaiQueue.of("r", "").withQuota("cpu", -1))
+            .without("PrioritySort").using(FairShare.NAME, FairShare.factory()).using(Backfill.NAME, Backfill.factory());
     return scenario.inThisOrderOnly()
         .kubelets(options -> options.withTerminationDelay(Duration.ZERO).withRunTime(pod -> Optional.empty()))
         .using("Log", Log::new);
@@ -211,6 +213,12 @@ class EqualPodsScenarioTest {
   @Test
   void inAShortQueueEveryPodIsRetried() {
     backlog(Setup.DEFAULT, 20).when("one ends", ends("a")).after(SETTLE).then(stage -> assertThat(failedAttempts).isEqualTo(19)).run();
+  }
+
+  @Test
+  void withoutTheGateEveryPodIsRetried() {
+    backlog(Setup.DEFAULT, MANY).gate(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS, false).when("one ends", ends("a")).after(SETTLE)
+        .then(stage -> assertThat(failedAttempts).isEqualTo(MANY - 1)).run();
   }
 
   @Test

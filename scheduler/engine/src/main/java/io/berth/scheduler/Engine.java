@@ -105,7 +105,7 @@ final class Engine {
     if (parts.room().held().jobs().isInUse()) {
       queue.orderByAge(); // or the room that no hold covers would go to the pods that fail fastest
     }
-    Followers.of(handles.get(0)).connect(queue.view()::leaderOf);
+    connect(Followers.of(handles.get(0)));
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
     PodChanges changes = new PodChanges(parts.featureGates());
     PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);
@@ -204,6 +204,15 @@ final class Engine {
       return Set.of();
     }
     return profiles.values().stream().filter(ProfileRunner::evaluatesResizes).map(ProfileRunner::name).collect(Collectors.toSet());
+  }
+
+  /** Followers keep their places, which changes the order of the queue unless it goes by age anyway. */
+  private void connect(Followers followers) {
+    if (parts.featureGates().enabled(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS) || parts.room().held().jobs().isInUse()) {
+      followers.enableFrom(Followers.LONG_QUEUE);
+    }
+    queue.formCohortsFrom(followers.fewestQueuedPods());
+    followers.connect(queue.view()::leaderOf);
   }
 
   private void firstListsComplete() {

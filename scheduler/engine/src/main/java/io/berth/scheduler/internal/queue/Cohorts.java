@@ -45,9 +45,6 @@ import static java.util.Objects.requireNonNull;
  * so failed attempts do not move a pod back while there are followers.
  */
 final class Cohorts {
-  /** A shorter queue is cheap to retry, which keeps the messages of all its pods up to date. */
-  static final int FEWEST_QUEUED_PODS = 100;
-
   private static final Duration LONGEST_SPARED = Duration.ofSeconds(10);
 
   /** Members have equal priorities and roles, and keep their places, so this order never changes. */
@@ -62,6 +59,7 @@ final class Cohorts {
   private final Deque<QueuedPod> released = new ArrayDeque<>();
   /** The leaders that the current cycle has popped. */
   private final List<QueuedPod> popped = new ArrayList<>();
+  private int fewestQueuedPods = Integer.MAX_VALUE;
   private int followers;
   private Instant poppedAt = Instant.MIN;
   /** When the attempts that followers have been spared would have ended. */
@@ -104,9 +102,13 @@ final class Cohorts {
     this.timers = timers;
   }
 
+  void useFrom(int queuedPods) {
+    fewestQueuedPods = queuedPods;
+  }
+
   /** Returns whether failed attempts need a signature. */
   boolean areInUse() {
-    return places.known.size() >= FEWEST_QUEUED_PODS;
+    return places.known.size() >= fewestQueuedPods;
   }
 
   boolean hasFollowers() {

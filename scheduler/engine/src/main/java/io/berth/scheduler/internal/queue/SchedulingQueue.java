@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * next; in <em>backoff</em>, until its time is up or until nobody else waits; in the <em>unschedulable</em> pool, until an event
  * helps, a gate opens, or it has been there for too long; or <em>in flight</em>, from {@link #pop()} until {@link #done} or
  * {@link #addUnschedulableIfNotPresent}. What happens while a pod is in flight is remembered for it.
- * In a long queue, an event wakes only the first of equal pods; see {@link Cohorts}.
+ * On request, an event in a long queue wakes only the first of equal pods; see {@link Cohorts}.
  *
  * <p>A bound pod with a deferred resize takes the same way, unseen by the observer and by the gauges of pending pods.
  *
@@ -212,6 +212,11 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     if (places.cohorts.cycleEnded()) {
       settle();
     }
+  }
+
+  /** Lets equal pods form {@link Cohorts} while at least so many pods are queued. */
+  public void formCohortsFrom(int queuedPods) {
+    places.cohorts.useFrom(queuedPods);
   }
 
   /** Returns whether a failed attempt should come with a signature. */
