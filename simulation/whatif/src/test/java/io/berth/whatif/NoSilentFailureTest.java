@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
+import io.berth.framework.PluginFactory;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -13,6 +14,8 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.Solver;
+import io.berth.plugins.queuesort.PrioritySort;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.whatif.result.Answer;
 import io.berth.whatif.result.NodesNeeded;
 import io.berth.whatif.result.PlanResult;
@@ -20,6 +23,7 @@ import io.berth.whatif.result.Preemption;
 import io.berth.whatif.result.SimulationResult;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -256,5 +260,18 @@ class NoSilentFailureTest {
     assertThat(Thread.interrupted()).isTrue();
     assertThat(thrown).isInstanceOf(CancellationException.class);
     assertThat(calls.get()).isLessThan(1000);
+  }
+
+  @Test
+  void aSimulationWithQueuesCountsRequestsByTheirRule() {
+    List<String> rules = new ArrayList<>();
+    PluginFactory sorter = handle -> {
+      rules.add(handle.effectiveRequests().name());
+      return new PrioritySort();
+    };
+
+    CLUSTER.withProfiles(profile -> profile.enable(QueueCapacity.NAME, QueueCapacity.factory()).replace(PrioritySort.NAME, sorter)).run();
+
+    assertThat(rules).containsOnly("perContainer");
   }
 }

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.engine;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.RequestRule;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerBuilder;
@@ -77,12 +78,13 @@ public final class Assembly implements AutoCloseable {
         .workExecutor(time.executor())
         .random(new Random(RecordingPlayer.SEED));
     settings.accept(builder);
+    RequestRule rule = Profile.requestRule(profiles); // a feature that wraps a plugin's factory hides its preference
     for (Profile given : profiles) {
       Profile profile = given;
       for (SimulationFeature feature : features) {
         profile = feature.adapt(profile);
       }
-      builder.profile(profile);
+      builder.profile(profile.toBuilder().requestRule(rule).build());
     }
     Scheduler built = builder.observer(new Observers()).build();
     scheduler = built;
