@@ -29,11 +29,13 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.simulator.RecordedEvent;
+import io.berth.testkit.AffinityKind;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,5 +227,16 @@ final class QuotaEventsScenarioTest {
         .arrives(in("a", "urgent", 2).priority(9)).after(Duration.ofMinutes(2))
         .then(stage -> assertThat(requireNonNull(stage.cluster().get(ResourceKind.PODS, "default", "low")).isMarkedForDeletion()).isTrue())
         .then(placed("urgent", 0)).run();
+  }
+
+  @Test
+  void theFirstOfPodsThatWantToBeTogetherKeepsTheOthersInItsDomain() {
+    UnaryOperator<PodFixture> together = pod -> pod.label("app", "x").podAffinityExists("app", "zone", AffinityKind.REQUIRED);
+    cluster().with(queue("a", "", 4), queue("b", "", 0), node("large").label("zone", "1").resource(GPU, "4").obj(),
+        node("small").label("zone", "2").resource(GPU, "1").obj())
+        .kubelets(options -> options.withTerminationDelay(Duration.ofMinutes(1)))
+        .running(in("b", "old", 4).terminationGracePeriodSeconds(60).on("large")).arrives(together.apply(in("a", "a0", 3))).after(SETTLE)
+        .arrives(together.apply(in("a", "a1", 1))).after(Duration.ofMinutes(2))
+        .then(stage -> assertThat(stage.pod("a0")).isOn("large")).then(stage -> assertThat(stage.pod("a1")).isOn("large")).run();
   }
 }

@@ -88,7 +88,8 @@ public final class HeldRoom {
   void add(OpenReservation.Slot slot) {
     if (slot.reservation.isExclusive() && !slot.isResize()) {
       exclusive.add(slot);
-      if (slot.pod().hasRequiredAntiAffinity() || !slot.pod().topologySpreadConstraints().isEmpty()) {
+      if (slot.pod().hasRequiredAntiAffinity() || !slot.pod().topologySpreadConstraints().isEmpty()
+          || wantsToBeNear(slot.pod(), slot.pod())) {
         withRules.add(slot);
       }
     } else if (slot.reservation.heldUpTo > slot.pod().priority()) {
@@ -193,8 +194,34 @@ public final class HeldRoom {
       Stream.of(together ? Stream.<String>empty() : spreadKeys(winner, pod), antiAffinityKeys(winner, pod), antiAffinityKeys(pod, winner))
           .flatMap(keys -> keys).filter(node.labels()::containsKey)
           .forEach(key -> domains.computeIfAbsent(key, unused -> new HashMap<>()).putIfAbsent(node.labels().get(key), new Hold(slot)));
+      if (wantsToBeNear(winner, winner) && wantsToBeNear(winner, pod) && isFirstOfItsKind(winner, snapshot)) {
+        closeOtherDomains(slot, node, snapshot, domains);
+      }
     }
     return domains;
+  }
+
+  private static boolean wantsToBeNear(PodInfo owner, PodInfo other) {
+    return !owner.requiredAffinityTerms().isEmpty() && owner.requiredAffinityTerms().stream().allMatch(term -> matches(term, other));
+  }
+
+  private boolean isFirstOfItsKind(PodInfo winner, Snapshot snapshot) {
+    return snapshot.nodes().stream().flatMap(node -> node.pods().stream())
+        .noneMatch(other -> wantsToBeNear(winner, other) && !other.terminating() && !room.isVictim(other));
+  }
+
+  /**
+   * A pod with an affinity to pods like itself may go anywhere only while there are none. If one replica has won room in zone a, for
+   * example, and the second started in zone b, the first would have to follow it, and its victims would have left in vain.
+   */
+  private static void closeOtherDomains(OpenReservation.Slot slot, NodeInfo held, Snapshot snapshot,
+      Map<String, Map<String, Hold>> domains) {
+    for (AffinityTerm term : slot.current.requiredAffinityTerms()) {
+      String key = term.topologyKey();
+      snapshot.nodes().stream().flatMap(node -> Stream.ofNullable(node.labels().get(key)))
+          .filter(value -> !value.equals(held.labels().get(key)))
+          .forEach(value -> domains.computeIfAbsent(key, unused -> new HashMap<>()).putIfAbsent(value, new Hold(slot)));
+    }
   }
 
   /** Returns the topology keys in whose domains another pod could keep a winner off its node. */
@@ -213,11 +240,13 @@ public final class HeldRoom {
         .map(SpreadConstraint::topologyKey);
   }
 
-  /** Namespaces may not be watched, so a namespace selector sees only the label that every namespace has. */
   private static Stream<String> antiAffinityKeys(PodInfo owner, PodInfo other) {
-    return owner.requiredAntiAffinityTerms().stream()
-        .filter(term -> term.matches(other, Map.of("kubernetes.io/metadata.name", other.namespace())))
-        .map(AffinityTerm::topologyKey);
+    return owner.requiredAntiAffinityTerms().stream().filter(term -> matches(term, other)).map(AffinityTerm::topologyKey);
+  }
+
+  /** Namespaces may not be watched, so a namespace selector sees only the label that every namespace has. */
+  private static boolean matches(AffinityTerm term, PodInfo pod) {
+    return term.matches(pod, Map.of("kubernetes.io/metadata.name", pod.namespace()));
   }
 
   /**
