@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.conformance.gangs.Gangs;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.PluginFactory;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
@@ -190,6 +191,25 @@ final class QuotaEventsScenarioTest {
         .after(SETTLE).then(evicted()).then(stage -> assertThat(stage.pod("job")).isHeldBecause("not approved"))
         .when("it is approved", stage -> stage.changePod("job", pod -> pod.editMetadata().withAnnotations(Map.of()).endMetadata()))
         .after(SETTLE).then(evicted("b1")).then(placed("job", 1)).run();
+  }
+
+  @Test
+  void aPluginThatWrapsQueueCapacityHoldsPodsWithIt() {
+    PluginFactory wrapper = handle -> new PreEnqueuePlugin() {
+      private final PreEnqueuePlugin inner = (PreEnqueuePlugin) QueueCapacity.factory().create(handle);
+
+      @Override
+      public String name() {
+        return "Wrapper";
+      }
+
+      @Override
+      public Status preEnqueue(PodInfo pod) {
+        return inner.preEnqueue(pod);
+      }
+    };
+    cluster(4).using("Wrapper", wrapper).with(A.withLimit("gpu", 1)).arrives(in("a", "large", 2)).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("large")).isHeldBecause("OverLimit")).run();
   }
 
   private static final class Approval implements PreEnqueuePlugin, EnqueueExtensions {

@@ -95,6 +95,7 @@ public final class QueueCapacity
   private final Lister<KaiPodGroup> podGroups;
   private final SharedGpus sharedGpus;
   private boolean preEnqueueEnabled;
+  private boolean askingOthers;
   private @Nullable OwnerRef lastGang;
 
   private record Factory(boolean writeQueueStatus, boolean preemptAtLimit, JobRules rules) implements PluginFactory {
@@ -196,7 +197,7 @@ public final class QueueCapacity
   @Override
   public Status preEnqueue(PodInfo pod) {
     preEnqueueEnabled = true;
-    if (isNominated(pod)) {
+    if (isNominated(pod) || askingOthers) { // one of the others may wrap this plugin
       return Status.SUCCESS;
     }
     QueuePod pending = pending(pod);
@@ -231,11 +232,14 @@ public final class QueueCapacity
         .anyMatch(plugin -> refuses(plugin, pod));
   }
 
-  private static boolean refuses(PreEnqueuePlugin plugin, PodInfo pod) {
+  private boolean refuses(PreEnqueuePlugin plugin, PodInfo pod) {
+    askingOthers = true;
     try {
       return !plugin.preEnqueue(pod).isSuccess();
     } catch (RuntimeException failed) { // the engine asks it next, and reports the failure in its name
       return true;
+    } finally {
+      askingOthers = false;
     }
   }
 
