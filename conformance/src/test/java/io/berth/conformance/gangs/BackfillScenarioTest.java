@@ -305,6 +305,15 @@ class BackfillScenarioTest {
         .arrives(in("b", job("small", 1))).after(GONE).then(evicted("z")).then(stage -> assertThat(stage.pod("small")).isOn("n2")).run();
   }
 
+  @Test
+  void noNodeIsHeldOnWhichTheJobsGpuMemoryExceedsItsLimit() {
+    withQueues(node("small").cpu("2").resource("nvidia.com/gpu", "1").label("nvidia.com/gpu.memory", "10000"),
+        node("large").cpu("1").resource("nvidia.com/gpu", "1").label("nvidia.com/gpu.memory", "20000"))
+        .with(KaiQueue.of("a", "").withLimit("gpu", 0.5)).running(job("x", 1).on("small"))
+        .arrives(in("a", job("wide", 2)).annotation("gpu-memory", "6000")).after(DUE)
+        .arrives(job("other", 1).nodeSelector("nvidia.com/gpu.memory", "10000")).then(runs("other")).run();
+  }
+
   private static Scenario runningGang() {
     return cluster(nodes(2, 2)).with(group("g", 2)).running(members("g", 2, (pod, i) -> pod.cpu("2").on("n" + i))).arrives(job("small", 1));
   }

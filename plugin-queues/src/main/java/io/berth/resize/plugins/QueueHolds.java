@@ -148,10 +148,11 @@ final class QueueHolds {
   /**
    * Returns the room under the bounds, or {@code null} if the job's queues would not admit it whichever pods end.
    *
+   * @param placed the job's pods with their nodes, if they are chosen
    * @param credited the pods that are gone when the job's nodes are free
    * @param order all pods that end, in the order in which the job counts on them
    */
-  @Nullable Room find(WaitingJob job, Supplier<List<PodInfo>> credited, Supplier<List<PodInfo>> order) {
+  @Nullable Room find(WaitingJob job, List<PodInfo> placed, Supplier<List<PodInfo>> credited, Supplier<List<PodInfo>> order) {
     SchedulerQueues all = queues;
     List<QueuePod> core = all == null ? List.of() : job.core().stream().flatMap(pod -> Stream.ofNullable(all.counted(pod))).toList();
     if (all == null || core.isEmpty()) {
@@ -163,7 +164,7 @@ final class QueueHolds {
     if (core.stream().map(check::hold).anyMatch(hold -> hold != null && !hold.isOverBound())) {
       return null;
     }
-    QueueAmounts toCome = all.gangs().toCome(job.head());
+    QueueAmounts toCome = all.gangs().toCome(job.head()).plus(addedByNodes(placed, all));
     List<PodInfo> anyway = credited.get();
     Map<String, PodInfo> awaited = new LinkedHashMap<>();
     for (Hold hold = check.holdTogether(core, toCome); hold != null; hold = check.holdTogether(core, toCome)) {
@@ -181,6 +182,14 @@ final class QueueHolds {
       }
     }
     return new Room(anyway, List.copyOf(awaited.values()));
+  }
+
+  /** Returns how much more the pods need on their nodes than on the best one, as GPU memory does on a small GPU. */
+  private static QueueAmounts addedByNodes(List<PodInfo> placed, SchedulerQueues all) {
+    QueueAccounting accounting = all.accounting();
+    return placed.stream().flatMap(pod -> Stream.ofNullable(all.counted(pod)).filter(accounting::demandDependsOnNode)
+        .map(counted -> accounting.demand(counted, pod.nodeName()).minus(accounting.demand(counted, ""))))
+        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 
   /** Returns what a placed pod uses now, by queue; nothing if it is gone or has no queue. */

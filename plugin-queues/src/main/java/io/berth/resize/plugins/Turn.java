@@ -88,13 +88,14 @@ final class Turn {
   /** Returns a turn that has not begun, or {@code null} if no room can come free for the job. The checks without a trial come first. */
   static @Nullable Turn of(WaitingJob job, Parts parts) {
     var search = new SoonestRoom(parts.handle, parts.ends, parts.queues, job);
-    boolean admissible = parts.queues.leavesOthersTheirShares(job) && parts.queues.find(job, List::of, search::order) != null;
+    boolean admissible = parts.queues.leavesOthersTheirShares(job) && parts.queues.find(job, List.of(), List::of, search::order) != null;
     Choice choice = admissible ? withBounds(job, search, search.find(), parts.queues) : null;
     return choice == null ? null : new Turn(parts, choice);
   }
 
   private static @Nullable Choice withBounds(WaitingJob job, SoonestRoom search, SoonestRoom.@Nullable Room nodes, QueueHolds queues) {
-    QueueHolds.Room bounds = nodes == null ? null : queues.find(job, () -> search.goneWith(nodes.picture().vacating()), search::order);
+    QueueHolds.Room bounds =
+        nodes == null ? null : queues.find(job, nodes.placed(), () -> search.goneWith(nodes.picture().vacating()), search::order);
     return nodes == null || bounds == null ? null : new Choice(nodes, bounds);
   }
 
