@@ -203,12 +203,13 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     for (Pod pod : known.pods()) {
       seen = isLeaving(pod) ? seen.without(pod.getMetadata().getUid()) : seen;
     }
-    if (node != null && asker != null && PodStates.hasNode(asker)) {
-      return seen.with(reclaim.node(), newcomers).objectionToResize(fit.read(asker), fit.read(node)) == null;
+    if (node == null || asker == null) {
+      return false;
     }
-    return node != null && asker != null
-        && seen.without(reclaim.pod().uid()).with(reclaim.node(), newcomers)
-            .objectionOfNode(themed.asking(Seen.by(known), fit.read(asker), node), fit.read(node)) == null;
+    NaivePod asking = themed.asking(Seen.by(known), fit.read(asker), node);
+    return PodStates.hasNode(asker)
+        ? seen.with(reclaim.node(), newcomers).objectionToResize(asking, fit.read(node)) == null
+        : seen.without(reclaim.pod().uid()).with(reclaim.node(), newcomers).objectionOfNode(asking, fit.read(node)) == null;
   }
 
   @Override
