@@ -184,6 +184,17 @@ class BackfillScenarioTest {
   }
 
   @Test
+  void afterAMoveToSoonerNodesTheEndsOfTheirPodsAreProgress() {
+    cluster(nodes(3, 3))
+        .with(ending(job("a", 3).on("n0").startTime(START), 48 * 60), ending(job("late", 1).on("n1").startTime(START), 99 * 60),
+            ending(job("b", 1).on("n1").startTime(START), 30 * 60), ending(job("c", 1).on("n1").startTime(START), 30 * 60))
+        .arrives(job("large", 3)).after(DUE).then(waits("large", "on node n0"))
+        .when("the last pod of n1 ends early", ends("late")).after(Duration.ofHours(3)).then(waits("large", "on node n1"))
+        .when("another ends", ends("b")).after(Duration.ofHours(2))
+        .arrives(job("small", 1)).then(waits("small", "held for pod default/large")).run();
+  }
+
+  @Test
   void aPodThatOutstaysItsDeadlineIsNoLongerAwaited() {
     cluster(nodes(2)).with(ending(job("a", 1).on("n0"), 10)).after(SETTLE)
         .when("the node is lost", stage -> stage.world().kubelets().stop())

@@ -31,7 +31,8 @@ import org.slf4j.event.Level;
 
 /**
  * The hold of the job whose turn it is. Each review chooses its room anew. It makes progress when a pod ends that it has awaited from the
- * beginning, or when it awaits fewer pods than ever; pods that fill in or pass the hold cannot prolong it for ever that way.
+ * beginning, or when it awaits fewer pods than ever. While its known start is no later than the first one, the end of any awaited pod counts.
+ * Pods that fill in or pass the hold cannot prolong it for ever in any of these ways.
  */
 final class Turn {
   private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
@@ -57,6 +58,8 @@ final class Turn {
   private JobHolds.@Nullable Entry entry;
   private int fewestAwaited = Integer.MAX_VALUE;
   private Instant progressAt;
+  /** The first start that the job was told. */
+  private @Nullable Instant firstStart;
   private Instant lastEndAt = Instant.MIN;
   /** When the turn is given up, if the last review has confirmed no room. */
   private Instant hopelessAt = Instant.MAX;
@@ -114,12 +117,18 @@ final class Turn {
 
   /** Must be called when a pod has left its node. */
   void left(PodInfo pod) {
-    if (awaited.remove(pod.uid()) != null) {
+    boolean wasAwaited = awaited.remove(pod.uid()) != null;
+    if (wasAwaited) {
       lastEndAt = handle.timers().now();
     }
-    if (firstAwaited.remove(pod.uid())) {
+    if (firstAwaited.remove(pod.uid()) || (wasAwaited && isOnSchedule())) {
       progressAt = handle.timers().now();
     }
+  }
+
+  private boolean isOnSchedule() {
+    Instant start = hold().start();
+    return start != null && firstStart != null && !start.isAfter(firstStart);
   }
 
   /** Returns the job as it is now, or {@code null} if it no longer waits for room. */
@@ -208,6 +217,7 @@ final class Turn {
     var hold = new JobHold(job.name(),
         next.nodes.placed().stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)).toList(), pods,
         start.equals(PodEnds.UNKNOWN) || pods.isEmpty() ? null : start);
+    firstStart = firstStart == null ? hold.start() : firstStart;
     if (pods.size() < fewestAwaited || (pods.isEmpty() && !awaited.isEmpty())) {
       fewestAwaited = pods.size();
       progressAt = handle.timers().now();
