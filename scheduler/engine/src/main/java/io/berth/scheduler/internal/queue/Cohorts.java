@@ -78,9 +78,9 @@ final class Cohorts {
     /** The number of attempts in which a leader has failed for all. */
     private int failures;
     private Instant failedAt = Instant.MIN;
-    /** Whether the leader has reached the active queue, where the followers would be by now too. */
+    /** True once the leader has reached the active queue, where the followers would be by now too. */
     private boolean active;
-    /** Whether the cohort has lost its leader while it rested, so that nothing has happened that could help it. */
+    /** True if the cohort has lost its leader while it rested, so that nothing has happened that could help it. */
     private boolean onlyLostLeader;
 
     private Cohort(Key key, QueuedPod leader) {

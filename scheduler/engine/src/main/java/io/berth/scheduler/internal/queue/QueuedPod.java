@@ -78,7 +78,7 @@ public final class QueuedPod implements QueuedPodInfo {
   /** The number of its cohort's failures when the pod began to follow. */
   int failuresOfCohort;
 
-  /** Whether the next attempt is made only because of {@link Cohorts}, so that its failure does not count for the backoff. */
+  /** True if the next attempt is made only because of {@link Cohorts}, so that its failure does not count for the backoff. */
   boolean extraAttempt;
 
   QueuedPod(PodInfo pod, Instant now) {

@@ -48,7 +48,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   private final WakeUp backoffEnds;
   private final WakeUp stayEnds;
   private boolean ordersByAge;
-  /** Whether the attempt of the last popped pod is {@linkplain QueuedPod#extraAttempt extra}, and so those of its siblings. */
+  /** True if the attempt of the last popped pod is {@linkplain QueuedPod#extraAttempt extra}; those of its siblings then are too. */
   private boolean headIsExtra;
   private boolean closed;
 
