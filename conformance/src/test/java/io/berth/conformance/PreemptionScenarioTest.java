@@ -16,6 +16,7 @@ import io.berth.scenario.ScenarioExtension;
 import io.berth.scenario.Stage;
 import io.berth.scheduler.PendingPod;
 import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.faults.WatchFault;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -185,6 +186,24 @@ class PreemptionScenarioTest {
             WriteFault.conflicting().on(Verb.DELETE).when(request -> request.name().equals("low")).atMost(1)))
         .arrives(preemptor())
         .then(stage -> assertThat(stage.pod("p")).hasAttempts(2).evictsExactly("low"))
+        .run();
+  }
+
+  @Test
+  void aVictimWhoseNameAnotherPodHasByNowCountsAsGone() {
+    Scenario.withNodes(node("n1").cpu("2")).inThisOrderOnly()
+        .running(victim("low", "n1"))
+        .when("the victim is replaced before it is marked, and the watch is late", stage -> {
+          stage.faults().arm(
+              WriteFault.late(Duration.ofSeconds(1), Duration.ZERO).on(Verb.PATCH_STATUS).when(request -> request.name().equals("low")));
+          stage.world().time().schedule(Duration.ofMillis(500), () -> {
+            stage.faults().arm(WatchFault.late(GRACE).ofKind(ResourceKind.PODS));
+            stage.cluster().remove(find(stage, "low"));
+            stage.create(pod("low").uid("another").cpu("2"));
+          });
+        })
+        .arrives(preemptor()).after(Duration.ofMillis(1100))
+        .then(stage -> assertThat(stage.world().nominations()).extracting(PodInfo::name).containsExactly("p"))
         .run();
   }
 

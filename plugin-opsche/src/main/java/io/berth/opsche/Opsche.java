@@ -198,7 +198,7 @@ public final class Opsche
       return;
     }
     NodeInfo node = handle.snapshot().node(name);
-    boolean awaitsVictims = node != null && node.pods().stream().anyMatch(PodInfo::terminating);
+    boolean awaitsVictims = node != null && node.pods().stream().anyMatch(other -> other.terminating() || handle.room().isVictim(other));
     if (!awaitsVictims && handle.runner().runNominationExtensionsPodEligibleToPreempt(pod, name).equals(PreemptionEligibility.ELIGIBLE)) {
       handle.planning().withdraw(pod, name, List.of());
     }

@@ -349,6 +349,18 @@ class EnforcementScenarioTest {
     assertThat(w.create(pod("small").cpu("1")).settle().nodesOf("small")).containsExactly("n1");
   }
 
+  @Test
+  void aPreemptorKeepsItsNominationWhileTheVictimOfANeighbourIsNotMarkedYet() {
+    w.start(node("n1").cpu("4")).create(pod("v1").cpu("2").on("n1")).create(pod("v2").cpu("2").priority(1).on("n1"))
+        .create(pod("first").cpu("2").priority(9)).after(9);
+    w.world.faults()
+        .arm(WriteFault.late(Duration.ofSeconds(3), Duration.ZERO).on(Verb.DELETE).when(request -> request.name().equals("v2")));
+    w.create(pod("second").cpu("2").priority(9)).after(2.5);
+
+    assertThat(w.world.nominations()).extracting(PodInfo::name).containsExactlyInAnyOrder("first", "second");
+    assertThat(w.world.story().toString()).containsOnlyOnce("scheduler deletes v2");
+  }
+
   /** Rejects the first attempt and registers no event, so that only an activation can wake the pod. */
   private static final class RejectsOnce implements FilterPlugin, EnqueueExtensions {
     private int calls;

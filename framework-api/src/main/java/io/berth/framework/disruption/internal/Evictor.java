@@ -128,7 +128,7 @@ final class Evictor {
             .withLastTransitionTime(
                 inForce != null ? inForce.getLastTransitionTime() : handle.timers().now().truncatedTo(ChronoUnit.SECONDS).toString())
             .build();
-    return handle.writes().patchPodStatus(ref, new PodStatusPatch(List.of(condition), null)).thenApply(Evictor::marked);
+    return handle.writes().patchPodStatus(ref, new PodStatusPatch(List.of(condition), null)).thenCompose(outcome -> marked(ref, outcome));
   }
 
   static boolean isMarked(PodInfo pod) {
@@ -158,9 +158,14 @@ final class Evictor {
         .orElse(null);
   }
 
-  /** A conflict may mean that another pod has the name by now, or that others keep writing: the pod may still be there. */
-  private static Eviction marked(WriteOutcome<Pod> outcome) {
-    return outcome instanceof WriteOutcome.Conflict ? new Eviction.Refused(outcome.describe(), Duration.ZERO, false) : eviction(outcome);
+  /** A conflict may mean that another pod has the name by now, or that others keep writing. A read tells which. */
+  private CompletionStage<Eviction> marked(ObjectRef<Pod> ref, WriteOutcome<Pod> outcome) {
+    if (!(outcome instanceof WriteOutcome.Conflict)) {
+      return CompletableFuture.completedStage(eviction(outcome));
+    }
+    return handle.writes().get(ref).thenApply(found -> found instanceof WriteOutcome.NotFound
+        ? new Eviction.AlreadyGone()
+        : new Eviction.Refused(outcome.describe(), Duration.ZERO, false));
   }
 
   /** The reference has a UID, so that a conflict means that another pod has the name by now. */
