@@ -289,6 +289,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
     known().pods().stream()
         .filter(it -> it.isMarkedForDeletion() || (hold.start() != null && it.getSpec().getActiveDeadlineSeconds() != null))
         .forEach(it -> gone.add(it.getMetadata().getUid()));
+    gone.addAll(HoldChecks.departedConsumers(known()));
     Set<String> withoutPod = new HashSet<>(gone);
     withoutPod.add(pod.uid());
     gone.remove(pod.uid());

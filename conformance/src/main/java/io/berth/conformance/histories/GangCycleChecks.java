@@ -150,8 +150,10 @@ final class GangCycleChecks implements WorldObserver {
     gang.leaves().forEach((name, leaf) -> checkDomain(world, known, cycle, leaf.keys(), member -> member.leaf().equals(name)));
   }
 
+  /** A victim that was not bound yet keeps its UID, and may be placed on another node. */
   private boolean isVictim(Member member) {
-    return member.isPlaced() && run.held().stream().anyMatch(promise -> promise.room.evicts(member.uid()));
+    return member.isPlaced() && run.held().stream().flatMap(promise -> promise.room.victims().stream())
+        .anyMatch(victim -> victim.uid().equals(member.uid()) && victim.nodeName().equals(member.node()));
   }
 
   private void checkDomain(World world, KnownCluster known, Cycle cycle, List<String> keys, Predicate<Member> part) {

@@ -158,7 +158,7 @@ final class HoldChecks {
   }
 
   /** Returns the UIDs of the pods that are gone, and whose claims are still to be released. A winner may wait for their devices. */
-  private static List<String> departedConsumers(KnownCluster known) {
+  static List<String> departedConsumers(KnownCluster known) {
     Set<String> present = known.pods().stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
     return Seen.by(known).all(ResourceKind.RESOURCE_CLAIMS).stream().flatMap(claim -> Stream.ofNullable(claim.getStatus()))
         .flatMap(status -> status.getReservedFor().stream()).filter(consumer -> "pods".equals(consumer.getResource()))
