@@ -114,6 +114,7 @@ public final class DynamicResources
     if (waits != null) {
       claims.addListener(waits);
     }
+    claims.addListener(new EqualClaims(handle.queueOrder()));
     var options = new ClaimPreFilter.Options(args.effectiveFilterTimeout(gates), gates.enabled(FeatureGates.DRA_PRIORITIZED_LIST), binding);
     var writers = new ClaimPreBind.Writers(new ClaimBinder(writes, claims, handle.timers(), conditions), manager.reservations());
     podClaims = new PodClaims(claims);
@@ -417,10 +418,9 @@ public final class DynamicResources
     forgetVictims(pod, nodeName, spared);
   }
 
-  /** A pod with claims depends on their objects, which change without the pod. */
   @Override
   public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
     ClaimsState claims = state.find(ClaimsState.KEY);
-    return claims != null && claims.isEmpty() ? "" : null;
+    return claims == null ? null : EqualClaims.signatureOf(claims, pod);
   }
 }

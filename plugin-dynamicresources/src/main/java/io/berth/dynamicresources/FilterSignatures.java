@@ -3,6 +3,7 @@ package io.berth.dynamicresources;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.framework.CycleState;
+import io.berth.framework.internal.TwoPartSignature;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.CapacityRequirements;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
@@ -40,8 +41,6 @@ final class FilterSignatures {
     }
     List<Object> parts = new ArrayList<>();
     parts.add(manager.release().takesPart(pod));
-    parts.add(search.pools().version());
-    parts.add(state.kept());
     if (state.specialIndex() >= 0) {
       Object special = extendedResources.signature(state.claim(state.specialIndex()));
       if (special == null) {
@@ -63,7 +62,7 @@ final class FilterSignatures {
         }
       }
     }
-    return parts.contains(NO_CLASS) ? null : List.copyOf(parts);
+    return parts.contains(NO_CLASS) ? null : new TwoPartSignature(List.copyOf(parts), List.of(search.pools().version(), state.kept()));
   }
 
   private boolean isUpToDate(CycleState cycle, ClaimsState state, DeviceSearch search) {

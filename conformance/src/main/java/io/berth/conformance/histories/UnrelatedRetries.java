@@ -19,11 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A pod that was rejected for one reason is not tried again because of something that has nothing to do with that reason. */
 final class UnrelatedRetries implements WorldObserver {
   private Map<String, PendingPod> before = new HashMap<>();
+  /** By the UID of a pod that followed an equal one before this event, the UID of that leader. */
+  private final Map<String, String> leaders = new HashMap<>();
   private Set<String> nominations = new HashSet<>();
   private final Set<String> activated = new HashSet<>();
   private final List<ThemeRun> themes;
@@ -111,6 +114,9 @@ final class UnrelatedRetries implements WorldObserver {
       }
     }
     before = now;
+    leaders.clear();
+    now.forEach((uid, pod) -> themes.stream().flatMap(theme -> Stream.ofNullable(theme.leaderOf(pod.pod())))
+        .forEach(leader -> leaders.put(uid, leader.uid())));
   }
 
   private static boolean hasLeftThePool(PendingPod was, PendingPod is) {
@@ -128,6 +134,9 @@ final class UnrelatedRetries implements WorldObserver {
     Instant now = world.time().now();
     if (was.retryAt() != null && !now.isBefore(was.retryAt())) {
       return; // it has waited long enough
+    }
+    if (told != null && told.object().getMetadata().getUid().equals(leaders.get(was.pod().uid()))) {
+      return; // it takes the place of its leader, which has left or changed
     }
     if (was.rejectedBy().contains(SlowPlugins.NAME)) {
       return; // activated by its plugin

@@ -67,6 +67,7 @@ class EqualPodsScenarioTest {
 
   private final List<String> bindings = new ArrayList<>();
   private int failedAttempts;
+  private int gateChecks;
 
   /** A PostFilter plugin without a signature, with which every pod is retried. */
   private static final class Unsigned implements PostFilterPlugin {
@@ -105,7 +106,7 @@ class EqualPodsScenarioTest {
     }
   }
 
-  /** Records bindings and counts failed attempts. */
+  /** Records bindings, and counts failed attempts and calls of PreEnqueue. */
   private final class Log implements PostBindPlugin, PreEnqueuePlugin {
     private final Handle handle;
 
@@ -120,6 +121,7 @@ class EqualPodsScenarioTest {
 
     @Override
     public Status preEnqueue(PodInfo pod) {
+      gateChecks++;
       return Status.SUCCESS;
     }
 
@@ -277,6 +279,63 @@ class EqualPodsScenarioTest {
   void theNextGangTakesRoomThatTheFirstHasMissedByOneMember() {
     backlog(Setup.GANGS, MANY).when("one member ends", stage -> stage.delete("a-0")).after(Duration.ZERO)
         .when("the other too", stage -> stage.delete("a-1")).after(Duration.ZERO).then(bound("w", 2)).run();
+  }
+
+  /** Returns a large node and a limit of two jobs. Jobs w0, w1 and so on come together, so that each fails a cycle before it is held. */
+  private Scenario atALimit(Setup setup) {
+    return cluster(setup, nodes(100))
+        .when("the queue gets a limit",
+            stage -> stage.update(KaiQueue.of("q", "").withQuota("cpu", -1).withLimit("cpu", 2000 * setup.gangSize)))
+        .after(SETTLE)
+        .when("many come", stage -> IntStream.range(0, MANY / setup.gangSize).forEach(i -> submit(stage, setup, "w" + i, "q", pod -> pod)))
+        .after(SETTLE).then(bound("w", 2 * setup.gangSize)).then(stage -> {
+          failedAttempts = 0;
+          gateChecks = 0;
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"QUEUES", "GANGS_IN_QUEUES"})
+  void atALimitOnlyTheJobsThatFitAreTouched(Setup setup) {
+    atALimit(setup)
+        .when("one job ends now, and one just before the second round", stage -> {
+          stage.world().time().schedule(Duration.ofSeconds(1), () -> ends("w1").accept(stage));
+          ends("w0").accept(stage);
+        })
+        .after(SETTLE).then(bound("w2-", setup.gangSize)).then(bound("w3-", setup.gangSize))
+        .then(stage -> assertThat(failedAttempts).isZero()).then(stage -> assertThat(gateChecks).isLessThan(10))
+        .then(stage -> assertThat(stage.pod("w50-0")).isPendingBecause("OverLimit")).run();
+  }
+
+  @Test
+  void atALimitAPodThatFindsNoNodeDoesNotHoldUpItsEquals() {
+    atALimit(Setup.QUEUES).when("the waiting pods go", stage -> IntStream.range(2, MANY).forEach(i -> stage.delete("w" + i + "-0")))
+        .when("a pod with a wrong selector comes", stage -> submit(stage, Setup.QUEUES, "x", "q", pod -> pod.nodeSelector(POOL, "none")))
+        .when("another comes", stage -> submit(stage, Setup.QUEUES, "y", "q", pod -> pod)).after(SETTLE)
+        .when("one ends", ends("w0")).after(Duration.ofSeconds(1)).then(bound("y-", 1)).run();
+  }
+
+  @Test
+  void atALimitAGangWhoseMinimumIsLoweredLeavesItsLine() {
+    atALimit(Setup.GANGS_IN_QUEUES)
+        .when("one gang needs less", stage -> stage.update(KaiPodGroup.of("default", "w40", "q").withMinMember(1)))
+        .after(SETTLE)
+        .when("the limit grows by one pod", stage -> stage.update(KaiQueue.of("q", "").withQuota("cpu", -1).withLimit("cpu", 5000)))
+        .after(SETTLE).then(bound("w40-", 1)).run();
+  }
+
+  @Test
+  void whenAHoldEndsOnlyTheFirstOfThePodsThatItKeptOutIsRetried() {
+    cluster(Setup.QUEUES, nodes(2))
+        .when("two jobs come", stage -> Stream.of("a", "b").forEach(name -> submit(stage, Setup.QUEUES, name, "q", pod -> pod)))
+        .after(SETTLE)
+        .when("a large one comes", stage -> submit(stage, Setup.QUEUES, "large", "q", pod -> pod.cpu("2"))).after(SETTLE)
+        .when("many come", stage -> IntStream.range(0, MANY).forEach(i -> submit(stage, Setup.QUEUES, "w" + i, "q", pod -> pod)))
+        .after(Duration.ofMinutes(6)).when("one ends", ends("a")).after(Duration.ofMinutes(5))
+        .then(stage -> assertThat(stage.pod("w99-0")).isPendingBecause("room held for pod default/large-0"))
+        .then(stage -> failedAttempts = 0)
+        .when("the other ends", ends("b")).after(SETTLE).then(bound("large-", 1))
+        .then(stage -> assertThat(failedAttempts).isLessThan(10)).run();
   }
 
   @ParameterizedTest

@@ -1,7 +1,13 @@
 package io.berth.framework.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,5 +44,15 @@ public final class Followers {
   /** Returns the equal pod that waits before this one and is retried in its place, or {@code null}. */
   public @Nullable PodInfo leaderOf(PodInfo pod) {
     return leaderByUid.apply(pod.uid());
+  }
+
+  /**
+   * Returns the pods, with each follower replaced by its leader. Activate these when an obstacle has gone that is the same for equal pods.
+   * A follower that is activated itself has an attempt of its own, and may meet the next obstacle there.
+   */
+  public List<PodInfo> orTheirLeaders(Collection<PodInfo> pods) {
+    Map<String, PodInfo> byUid = new LinkedHashMap<>();
+    pods.stream().map(pod -> requireNonNullElse(leaderOf(pod), pod)).forEach(pod -> byUid.putIfAbsent(pod.uid(), pod));
+    return List.copyOf(byUid.values());
   }
 }

@@ -154,7 +154,7 @@ final class Backlog {
     return shared.runRound(askers(List.copyOf(byUid.values())), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
   }
 
-  /** Gives a follower its leader's answer. Only the first costs a cycle; for later ones the leader's cycle is enough. */
+  /** Gives a follower its leader's answer. */
   private void answerAsItsLeader(Entry entry) {
     PodInfo leader = followers.leaderOf(entry.pod);
     Entry first = leader == null || !served.contains(leader.uid()) ? null : byUid.get(leader.uid());
@@ -190,7 +190,8 @@ final class Backlog {
     List<Asker> askers = new ArrayList<>();
     for (Entry entry : entries) {
       QueuePod counted = queues.counted(entry.pod);
-      if (counted == null || (!mayAsk(counted) && !queues.planned().isReserved(counted) && entry.retryAt.equals(Instant.MAX))) {
+      if (counted == null || (hasNothingToAsk(counted, entry.pod) && !queues.planned().isReserved(counted)
+          && entry.retryAt.equals(Instant.MAX))) {
         byUid.remove(entry.pod.uid());
       } else if (shared.args.reclaim() && mayAsk(counted) && !awaitsRoom(entry.pod) && !served.contains(counted.uid())) {
         asker(counted).ifPresentOrElse(askers::add, () -> refuse(entry.pod, ""));
@@ -198,6 +199,12 @@ final class Backlog {
     }
     askers.sort(Comparator.comparingInt((Asker asker) -> queues.priority(asker.pod())).reversed());
     return askers;
+  }
+
+  /** A pod that its own queue holds comes back when it fails a cycle, has victims at the limit, or is held by an ancestor instead. */
+  private boolean hasNothingToAsk(QueuePod counted, PodInfo pod) {
+    return !mayAsk(counted)
+        || (queues.held().isHeldBy(queues.accounting().membership(counted).queue(), pod) && !queues.hasVictimsAtLimit(pod));
   }
 
   /** Returns whether the pod is pending, or has a deferred resize that may reclaim. */
@@ -245,12 +252,17 @@ final class Backlog {
     byUid.values().removeIf(entry -> queues.counted(entry.pod) == null);
   }
 
-  /** A new answer costs one cycle, in which the pod may preempt within its queue and its condition gets the reason. */
+  /**
+   * A new answer costs one cycle, in which the pod may preempt within its queue and its condition gets the reason. For a follower only the
+   * first answer does; after that, its leader's cycle is enough.
+   */
   private void refuse(PodInfo pod, String reason) {
     served.add(pod.uid());
     Entry entry = entry(pod);
     entry.refusedWhileHeld = queues.held().contains(pod);
-    if (!reason.equals(entry.refusal)) {
+    if (entry.refusal != null && followers.leaderOf(pod) != null) {
+      entry.refusal = reason;
+    } else if (!reason.equals(entry.refusal)) {
       entry.refusal = reason;
       if (!reason.isEmpty()) {
         entry.askedAgain = false;

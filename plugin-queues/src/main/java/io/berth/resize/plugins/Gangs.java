@@ -1,6 +1,9 @@
 package io.berth.resize.plugins;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.JobHolds;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,9 @@ final class Gangs {
   private boolean reclaims;
   /** The last answer. All members of a gang are checked in a row, and each check would visit all of them. */
   private @Nullable Answer last;
+  private @Nullable CoreInputs lastInputs;
+
+  private record CoreInputs(List<PodInfo> core, @Nullable Object inputs) {}
 
   private record Answer(List<PodInfo> core, @Nullable Hold hold, QueueAmounts demand) {}
 
@@ -49,6 +56,7 @@ final class Gangs {
   /** Must be called when usage, a bound or a reservation changes. */
   void invalidate() {
     last = null;
+    lastInputs = null;
   }
 
   /** Returns why the pod, or else its gang, has no room in its queues; or {@code null}. */
@@ -59,6 +67,42 @@ final class Gangs {
       return gang.hold;
     }
     return own == null ? holdAtStart(pod, counted) : own;
+  }
+
+  /** Returns everything of the pod and its gang that {@link #hold} and the order of waking depend on, or {@code null} if that is unique. */
+  @SuppressWarnings("ReferenceEquality") // a group returns the same list until it changes
+  @Nullable Object inputsOfHold(PodInfo pod, QueuePod counted) {
+    Object own = minResources.startOf(pod) == null ? inputsOf(pod, counted) : null;
+    PodGroupState group = own == null ? null : handle.podGroups().of(pod);
+    List<PodInfo> core = group == null ? List.of() : group.missingCore();
+    if (core.size() < 2) {
+      return own;
+    }
+    if (lastInputs == null || lastInputs.core != core) {
+      List<@Nullable Object> all = core.stream().map(member -> inputsOf(member, queues.counted(member))).toList();
+      lastInputs = new CoreInputs(core, all.contains(null) ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
+    }
+    return lastInputs.inputs == null ? null : List.of(requireNonNull(own), lastInputs.inputs);
+  }
+
+  private static Map<Object, Long> countEach(List<@Nullable Object> values) {
+    return values.stream().collect(Collectors.groupingBy(Objects::requireNonNull, Collectors.counting()));
+  }
+
+  /** A winner has a place among the reservations, and a named claim may be shared with other pods. */
+  private @Nullable Object inputsOf(PodInfo pod, @Nullable QueuePod counted) {
+    Object admission = JobHolds.of(handle).admissionOf(pod);
+    if (counted == null || admission == null || handle.room().reservationOf(pod) != null || queues.planned().isReserved(counted)
+        || (counted.hasClaims() && namesAClaim(pod))) {
+      return null;
+    }
+    Membership member = queues.accounting().membership(counted);
+    return List.of(member.queue(), member.preemptible(), queues.priority(pod), queues.accounting().demand(counted, ""), admission);
+  }
+
+  private static boolean namesAClaim(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
+        .anyMatch(claim -> claim.getResourceClaimName() != null);
   }
 
   /**

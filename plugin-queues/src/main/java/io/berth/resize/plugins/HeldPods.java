@@ -1,7 +1,10 @@
 package io.berth.resize.plugins;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
+import io.berth.resize.plugins.HeldIndex.Held;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.QueueAccounting;
@@ -11,40 +14,43 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pods that their queues hold, indexed by the queue whose bound is in the way. A pod is activated when it has room or when its
- * reason has changed.
+ * Wakes the pods that their queues hold. A pod is activated when it has room or when its reason has changed.
  *
  * <p>When room is released, only pods that fit into it together are activated, by priority and then by waiting time. Otherwise every
  * finished pod would cost a failed cycle for the whole backlog. An activated pod may not find a node, so a second round activates
- * every pod that still has room.
+ * every pod that still has room. That round waits for the attempt of the pod that was activated last, whose room is not free for others.
+ *
+ * <p>A {@linkplain HeldIndex line} of equal pods is checked only up to the first that stays held. For example, 1,000 equal pods wait and
+ * one ends. The first is activated and the second does not fit beside it; the other 998 are not touched. Whatever may make a pod differ
+ * from its line must therefore be reported to {@link #podChanged} or {@link #setApart}, or activate the pod.
  */
 final class HeldPods {
   private static final Duration SECOND_ROUND_DELAY = Duration.ofSeconds(1);
+  private static final Duration POSTPONEMENT = Duration.ofMillis(100);
 
   private final Handle handle;
   private final QueueAccounting accounting;
   private final PlannedUsage planned;
   private final Gangs gangs;
   private final Comparator<Held> wakeOrder;
-  private final Map<String, Held> byKey = new HashMap<>();
-  private final Map<String, Set<String>> keysByQueue = new HashMap<>();
+  private final HeldIndex index = new HeldIndex();
   private final Batch changedQueues;
   private final Batch changedPods;
   private final Batch secondRound;
-  private long nextSequence;
+  private final Batch postponed;
+  /** By the queue that has held it, the UID of the pod that was last activated because it had room. */
+  private final Map<String, String> lastReleased = new HashMap<>();
   private boolean rationPerLeaf;
   private Runnable onNewlyHeld = () -> {};
-
-  private record Held(PodInfo pod, Hold hold, long sequence) {}
 
   HeldPods(Handle handle, QueueAccounting accounting, PlannedUsage planned, Gangs gangs, ToIntFunction<PodInfo> priority) {
     this.gangs = gangs;
@@ -52,9 +58,13 @@ final class HeldPods {
     this.planned = planned;
     this.handle = handle;
     this.accounting = accounting;
-    changedQueues = new Batch(handle, Duration.ZERO, keysByQueue::keySet, queues -> recheck(heldBy(queues), true));
-    changedPods = new Batch(handle, Duration.ZERO, keys -> recheck(keys, true));
-    secondRound = new Batch(handle, SECOND_ROUND_DELAY, keys -> recheck(keys, false));
+    changedQueues = new Batch(handle, Duration.ZERO, index::queues, queues -> new Round(true).checkQueues(queues));
+    changedPods = new Batch(handle, Duration.ZERO, keys -> new Round(true).checkPods(keys));
+    secondRound = new Batch(handle, SECOND_ROUND_DELAY, this::runSecondRound);
+    postponed = new Batch(handle, POSTPONEMENT, this::runSecondRound);
+    if (handle.podGroups() instanceof PodGroupIndex groups) {
+      groups.onMembersChanged(group -> setApart(group.pending()));
+    }
   }
 
   /** Wakes the first pods of every leaf from now on, so that the order of queues decides who gets an ancestor's room. */
@@ -68,85 +78,142 @@ final class HeldPods {
 
   /** Returns the pods that an ancestor of their queue holds, in the order of waking. */
   List<PodInfo> heldByAncestors() {
-    return keysByQueue.entrySet().stream().filter(entry -> !accounting.tree().children(entry.getKey()).isEmpty())
-        .flatMap(entry -> entry.getValue().stream()).map(byKey::get).sorted(wakeOrder).map(Held::pod).toList();
+    return index.queues().stream().filter(queue -> !accounting.tree().children(queue).isEmpty()).flatMap(index::heldBy).sorted(wakeOrder)
+        .map(Held::pod).toList();
   }
 
   boolean contains(PodInfo pod) {
-    return byKey.containsKey(pod.key());
+    return index.get(pod.key()) != null;
+  }
+
+  boolean isHeldBy(String queue, PodInfo pod) {
+    Held held = index.get(pod.key());
+    return held != null && held.hold().queue().equals(queue);
   }
 
   /** Records the result of a pod's check, {@code null} if it passed. */
   void set(PodInfo pod, @Nullable Hold hold) {
-    String key = pod.key();
-    Held old = byKey.remove(key);
-    if (old != null) {
-      keysByQueue.computeIfPresent(old.hold().queue(), (queue, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
-    }
-    if (hold == null || accounting.pod(key) == null) {
+    QueuePod counted = accounting.pod(pod.key());
+    if (hold == null || counted == null) {
+      index.remove(pod.key());
       return;
     }
-    byKey.put(key, new Held(pod, hold, old == null ? nextSequence++ : old.sequence()));
-    keysByQueue.computeIfAbsent(hold.queue(), queue -> new HashSet<>()).add(key);
-    if (old == null) {
+    boolean isNew = !contains(pod);
+    line(pod, counted, hold);
+    if (isNew) {
       onNewlyHeld.run();
     }
   }
 
+  private Held line(PodInfo pod, QueuePod counted, Hold hold) {
+    return index.put(pod, hold, hold.isOverBound() ? gangs.inputsOfHold(pod, counted) : null);
+  }
+
+  /** Has the next round check each of these pods by itself, if it is held. */
+  void setApart(List<PodInfo> pods) {
+    gangs.invalidate();
+    pods.stream().flatMap(pod -> Stream.ofNullable(index.get(pod.key()))).forEach(held -> index.put(held.pod(), held.hold(), null));
+  }
+
   void roomReleased(String queue) {
-    if (keysByQueue.containsKey(queue)) {
+    if (index.queues().contains(queue)) {
       changedQueues.add(queue);
     }
   }
 
   /** Retries the pods that a queue holds, because their message has changed. */
   void retryAll(String queue) {
-    handle.activator().activate(heldBy(Set.of(queue)).stream().map(byKey::get).sorted(wakeOrder).map(Held::pod).toList());
+    handle.activator().activate(index.heldBy(queue).sorted(wakeOrder).map(Held::pod).toList());
   }
 
   void queuesEdited() {
-    if (!byKey.isEmpty()) {
+    if (!index.queues().isEmpty()) {
       changedQueues.addAll();
     }
   }
 
   void podChanged(String key) {
-    if (byKey.containsKey(key)) {
+    if (index.get(key) != null) {
       changedPods.add(key);
     }
   }
 
-  private List<String> heldBy(Set<String> queues) {
-    return queues.stream().flatMap(queue -> keysByQueue.getOrDefault(queue, Set.of()).stream()).toList();
+  private void runSecondRound(Set<String> queues) {
+    lastReleased.values().removeIf(uid -> !awaitsAttempt(uid));
+    queues.stream().filter(lastReleased::containsKey).forEach(postponed::add);
+    new Round(false).checkQueues(queues.stream().filter(queue -> !lastReleased.containsKey(queue)).toList());
   }
 
-  private void recheck(Collection<String> keys, boolean rationed) {
-    CapacityCheck alone = planned.newCapacityCheck();
-    Map<String, CapacityCheck> rations = new HashMap<>();
-    List<PodInfo> woken = new ArrayList<>();
-    for (Held held : keys.stream().flatMap(key -> Stream.ofNullable(byKey.get(key))).sorted(wakeOrder).toList()) {
+  private boolean awaitsAttempt(String uid) {
+    PodWait wait = handle.podWait(uid);
+    return wait != null && (wait.stage() == PodWait.Stage.ACTIVE || wait.stage() == PodWait.Stage.SCHEDULING);
+  }
+
+  /** One pass over held pods, in the order of waking. */
+  private final class Round {
+    private final boolean rationed;
+    private final CapacityCheck alone = planned.newCapacityCheck();
+    private final Map<String, CapacityCheck> rations = new HashMap<>();
+    private final List<PodInfo> woken = new ArrayList<>();
+
+    Round(boolean rationed) {
+      this.rationed = rationed;
+    }
+
+    void checkPods(Set<String> keys) {
+      keys.stream().flatMap(key -> Stream.ofNullable(index.get(key))).sorted(wakeOrder).toList().forEach(this::check);
+      activateWoken();
+    }
+
+    void checkQueues(Collection<String> queues) {
+      var next = new PriorityQueue<Held>(wakeOrder);
+      queues.stream().flatMap(index::firstOfEachLine).forEach(next::add);
+      while (!next.isEmpty()) {
+        Held held = next.remove();
+        Held behind = check(held) ? null : index.behind(held);
+        if (behind != null) {
+          next.add(behind);
+        }
+      }
+      activateWoken();
+    }
+
+    /** Returns whether the pod stays in its line, so that those behind it do too. */
+    private boolean check(Held held) {
       QueuePod pod = accounting.pod(held.pod().key());
       if (pod == null || pod.placed()) {
-        set(held.pod(), null);
-        continue;
+        index.remove(held.pod().key());
+        return false;
       }
       Hold hold = gangs.hold(alone, held.pod(), pod);
-      if (hold == null && rationed && held.hold().isOverBound()) { // any other pod is as good as new
-        String ration = rationPerLeaf ? accounting.membership(pod).queue() : "";
-        CapacityCheck together = rations.computeIfAbsent(ration, unused -> planned.newCapacityCheck());
-        if (together.hold(pod) != null) {
-          secondRound.add(pod.key());
-          continue;
-        }
-        together.assume(pod);
-      }
-      if (!held.hold().equals(hold)) {
+      if (hold == null && rationed && held.hold().isOverBound() && !takeRation(pod)) { // any other pod is as good as new
+        secondRound.add(held.hold().queue());
+      } else if (!held.hold().equals(hold)) {
         set(held.pod(), hold);
         woken.add(held.pod());
+        if (hold == null) {
+          lastReleased.put(held.hold().queue(), pod.uid());
+        }
+        return false;
       }
+      return line(held.pod(), pod, held.hold()).line().equals(held.line());
     }
-    if (!woken.isEmpty()) {
-      handle.activator().activate(woken);
+
+    /** Returns whether the pod fits beside those that this round has woken, and counts it in if so. */
+    private boolean takeRation(QueuePod pod) {
+      String ration = rationPerLeaf ? accounting.membership(pod).queue() : "";
+      CapacityCheck together = rations.computeIfAbsent(ration, unused -> planned.newCapacityCheck());
+      boolean fits = together.hold(pod) == null;
+      if (fits) {
+        together.assume(pod);
+      }
+      return fits;
+    }
+
+    private void activateWoken() {
+      if (!woken.isEmpty()) {
+        handle.activator().activate(woken);
+      }
     }
   }
 }

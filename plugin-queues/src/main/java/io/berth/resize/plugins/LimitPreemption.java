@@ -13,19 +13,22 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Lets pods that a limit holds preempt lower priorities of their own queue. A pod searches when it is held, and again at most once a
- * second while the cluster changes.
+ * second while the cluster changes. Waiting pods cost nothing while no queue runs a lower priority than that of its highest one.
  */
 final class LimitPreemption {
   private final SchedulerQueues queues;
@@ -36,6 +39,8 @@ final class LimitPreemption {
   private final Set<String> profiles = new HashSet<>();
   /** The keys of the held pods, oldest first. */
   private final Set<String> waiting = new LinkedHashSet<>();
+  /** By queue, a priority that none of its waiting pods exceeds. */
+  private final Map<String, Integer> highest = new HashMap<>();
   /** The kinds of pod whose search has failed since the last change. */
   private final Set<Object> refused = new HashSet<>();
   private boolean searching;
@@ -45,10 +50,21 @@ final class LimitPreemption {
     this.handle = handle;
     budgets = DisruptionBudgets.of(handle);
     newlyHeld = new Batch(handle, Duration.ZERO, this::serve);
-    ticker = new Ticker(handle, () -> {
-      refused.clear();
+    ticker = new Ticker(handle, this::searchAgain);
+  }
+
+  private void searchAgain() {
+    refused.clear();
+    if (!handle.planning().isRunning()) {
+      changed();
+    } else if (highest.entrySet().stream().anyMatch(queue -> queues.placed().hasBelow(queue.getKey(), queue.getValue()))) {
+      highest.clear();
       serve(waiting);
-    });
+    }
+  }
+
+  private void notePriority(PodInfo pod) {
+    highest.merge(queues.job(pod).membership().queue(), queues.priority(pod), Math::max);
   }
 
   void enableFor(String profile) {
@@ -61,6 +77,7 @@ final class LimitPreemption {
       if (!waiting.add(pod.key())) {
         changed();
       }
+      notePriority(pod);
       newlyHeld.add(pod.key());
     }
   }
@@ -78,9 +95,14 @@ final class LimitPreemption {
   }
 
   void podChanged(String key, boolean isPossibleVictim) {
-    QueuePod pod = queues.accounting().pod(key);
-    if (pod == null && !handle.planning().isRunning()) { // a standby serves no pod, which would remove it
-      waiting.remove(key);
+    if (waiting.contains(key) && !handle.planning().isInTrial()) {
+      QueuePod pod = queues.accounting().pod(key);
+      if (pod == null || pod.placed()) {
+        waiting.remove(key);
+      } else {
+        PodJob job = queues.accounting().job(pod);
+        highest.merge(job.membership().queue(), job.priority(), Math::max);
+      }
     }
     if (isPossibleVictim) {
       changed();
@@ -92,19 +114,12 @@ final class LimitPreemption {
       changed();
       return;
     }
-    List<PodInfo> pods = new ArrayList<>();
-    for (String key : List.copyOf(keys)) {
-      QueuePod pod = queues.accounting().pod(key);
-      if (pod == null || pod.placed()) {
-        waiting.remove(key);
-      } else {
-        pods.add(queues.info(pod));
-      }
-    }
-    pods.sort(Comparator.comparingInt(queues::priority).reversed());
+    List<PodInfo> pods = keys.stream().flatMap(key -> Stream.ofNullable(queues.accounting().pod(key))).filter(pod -> !pod.placed())
+        .map(queues::info).toList();
+    pods.forEach(this::notePriority);
     searching = true;
     try {
-      pods.forEach(this::serve);
+      pods.stream().filter(this::hasVictims).sorted(Comparator.comparingInt(queues::priority).reversed()).forEach(this::serve);
     } finally {
       searching = false;
     }

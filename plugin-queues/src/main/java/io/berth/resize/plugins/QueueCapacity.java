@@ -31,6 +31,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.PreEnqueuePlugins;
 import io.berth.framework.model.NodeInfo;
@@ -74,6 +75,7 @@ public final class QueueCapacity
       EnqueueExtensions,
       PreemptionExtensions,
       LifecycleExtensions,
+      ActivatingGate,
       FailureSigner {
   /** The plugin's name in a profile. */
   public static final String NAME = "QueueCapacity";
@@ -214,6 +216,11 @@ public final class QueueCapacity
       warnOfGang(pod, accounting.job(pending));
     }
     return status(pod, hold);
+  }
+
+  @Override
+  public boolean willActivate(PodInfo pod) {
+    return held.contains(pod);
   }
 
   /**

@@ -94,6 +94,13 @@ final class QueueHolds {
     onBoundsChange.run();
   }
 
+  /** Must be called when holds may admit these pods, although they keep out pods that were equal to them. */
+  void admissionChanged(List<PodInfo> pods) {
+    if (queues != null) {
+      queues.held().setApart(pods);
+    }
+  }
+
   int priority(PodInfo pod) {
     return queues == null ? pod.priority() : queues.priority(pod);
   }

@@ -1,11 +1,14 @@
 package io.berth.resize.plugins;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.Followers;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -234,11 +237,11 @@ final class ReclaimRound {
     return null;
   }
 
-  /** Returns a value that is equal for pods whose searches have the same result. */
+  /** Returns a value that is equal for pods whose searches have the same result. A follower has the shape of its leader. */
   Object shapeOf(Asker asker) {
     PodInfo pod = asker.pod();
     return List.of(asker.queue(), asker.preemptible(), shared.queues.priority(pod), asker.demand(accounting, ""), pod.nominatedNodeName(),
-        asker.isResize() ? pod.uid() : PodShape.of(pod.pod()));
+        asker.isResize() ? pod.uid() : PodShape.of(requireNonNullElse(Followers.of(handle).leaderOf(pod), pod).pod()));
   }
 
   private @Nullable String entryRefusal(Asker asker, QueueAmounts demand) {

@@ -11,6 +11,7 @@ import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -251,7 +252,7 @@ final class SharedFairShare implements QueueListener {
     }
     divide(now);
     reclaims.releaseOverShare();
-    replaced.takeReleased().forEach(handle::activate);
+    Followers.of(handle).orTheirLeaders(replaced.takeReleased()).forEach(handle::activate);
     if (pathsChanged) {
       pathsChanged = false;
       handle.queueOrder().keysChanged(handle.podWaits().stream().map(wait -> wait.pod().uid()).toList());

@@ -230,6 +230,7 @@ final class Turn {
     }
     choice = next;
     members = uids(job.pods());
+    queues.admissionChanged(job.pods());
     awaited.clear();
     pods.forEach(pod -> awaited.put(pod.uid(), pod));
     var later = new JobHolds.Entry(Backfill.NAME, hold, next.nodes.picture(), admissionTo(hold, job));

@@ -159,6 +159,7 @@ final class Turns {
     List<PodInfo> pending =
         pods.charges(new PodState(false, jobUid)).stream().filter(charge -> !charge.allocated()).map(Charge::pod).toList();
     handle.queueOrder().keysChanged(pending.stream().map(PodInfo::uid).toList());
+    queues.admissionChanged(pending);
     if (turn != null) {
       handle.activator().activate(pending);
       clusterChanged();

@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -176,7 +177,7 @@ public final class JobHolds {
     entries.remove(entry);
     entry.arriving.keySet().forEach(node -> byNode.computeIfPresent(node, (key, all) -> all.remove(entry) && all.isEmpty() ? null : all));
     Handle handle = room.handle();
-    handle.schedulingExecutor().execute(() -> handle.activator().activate(List.copyOf(entry.keptOut.values())));
+    handle.schedulingExecutor().execute(() -> handle.activator().activate(Followers.of(handle).orTheirLeaders(entry.keptOut.values())));
   }
 
   /** Returns the holds that apply to the pod, on any node but its {@linkplain #ownNode own}. */
@@ -224,7 +225,12 @@ public final class JobHolds {
   }
 
   @Nullable Object signatureOf(PodInfo pod) {
-    Object key = entries.stream().anyMatch(entry -> entry.hasRules) ? null : admissionKey.apply(pod);
+    return entries.stream().anyMatch(entry -> entry.hasRules) ? null : admissionOf(pod);
+  }
+
+  /** Returns a value that is equal for pending pods of one priority which all holds admit alike, or {@code null}. */
+  public @Nullable Object admissionOf(PodInfo pod) {
+    Object key = admissionKey.apply(pod);
     return key == null ? null : List.of(key, OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet"));
   }
 }

@@ -9,6 +9,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.Policy.Owner;
+import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import java.time.Duration;
@@ -295,7 +296,7 @@ final class OpenReservation implements Reservation {
     if (!excluded.isEmpty()) {
       List<PodInfo> retried = List.copyOf(excluded.values());
       excluded.clear();
-      handle.schedulingExecutor().execute(() -> handle.activator().activate(retried));
+      handle.schedulingExecutor().execute(() -> handle.activator().activate(Followers.of(handle).orTheirLeaders(retried)));
     }
   }
 

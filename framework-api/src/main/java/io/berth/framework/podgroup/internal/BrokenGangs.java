@@ -73,9 +73,11 @@ public final class BrokenGangs {
 
   /** Follows the groups of the scheduler's index. Each profile with gangs calls this with the same index. */
   public void follow(PodGroupIndex index) {
+    if (groups == null) {
+      index.onMembersChanged(this::changed);
+    }
     groups = index;
     count.set(broken.size());
-    index.onMembersChanged(this::changed);
   }
 
   private void changed(IndexedGroup gang) {

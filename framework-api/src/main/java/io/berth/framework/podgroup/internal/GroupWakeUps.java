@@ -53,7 +53,7 @@ final class GroupWakeUps {
   }
 
   void alsoReportTo(Consumer<IndexedGroup> callback) {
-    observer = callback;
+    observer = observer.andThen(callback);
   }
 
   void post() {

@@ -114,8 +114,8 @@ public final class PodGroupIndex implements PodGroups {
     searcher = groupSearch;
   }
 
-  /** Sets a callback that follows each call of {@link PodGroupSource#membersChanged}. */
-  void onMembersChanged(Consumer<IndexedGroup> callback) {
+  /** Adds a callback that follows each call of {@link PodGroupSource#membersChanged}. */
+  public void onMembersChanged(Consumer<IndexedGroup> callback) {
     wakeUps.alsoReportTo(callback);
   }
 

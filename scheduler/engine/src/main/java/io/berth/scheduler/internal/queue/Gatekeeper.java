@@ -6,6 +6,7 @@ import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.RelevancePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.runtime.PluginFailure;
@@ -116,6 +117,7 @@ final class Gatekeeper {
     if (status.isSuccess()) {
       return status;
     }
+    pod.awaitsActivation = plugin instanceof ActivatingGate gate && gate.willActivate(pod.pod());
     if (pod.isResize()) {
       pod.gate(plugin.name());
     } else {

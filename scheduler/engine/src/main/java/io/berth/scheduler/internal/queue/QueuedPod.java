@@ -33,6 +33,8 @@ public final class QueuedPod implements QueuedPodInfo {
   private @Nullable Instant initialAttemptTimestamp;
   private Rejection rejection = Rejection.NONE;
   private @Nullable String gatingPlugin;
+  /** Whether the plugin that gates the pod will activate it. Meaningless without a gate. */
+  boolean awaitsActivation;
   private boolean flushed;
   private @Nullable Instant flushTimestamp;
 

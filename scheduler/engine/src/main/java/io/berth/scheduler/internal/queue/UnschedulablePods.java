@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pods that wait for an event, or for a gate to open. Indexed by the plugins that rejected them, so that an event costs nothing for
- * pods that it cannot help; a gated pod only by the plugin that gates it, and a {@linkplain Cohorts follower} not at all.
+ * pods that it cannot help; a gated pod only by the plugin that gates it. A {@linkplain Cohorts follower} is not indexed, nor a pod that
+ * its gate will activate.
  *
  * <p>Source: pkg/scheduler/backend/queue/unschedulable_entities.go, v1.38.0-rc.0, without an index there.
  */
@@ -144,7 +145,7 @@ final class UnschedulablePods {
     if (gate != null) {
       gated++;
       pod.setPlace(QueuePlace.GATED);
-      pod.indexedIn = List.of(byGate.computeIfAbsent(gate, name -> new LinkedHashSet<>()));
+      pod.indexedIn = pod.awaitsActivation ? List.of() : List.of(byGate.computeIfAbsent(gate, name -> new LinkedHashSet<>()));
     } else if (pod.isFollower()) {
       pod.setPlace(QueuePlace.UNSCHEDULABLE);
     } else {
@@ -186,9 +187,9 @@ final class UnschedulablePods {
         found.add("unschedulable pool: nobody rejected " + pod + ", so no event finds it");
       }
       List<Set<QueuedPod>> due = new ArrayList<>();
-      if (pod.gated()) {
+      if (pod.gated() && !pod.awaitsActivation) {
         due.add(byGate.getOrDefault(pod.gatingPlugin(), Set.of()));
-      } else if (!pod.isFollower()) {
+      } else if (!pod.gated() && !pod.isFollower()) {
         Map<String, Set<QueuedPod>> plugins = byRejector.getOrDefault(pod.pod().schedulerName(), Map.of());
         pod.rejectors().forEach(plugin -> due.add(plugins.getOrDefault(plugin, Set.of())));
       }

@@ -4,6 +4,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.TwoPartSignature;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -81,10 +82,15 @@ final class CycleSignatures {
   }
 
   /** Returns the key for results of the plugins before {@link #firstUnsigned}. */
-  Object ofLeading() {
+  List<@Nullable Object> ofLeading() {
     List<@Nullable Object> parts = new ArrayList<>(Arrays.asList(signatures).subList(0, firstUnsigned));
     parts.add(selection.skipped());
     return parts;
+  }
+
+  /** As {@link #ofLeading}, without the parts that only reflect the cluster. */
+  Object ofPod() {
+    return ofLeading().stream().map(part -> part instanceof TwoPartSignature two ? two.ofPod() : part).toList();
   }
 
   /** Returns the plugins before {@link #firstUnsigned}. */

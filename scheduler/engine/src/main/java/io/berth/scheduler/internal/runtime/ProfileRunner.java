@@ -143,7 +143,7 @@ public final class ProfileRunner implements PluginsRunner, PreEnqueuePlugins {
   public @Nullable Object signatureOfFilterPlugins(CycleState state, PodInfo pod) {
     Active.Selection<FilterPlugin> selection = filter.select(state);
     var signatures = new CycleSignatures(selection, state, pod);
-    return signatures.firstUnsigned() < selection.plugins().length ? null : signatures.ofLeading();
+    return signatures.firstUnsigned() < selection.plugins().length ? null : signatures.ofPod();
   }
 
   /** The Filter plugins of a cycle have been run on all nodes: measures the time, and tells how often each was called. */
