@@ -325,6 +325,19 @@ class EqualPodsScenarioTest {
   }
 
   @Test
+  void atALimitAPodThatGetsADeadlineLeavesItsLineAndPassesTheHold() {
+    cluster(Setup.QUEUES, nodes(100))
+        .when("the queue gets a limit", stage -> stage.update(KaiQueue.of("q", "").withQuota("cpu", -1).withLimit("cpu", 2000)))
+        .when("a job comes", stage -> submit(stage, Setup.QUEUES, "a", "q", pod -> pod)).after(SETTLE)
+        .when("it gets a deadline", stage -> stage.changePod("a-0", pod -> pod.editSpec().withActiveDeadlineSeconds(3600L).endSpec()))
+        .when("a large one comes", stage -> submit(stage, Setup.QUEUES, "large", "q", pod -> pod.cpu("2"))).after(Duration.ofMinutes(6))
+        .when("two small ones come", stage -> Stream.of("w0", "w1").forEach(name -> submit(stage, Setup.QUEUES, name, "q", pod -> pod)))
+        .after(SETTLE).then(bound("w", 0))
+        .when("the second gets a deadline", stage -> stage.changePod("w1-0", pod -> pod.editSpec().withActiveDeadlineSeconds(60L).endSpec()))
+        .after(SETTLE).then(bound("w1-", 1)).run();
+  }
+
+  @Test
   void whenAHoldEndsOnlyTheFirstOfThePodsThatItKeptOutIsRetried() {
     cluster(Setup.QUEUES, nodes(2))
         .when("two jobs come", stage -> Stream.of("a", "b").forEach(name -> submit(stage, Setup.QUEUES, name, "q", pod -> pod)))

@@ -201,7 +201,7 @@ final class Backlog {
     return askers;
   }
 
-  /** A pod that its own queue holds comes back when it fails a cycle, has victims at the limit, or is held by an ancestor instead. */
+  /** A pod that its own queue holds gets a new entry when it fails a cycle, has victims at the limit, or is held by an ancestor instead. */
   private boolean hasNothingToAsk(QueuePod counted, PodInfo pod) {
     return !mayAsk(counted)
         || (queues.held().isHeldBy(queues.accounting().membership(counted).queue(), pod) && !queues.hasVictimsAtLimit(pod));

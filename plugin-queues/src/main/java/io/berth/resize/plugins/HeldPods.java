@@ -3,6 +3,7 @@ package io.berth.resize.plugins;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.resize.plugins.HeldIndex.Held;
 import io.berth.resize.queues.CapacityCheck;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When room is released, only pods that fit into it together are activated, by priority and then by waiting time. Otherwise every
  * finished pod would cost a failed cycle for the whole backlog. An activated pod may not find a node, so a second round activates
- * every pod that still has room. That round waits for the attempt of the pod that was activated last, whose room is not free for others.
+ * every pod that still has room. If a pod has just been activated and not tried yet, that round is put off once, by a moment.
+ * Otherwise it would offer that pod's room to the whole backlog.
  *
  * <p>A {@linkplain HeldIndex line} of equal pods is checked only up to the first that stays held. For example, 1,000 equal pods wait and
  * one ends. The first is activated and the second does not fit beside it; the other 998 are not touched. Whatever may make a pod differ
@@ -36,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldPods {
   private static final Duration SECOND_ROUND_DELAY = Duration.ofSeconds(1);
   private static final Duration POSTPONEMENT = Duration.ofMillis(100);
+  private static final int MOST_CHANGED_GANGS = 1000;
 
   private final Handle handle;
   private final QueueAccounting accounting;
@@ -43,6 +47,7 @@ final class HeldPods {
   private final Gangs gangs;
   private final Comparator<Held> wakeOrder;
   private final HeldIndex index = new HeldIndex();
+  private final Set<PodGroupState> changedGangs = new LinkedHashSet<>();
   private final Batch changedQueues;
   private final Batch changedPods;
   private final Batch secondRound;
@@ -63,8 +68,21 @@ final class HeldPods {
     secondRound = new Batch(handle, SECOND_ROUND_DELAY, this::runSecondRound);
     postponed = new Batch(handle, POSTPONEMENT, this::runSecondRound);
     if (handle.podGroups() instanceof PodGroupIndex groups) {
-      groups.onMembersChanged(group -> setApart(group.pending()));
+      groups.onMembersChanged(this::gangChanged);
     }
+  }
+
+  /** Only takes a note, since a gang changes once for each member that is created or placed. */
+  private void gangChanged(PodGroupState gang) {
+    if (!index.queues().isEmpty() && changedGangs.add(gang) && changedGangs.size() > MOST_CHANGED_GANGS) {
+      setChangedGangsApart();
+    }
+  }
+
+  private void setChangedGangsApart() {
+    List<PodGroupState> changed = List.copyOf(changedGangs);
+    changedGangs.clear();
+    changed.forEach(gang -> setApart(gang.pending()));
   }
 
   /** Wakes the first pods of every leaf from now on, so that the order of queues decides who gets an ancestor's room. */
@@ -109,7 +127,7 @@ final class HeldPods {
     return index.put(pod, hold, hold.isOverBound() ? gangs.inputsOfHold(pod, counted) : null);
   }
 
-  /** Has the next round check each of these pods by itself, if it is held. */
+  /** Takes held pods out of their lines until they are checked again. Starts no round. */
   void setApart(List<PodInfo> pods) {
     gangs.invalidate();
     pods.stream().flatMap(pod -> Stream.ofNullable(index.get(pod.key()))).forEach(held -> index.put(held.pod(), held.hold(), null));
@@ -139,9 +157,16 @@ final class HeldPods {
   }
 
   private void runSecondRound(Set<String> queues) {
-    lastReleased.values().removeIf(uid -> !awaitsAttempt(uid));
-    queues.stream().filter(lastReleased::containsKey).forEach(postponed::add);
-    new Round(false).checkQueues(queues.stream().filter(queue -> !lastReleased.containsKey(queue)).toList());
+    List<String> due = new ArrayList<>();
+    for (String queue : queues) {
+      String uid = lastReleased.remove(queue);
+      if (uid != null && awaitsAttempt(uid)) {
+        postponed.add(queue);
+      } else {
+        due.add(queue);
+      }
+    }
+    new Round(false).checkQueues(due);
   }
 
   private boolean awaitsAttempt(String uid) {
@@ -166,6 +191,7 @@ final class HeldPods {
     }
 
     void checkQueues(Collection<String> queues) {
+      setChangedGangsApart();
       var next = new PriorityQueue<Held>(wakeOrder);
       queues.stream().flatMap(index::firstOfEachLine).forEach(next::add);
       while (!next.isEmpty()) {

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * Lets pods that a limit holds preempt lower priorities of their own queue. A pod searches when it is held, and again at most once a
- * second while the cluster changes. Waiting pods cost nothing while no queue runs a lower priority than that of its highest one.
+ * second while the cluster changes. That pass is skipped while no queue runs a pod of a lower priority than one that waits in it.
  */
 final class LimitPreemption {
   private final SchedulerQueues queues;

@@ -406,7 +406,8 @@ public final class QueueCapacity
         unlessHeld(KaiPodGroup.KIND.events(), ActionType.ALL, group -> Arrays.asList(group.getSpec(), group.getStatus())),
         unlessHeld(QueueAccounting.PRIORITY_CLASSES.events(), ActionType.ALL, priorityClass -> priorityClass),
         ClusterEventWithHint.of(EventResource.TARGET_POD, ActionType.UPDATE,
-            (pod, before, after) -> ifChanged(before, after, own -> List.of(QueuePod.of(own), own.nominatedNodeName()))));
+            (pod, before, after) -> ifChanged(before, after,
+                own -> Arrays.asList(QueuePod.of(own), own.nominatedNodeName(), own.pod().getSpec().getActiveDeadlineSeconds()))));
   }
 
   private <T> ClusterEventWithHint<T> unlessHeld(EventResource<T> resource, ActionType actions, Function<T, Object> relevantPart) {

@@ -237,11 +237,12 @@ final class ReclaimRound {
     return null;
   }
 
-  /** Returns a value that is equal for pods whose searches have the same result. A follower has the shape of its leader. */
+  /** Returns a value that is equal for pods whose searches have the same result. A follower that is no gang's member has the shape of its leader. */
   Object shapeOf(Asker asker) {
     PodInfo pod = asker.pod();
+    PodInfo leader = handle.podGroups().of(pod) == null ? Followers.of(handle).leaderOf(pod) : null;
     return List.of(asker.queue(), asker.preemptible(), shared.queues.priority(pod), asker.demand(accounting, ""), pod.nominatedNodeName(),
-        asker.isResize() ? pod.uid() : PodShape.of(requireNonNullElse(Followers.of(handle).leaderOf(pod), pod).pod()));
+        asker.isResize() ? pod.uid() : PodShape.of(requireNonNullElse(leader, pod).pod()));
   }
 
   private @Nullable String entryRefusal(Asker asker, QueueAmounts demand) {
