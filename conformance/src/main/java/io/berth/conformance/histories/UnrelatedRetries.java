@@ -30,6 +30,7 @@ final class UnrelatedRetries implements WorldObserver {
   private Set<String> nominations = new HashSet<>();
   private final Set<String> activated = new HashSet<>();
   private final List<ThemeRun> themes;
+  private boolean unreserved;
 
   UnrelatedRetries(List<ThemeRun> themes) {
     this.themes = List.copyOf(themes);
@@ -95,6 +96,11 @@ final class UnrelatedRetries implements WorldObserver {
   }
 
   @Override
+  public void unreserved(World world, PodInfo pod, String node, KnownCluster known) {
+    unreserved = true;
+  }
+
+  @Override
   public void afterEvent(World world) {
     Scheduler scheduler = world.scheduler();
     KnownCluster known = world.known();
@@ -103,7 +109,8 @@ final class UnrelatedRetries implements WorldObserver {
     }
     Set<String> nominated = new HashSet<>();
     world.nominations().forEach(pod -> nominated.add(pod.uid() + " " + pod.nodeName()));
-    boolean lost = !nominated.containsAll(nominations);
+    boolean lost = unreserved || !nominated.containsAll(nominations);
+    unreserved = false;
     nominations = nominated;
     Map<String, PendingPod> now = new HashMap<>();
     for (PendingPod pod : PendingPods.after(world)) {
@@ -127,7 +134,7 @@ final class UnrelatedRetries implements WorldObserver {
   /**
    * Checks a pod that is tried again.
    *
-   * @param lost whether a nomination has been lost meanwhile, which counts as the end of an assigned pod even if only the scheduler knew of it
+   * @param lost whether a nomination has been lost or a pod unreserved meanwhile. As upstream, that counts as the end of an assigned pod
    */
   private void check(World world, PendingPod was, PendingPod is, KnownCluster known, boolean lost) {
     KnownCluster.Told told = known.told();

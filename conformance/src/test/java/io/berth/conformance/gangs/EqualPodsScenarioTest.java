@@ -333,7 +333,8 @@ class EqualPodsScenarioTest {
         .when("a large one comes", stage -> submit(stage, Setup.QUEUES, "large", "q", pod -> pod.cpu("2"))).after(Duration.ofMinutes(6))
         .when("two small ones come", stage -> Stream.of("w0", "w1").forEach(name -> submit(stage, Setup.QUEUES, name, "q", pod -> pod)))
         .after(SETTLE).then(bound("w", 0))
-        .when("the second gets a deadline", stage -> stage.changePod("w1-0", pod -> pod.editSpec().withActiveDeadlineSeconds(60L).endSpec()))
+        .when("the second gets a deadline",
+            stage -> stage.changePod("w1-0", pod -> pod.editSpec().withActiveDeadlineSeconds(60L).endSpec()))
         .after(SETTLE).then(bound("w1-", 1)).run();
   }
 

@@ -15,18 +15,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.PermitDecision;
 import io.berth.framework.PermitPlugin;
 import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -154,5 +159,41 @@ class GangBindingScenarioTest {
         .when("bindings fail", stage -> stage.faults().arm(WriteFault.failing().on(Verb.BIND).atMost(100)))
         .arrives(members("g", 3)).after(Duration.ofSeconds(10))
         .then(stage -> assertThat(stage.world().requestsHit()).isBetween(4L, 20L)).run();
+  }
+
+  /** Refuses one member. Each refusal causes an event that wakes it, as the release of a claim would. */
+  private static final class RefusesLast implements PermitPlugin, EnqueueExtensions {
+    private int refusals;
+    private Runnable causeEvent = () -> {};
+
+    @Override
+    public String name() {
+      return "RefusesLast";
+    }
+
+    @Override
+    public PermitDecision permit(CycleState state, PodInfo pod, String nodeName) {
+      if (!pod.name().equals("y") || ++refusals >= 100) {
+        return new PermitDecision.Allow();
+      }
+      causeEvent.run();
+      return new PermitDecision.Reject(Status.unschedulable("not now"));
+    }
+
+    @Override
+    public List<ClusterEventWithHint<?>> eventsToRegister() {
+      return List.of(ClusterEventWithHint.of(EventResource.NODE, ActionType.UPDATE_NODE_LABEL));
+    }
+  }
+
+  @Test
+  void aBrokenGangThatIsTakenBackServesItsBackoff() {
+    var plugin = new RefusesLast();
+    upstream(nodes(3)).inThisOrderOnly().using(plugin).with(group("g", 3)).arrives(members("g", 3)).then(bound("g", 3))
+        .when("refusals relabel a node", stage -> plugin.causeEvent =
+            () -> stage.changeNode("n0", node -> node.editMetadata().addToLabels("refusals", "" + plugin.refusals).endMetadata()))
+        .when("two members are lost", stage -> List.of("g-1", "g-2").forEach(name -> stage.cluster().remove(stage.cluster().pod(name))))
+        .arrives(pod("x").podGroupName("g").cpu("1"), pod("y").podGroupName("g").cpu("1")).after(Duration.ofSeconds(10))
+        .then(stage -> assertThat(plugin.refusals).isBetween(2, 10)).run();
   }
 }

@@ -352,6 +352,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
 
   /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */
   private void commit(IndexedGroup group, List<Seating.Seat> seats, Map<String, Attempt> attempts, boolean postpones) {
+    // If the gang fails from here on, its own Unreserve wakes it. A broken one would be popped early, again and again.
+    attempts.values().forEach(attempt -> attempt.queued().serveWholeBackoff());
     Set<String> uids = Set.copyOf(attempts.keySet());
     List<Seating.Seat> reserved = new ArrayList<>();
     for (Seating.Seat seat : seats) {

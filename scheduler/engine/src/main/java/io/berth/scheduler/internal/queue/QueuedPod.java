@@ -35,6 +35,7 @@ public final class QueuedPod implements QueuedPodInfo {
   private @Nullable String gatingPlugin;
   /** Whether the plugin that gates the pod will activate it. Meaningless without a gate. */
   boolean awaitsActivation;
+  private boolean servesWholeBackoff;
   private boolean flushed;
   private @Nullable Instant flushTimestamp;
 
@@ -99,7 +100,7 @@ public final class QueuedPod implements QueuedPodInfo {
 
   /** Returns whether the pod may be taken out of its backoff when no other pod waits. */
   boolean mayPopEarly() {
-    return hasRejectors() && !(role instanceof Role.Member member && !member.broken())
+    return hasRejectors() && !servesWholeBackoff && !(role instanceof Role.Member member && !member.broken())
         && !(role instanceof Role.Elastic elastic && elastic.needsGroupCycle());
   }
 
@@ -229,6 +230,12 @@ public final class QueuedPod implements QueuedPodInfo {
 
   void startAttempt() {
     attempts++;
+    servesWholeBackoff = false;
+  }
+
+  /** Keeps the pod from being popped early after its current attempt. */
+  public void serveWholeBackoff() {
+    servesWholeBackoff = true;
   }
 
   /** The attempt has failed: counts it, and forgets what was worked out from the last one. */
