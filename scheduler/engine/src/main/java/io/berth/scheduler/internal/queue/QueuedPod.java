@@ -33,7 +33,7 @@ public final class QueuedPod implements QueuedPodInfo {
   private @Nullable Instant initialAttemptTimestamp;
   private Rejection rejection = Rejection.NONE;
   private @Nullable String gatingPlugin;
-  /** Whether the plugin that gates the pod will activate it. Meaningless without a gate. */
+  /** True if the plugin that gates the pod will activate it. Meaningless without a gate. */
   boolean awaitsActivation;
   private boolean servesWholeBackoff;
   private boolean flushed;
