@@ -4,19 +4,31 @@ import static io.berth.conformance.dra.DeviceObjects.claim;
 import static io.berth.conformance.dra.DeviceObjects.slice;
 import static io.berth.conformance.dra.DevicePreemptions.claimOf;
 import static io.berth.conformance.dra.DevicePreemptions.devices;
+import static io.berth.conformance.dra.DevicePreemptions.meek;
+import static io.berth.conformance.dra.DevicePreemptions.only;
 import static io.berth.conformance.dra.DevicePreemptions.user;
 import static io.berth.conformance.dra.DevicePreemptions.withNodes;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.dynamicresources.DynamicResourcesInvariants;
+import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.model.PodInfo;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.ScenarioExtension;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -96,5 +108,33 @@ class TakenBackVictimsScenarioTest {
     thePreemptorIsPlaced(
         lowIsTakenBack(
             user("low", 0, "a").cpu("3"), user("high", 100, "b").cpu("3"), WriteFault.answerLost(LATE), 0));
+  }
+
+  /** low keeps its UID, so the reservation still lists it when it has been placed again. */
+  @Test
+  void aVictimThatIsBackIsNotAwaitedByARenewedNomination() {
+    AtomicReference<Handle> handle = new AtomicReference<>();
+    AtomicReference<Reservation> room = new AtomicReference<>();
+    withNodes(node("n").cpu("4"))
+        .using(SlowPreBind.NAME, given -> {
+          handle.set(given);
+          return new SlowPreBind(given.timers());
+        })
+        .with(slice("n", "d1", "d2"), claim("a", "gpu", 1), claim("b", "gpu", 1))
+        .arrives(only("elsewhere", meek("high", 100, "b")), user("low", 0, "a"))
+        .when("low is taken back in PreBind", stage -> room.set(reclaim(handle.get())))
+        .after(Duration.ofSeconds(20))
+        .then(stage -> assertThat(stage.pod("low")).isOn("n"))
+        .when("high is nominated again", stage -> room.get().nominate(room.get().placements().get(0).pod()))
+        .then(stage -> assertThat(room.get().state()).isEqualTo(Reservation.State.FREE))
+        .then(stage -> assertThat(DynamicResourcesInvariants.outstanding(handle.get(), "n")).isEmpty())
+        .run();
+  }
+
+  private static Reservation reclaim(Handle handle) {
+    PodInfo low = requireNonNull(handle.planning().currentSnapshot().node("n")).pods().get(0);
+    RoomRequest request = RoomRequest.builder("test", EvictionCause.RECLAIM)
+        .place(requireNonNull(handle.pod("default/high")), "n").evict(low, "in the way").build();
+    return ((RoomService.Opening.Opened) handle.room().open(request, new RoomListener() {})).reservation();
   }
 }

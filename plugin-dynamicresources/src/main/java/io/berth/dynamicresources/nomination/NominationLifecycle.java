@@ -109,10 +109,13 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     if (node == null || holds.find(pod.uid(), node) == null) {
       return;
     }
+    NodeInfo info = handle.snapshot().node(node);
+    Set<String> staying = Stream.ofNullable(info).flatMap(each -> each.pods().stream()).filter(other -> !handle.room().isVictim(other))
+        .map(PodInfo::uid).collect(Collectors.toSet());
     List<PodInfo> leaving = Stream.ofNullable(handle.room().reservationOf(pod)).map(Reservation::request)
         .flatMap(request -> Stream.concat(request.victims().stream().map(RoomRequest.Victim::pod), request.awaited().stream()))
-        .filter(other -> other.nodeName().equals(node)).toList();
-    ClaimNomination hold = computeHold(new Simulation(demand.get()), pod, handle.snapshot().node(node), leaving).hold;
+        .filter(other -> other.nodeName().equals(node) && !staying.contains(other.uid())).toList();
+    ClaimNomination hold = computeHold(new Simulation(demand.get()), pod, info, leaving).hold;
     if (Holds.hasDevices(hold)) {
       addNomination(pod, node, hold);
     }

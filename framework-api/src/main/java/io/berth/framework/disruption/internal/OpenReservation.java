@@ -244,7 +244,7 @@ final class OpenReservation implements Reservation {
   }
 
   private List<PodInfo> leavingFrom(Slot slot) {
-    return leaving.values().stream().filter(pod -> pod.nodeName().equals(slot.placement.node())).toList();
+    return leaving.values().stream().filter(pod -> pod.nodeName().equals(slot.placement.node()) && !room.isBack(pod, this)).toList();
   }
 
   @Override

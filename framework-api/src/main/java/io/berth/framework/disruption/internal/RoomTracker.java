@@ -378,6 +378,11 @@ public final class RoomTracker implements RoomService {
     return placedUids.test(pod.uid());
   }
 
+  /** Returns whether a victim that was taken back before its binding, and so kept its UID, has a node again. */
+  boolean isBack(PodInfo pod, OpenReservation reservation) {
+    return open.contains(reservation) && isPlaced(pod) && !isVictim(pod);
+  }
+
   /** Returns whether the victim's eviction has been accepted, or it is terminating or gone. */
   boolean hasLeft(PodInfo pod) {
     PodInfo latest = latest(handle(), pod);
