@@ -73,7 +73,7 @@ final class GangCycleChecks implements WorldObserver {
     if (!known.equals(world.known())) {
       return;
     }
-    NaiveGang gang = run.known().of(pod.pod());
+    NaiveGang gang = run.knownWithDeleted().of(pod.pod());
     if (gang != null) {
       Cycle cycle = current.computeIfAbsent(gang.name(), name -> new Cycle(gang, world.requestsHit()));
       cycle.nodes.put(pod.uid(), node);
@@ -128,7 +128,7 @@ final class GangCycleChecks implements WorldObserver {
   }
 
   private void noteMinimum(World world, Cycle cycle) {
-    NaiveGang now = run.known().of(cycle.gang.members().get(0).pod());
+    NaiveGang now = run.knownWithDeleted().of(cycle.gang.members().get(0).pod());
     if (now == null || now.hasMinimum(Member::isPlaced)) {
       cycle.incompleteSince = null;
     } else if (cycle.incompleteSince == null) {

@@ -10,6 +10,7 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,20 +51,26 @@ final class GangRestChecks implements WorldObserver {
   private boolean isJudged(World world, NaiveGang gang) {
     return gang.members().stream().filter(member -> !member.isPlaced()).map(Member::pod)
         .allMatch(pod -> PodStates.waits(world, pod) && !PodRules.dependOnOthers(pod) && !fit.isKeptAway(world, pod))
-        && !isHeldWithOneOfSeveralCores(gang);
+        && !isHeldWithOneOfSeveralCores(world, gang);
   }
 
   /**
    * As in KAI, a queue checks one choice of members against its bounds. Another choice may fit only if there are more members than the
    * minimum, and of two each asks for more of some resource.
    */
-  private boolean isHeldWithOneOfSeveralCores(NaiveGang gang) {
+  private boolean isHeldWithOneOfSeveralCores(World world, NaiveGang gang) {
     List<Pod> pending = gang.members().stream().filter(member -> !member.isPlaced()).map(Member::pod).toList();
-    List<Map<String, Long>> requests = pending.stream().map(pod -> fit.read(pod).wants()).toList();
+    List<Map<String, Long>> requests = pending.stream().map(pod -> charge(world, pod)).toList();
     return pending.size() > gang.leaves().keySet().stream().mapToLong(leaf -> gang.missing(leaf, Member::isPlaced)).sum()
         && requests.stream().anyMatch(a -> requests.stream().anyMatch(b -> exceeds(a, b) && exceeds(b, a)))
         && pending.stream().flatMap(pod -> pod.getStatus().getConditions().stream())
             .anyMatch(condition -> String.valueOf(condition.getMessage()).contains(": the gang's "));
+  }
+
+  private Map<String, Long> charge(World world, Pod pod) {
+    Map<String, Long> charge = new HashMap<>(fit.read(pod).wants());
+    charge.merge(NodeSpec.GPU, new NaiveGpus(Seen.in(world)).of(Stream.of(pod)), Long::sum);
+    return charge;
   }
 
   private static boolean exceeds(Map<String, Long> requests, Map<String, Long> other) {

@@ -31,6 +31,8 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   private final Map<String, Long> counts = new TreeMap<>();
   /** The succeeded pods that the scheduler has been told of, by UID. */
   private final Map<String, Pod> succeeded = new TreeMap<>();
+  /** The same, with those that count after their deletion. */
+  private final Map<String, Pod> everSucceeded = new TreeMap<>();
   private final Set<String> kaiProfiles = new HashSet<>();
   private List<ThemeRun> others = List.of();
   private boolean kai;
@@ -102,6 +104,7 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   @Override
   public void schedulerStarted(World here, Scheduler scheduler) {
     succeeded.clear();
+    everSucceeded.clear();
   }
 
   @Override
@@ -109,9 +112,13 @@ final class GroupsRun implements ThemeRun, WorldObserver {
     KnownCluster.Told told = here.known() == null ? null : here.known().told();
     if (told != null && told.before() instanceof Pod before) {
       succeeded.remove(before.getMetadata().getUid());
+      if (before.getMetadata().getOwnerReferences().isEmpty() || !"Never".equals(before.getSpec().getRestartPolicy())) {
+        everSucceeded.remove(before.getMetadata().getUid());
+      }
     }
     if (told != null && told.after() instanceof Pod after && hasSucceeded(after)) {
       succeeded.put(after.getMetadata().getUid(), after);
+      everSucceeded.put(after.getMetadata().getUid(), after);
     }
   }
 
@@ -128,6 +135,11 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   /** Returns the gangs as the running scheduler knows them. */
   NaiveGangs known() {
     return gangs(Seen.by(requireNonNull(requireNonNull(world).known())));
+  }
+
+  /** Returns the same gangs with all members that may count: a controller's succeeded pods do so after their deletion too. */
+  NaiveGangs knownWithDeleted() {
+    return new NaiveGangs(kaiProfiles, Seen.by(requireNonNull(requireNonNull(world).known())), everSucceeded.values());
   }
 
   /** Returns the requests whose room is held now. */
