@@ -297,13 +297,14 @@ class EqualPodsScenarioTest {
   @ParameterizedTest
   @EnumSource(names = {"QUEUES", "GANGS_IN_QUEUES"})
   void atALimitOnlyTheJobsThatFitAreTouched(Setup setup) {
+    int checksOfAJob = 2 * setup.gangSize - 1; // each pod when it is released, and a gang's other members again in its cycle
     atALimit(setup)
         .when("one job ends now, and one just before the second round", stage -> {
           stage.world().time().schedule(Duration.ofSeconds(1), () -> ends("w1").accept(stage));
           ends("w0").accept(stage);
         })
         .after(SETTLE).then(bound("w2-", setup.gangSize)).then(bound("w3-", setup.gangSize))
-        .then(stage -> assertThat(failedAttempts).isZero()).then(stage -> assertThat(gateChecks).isLessThan(10))
+        .then(stage -> assertThat(failedAttempts).isZero()).then(stage -> assertThat(gateChecks).isEqualTo(2 * checksOfAJob))
         .then(stage -> assertThat(stage.pod("w50-0")).isPendingBecause("OverLimit")).run();
   }
 
