@@ -103,10 +103,10 @@ final class HoldChecks {
             .flatMap(other -> other.waiting().stream().filter(it -> other.holdsFor(it) && (!excluded || excludes(other.room, it, pod))))
             .filter(other -> !other.uid().equals(winner.uid())).toList();
         String lack = lack(promise.room, current, winner.nodeName(), others, leaving);
-        if (lack == null || passesBounds(world, pod, lack) || lack(promise.room, current, winner.nodeName(), others, withoutPod) != null) {
+        if (lack == null || lack(promise.room, current, winner.nodeName(), others, withoutPod) != null) {
           continue;
         }
-        if (!excluded || (wins && promise.excuse() != null)) {
+        if (!excluded || passesBounds(world, pod, lack) || (wins && promise.excuse() != null)) {
           promise.excuse(Excuse.OUTRANKED);
         } else if (promise.holdsFor(winner) && !(usesDevices && (promise.mayHaveLostDevices() || mayGiveUpDevices(promise, winner)))
             && themes.stream().noneMatch(theme -> theme.mayLoseHold(world, winner))) {
