@@ -43,6 +43,33 @@ final class QueuesCommandTest {
   }
 
   @Test
+  void theAnswerIsForThePresentAndCountsClaimsFromTemplates() {
+    Ran ran = Ran.withStdin("""
+        {apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {nvidia.com/gpu: '1', pods: '10'}}}
+        ---
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: n1}, spec: {driver: gpu.example.com, nodeName: n1,
+          pool: {name: n1, generation: 1, resourceSliceCount: 1}, devices: [{name: gpu-0}]}}
+        ---
+        {apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu.example.com}, spec: {}}
+        ---
+        {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: one},
+          spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu.example.com}}]}}}}
+        ---
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q}, spec: {resources: {gpu: {quota: -1, limit: -1}}}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: plain, labels: {kai.scheduler/queue: q}, annotations: {berth.io/simulated-run-time: 5m}},
+          spec: {restartPolicy: Never, containers: [{name: c, image: c, resources: {limits: {nvidia.com/gpu: '1'}}}]}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: claiming, labels: {kai.scheduler/queue: q}},
+          spec: {resourceClaims: [{name: gpu, resourceClaimTemplateName: one}], containers: [{name: c, image: c}]}}
+        """, "queues", "-", "-o", "json");
+
+    JsonNode gpus = new JsonMapper().readTree(ran.out()).at("/queues/0/gpu");
+    assertThat(List.of("fairShare", "waiting", "allocatedAfterwards")).allSatisfy(
+        field -> assertThat(gpus.get(field).asString()).as(field).isEqualTo("2"));
+  }
+
+  @Test
   void anInputWithoutQueuesIsRefusedWithAWayOut() {
     Ran ran = Ran.berth("queues", EXAMPLE + "/cluster.yaml");
     assertThat(ran.status()).isEqualTo(2);

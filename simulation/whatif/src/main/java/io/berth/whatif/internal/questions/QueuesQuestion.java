@@ -81,8 +81,15 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
       return Optional.empty();
     }
     try (World world = World.of(besideKubeScheduler(configuration, input), input).reportingTo(renderer)) {
-      Report report = Simulation.run(input, world, new Simulation.Wishes(List.of(), false, Plan.simple(), false), progress, problems);
-      if (report == null) {
+      Simulation simulation = Simulation.load(input, world, progress, problems);
+      if (simulation == null) {
+        return Optional.empty();
+      }
+      world.beforeStart(() -> world.goTo(world.time().now())); // the first division must see the claims that templates give
+      simulation.start();
+      simulation.settle();
+      Report report = simulation.report(new Simulation.Wishes(List.of(), false, Plan.simple(), false));
+      if (problems.hasErrors()) {
         return Optional.empty();
       }
       world.resizes().workloadsWithoutQueue().forEach(text -> problems.warning("no queue", new Problem(null, "", "", text, "")));
