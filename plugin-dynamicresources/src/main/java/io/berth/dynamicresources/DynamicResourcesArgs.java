@@ -2,7 +2,6 @@ package io.berth.dynamicresources;
 
 import io.berth.framework.FeatureGates;
 import io.berth.framework.config.ArgsReader;
-import io.berth.framework.config.GoDurations;
 import io.berth.framework.config.Problems;
 import java.time.Duration;
 import java.util.Map;
@@ -37,22 +36,10 @@ public record DynamicResourcesArgs(@Nullable Duration filterTimeout, @Nullable D
    */
   public static DynamicResourcesArgs from(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(KIND, args);
-    Duration filterTimeout = duration(reader, "filterTimeout");
-    Duration bindingTimeout = duration(reader, "bindingTimeout");
+    Duration filterTimeout = reader.duration("filterTimeout");
+    Duration bindingTimeout = reader.duration("bindingTimeout");
     reader.finish();
     return new DynamicResourcesArgs(filterTimeout, bindingTimeout);
-  }
-
-  private static @Nullable Duration duration(ArgsReader reader, String field) {
-    String text = reader.string(field);
-    if (text == null) {
-      return null;
-    }
-    Duration duration = GoDurations.parse(text);
-    if (duration == null) {
-      reader.problems().add(reader.path(field), "\"" + text + "\" is no duration such as 10s or 1m30s");
-    }
-    return duration;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.berth.framework.config;
 
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,16 @@ public final class ArgsReader {
   /** The text of a field, or {@code null}. */
   public @Nullable String string(String field) {
     return as(field, value(field), String.class, "text");
+  }
+
+  /** Returns the duration of a field in Go's notation, such as {@code 1m30s}, or {@code null}. */
+  public @Nullable Duration duration(String field) {
+    String text = as(field, value(field), String.class, "text with a unit, such as 90s or 24h");
+    Duration duration = text == null ? null : GoDurations.parse(text);
+    if (text != null && duration == null) {
+      problems.add(path(field), show(text) + " is no duration such as 90s or 24h");
+    }
+    return duration;
   }
 
   /** The truth of a field, or the given one. */

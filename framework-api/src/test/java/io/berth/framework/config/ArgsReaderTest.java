@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ArgsReaderTest {
@@ -92,5 +93,14 @@ class ArgsReaderTest {
     ArgsReader reader = ArgsReader.of("DemoArgs", Map.of("Text", "a"));
     assertThat(reader.string("text")).isNull();
     assertThatThrownBy(reader::finish).hasMessageContaining("Text: unknown field");
+  }
+
+  @Test
+  void aDurationNeedsItsUnit() {
+    ArgsReader reader = ArgsReader.of("DemoArgs", Map.of("right", "1m30s", "number", 300, "text", "300"));
+    assertThat(reader.duration("right")).hasSeconds(90);
+    assertThat(Stream.of("absent", "number", "text").map(reader::duration)).containsOnlyNulls();
+    assertThatThrownBy(reader::finish)
+        .hasMessageContainingAll("number: 300 should be text with a unit, such as 90s", "text: \"300\" is no duration such as 90s");
   }
 }

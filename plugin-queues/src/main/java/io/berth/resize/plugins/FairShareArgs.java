@@ -1,7 +1,8 @@
 package io.berth.resize.plugins;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.config.ArgsReader;
-import io.berth.framework.config.GoDurations;
 import io.berth.framework.disruption.EvictionLimits;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -41,10 +42,9 @@ record FairShareArgs(
   }
 
   static Duration duration(ArgsReader reader, String field, Duration otherwise) {
-    String text = reader.string(field);
-    Duration duration = text == null ? otherwise : GoDurations.parse(text);
-    if (duration == null || duration.isNegative()) {
-      reader.problems().add(reader.path(field), "is \"" + text + "\"; use a duration such as 90s or 24h");
+    Duration duration = requireNonNullElse(reader.duration(field), otherwise);
+    if (duration.isNegative()) {
+      reader.problems().add(reader.path(field), "is \"" + reader.string(field) + "\"; use a duration such as 90s or 24h");
       return otherwise;
     }
     return duration;

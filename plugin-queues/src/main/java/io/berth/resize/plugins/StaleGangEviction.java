@@ -3,12 +3,10 @@ package io.berth.resize.plugins;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.config.ArgsReader;
-import io.berth.framework.config.GoDurations;
 import io.berth.framework.podgroup.internal.BrokenGangs;
 import java.time.Duration;
 import java.util.Map;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 /**
@@ -32,14 +30,10 @@ public final class StaleGangEviction implements Plugin {
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
-    String text = requireNonNullElse(reader.string(GRACE_PERIOD), "5m");
-    Duration gracePeriod = GoDurations.parse(text);
-    if (gracePeriod == null) {
-      reader.problems().add(reader.path(GRACE_PERIOD), "is \"" + text + "\"; use a duration such as 60s");
-    }
+    Duration gracePeriod = requireNonNullElse(reader.duration(GRACE_PERIOD), Duration.ofMinutes(5));
     reader.finish();
     return handle -> {
-      BrokenGangs.of(handle).setGracePeriod(handle.profileName(), requireNonNull(gracePeriod));
+      BrokenGangs.of(handle).setGracePeriod(handle.profileName(), gracePeriod);
       return new StaleGangEviction();
     };
   }
