@@ -118,6 +118,9 @@
   <build>
     <resources>
       <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
         <directory>cases</directory>
         <targetPath>io/berth/conformance/cases</targetPath>
       </resource>
