@@ -10,6 +10,7 @@ import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.FeatureGates;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.enforce.PlanState;
+import io.berth.resize.plugins.Backfill;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;
@@ -141,5 +142,17 @@ class PlannedClaimsScenarioTest {
     publish("n4", "a");
     w.world.cluster().create(Fixtures.podGroup("g", 1).topologyKey("kubernetes.io/hostname").obj());
     assertThat(w.create(claiming("big", 2, "10").podGroupName("g")).settle().nodesOf("big")).containsExactly("n2");
+  }
+
+  @Test
+  void noPlanIsMadeForDevicesThatAreHeldForAJob() {
+    w.args.mode(Mode.PERIODIC);
+    w.profile = builder -> builder.enable(Backfill.NAME, Backfill.factory());
+    startEmpty(true);
+    publish("n1", "a", "b");
+    w.create(claiming("ending", 1, "10").restartPolicy("Never")).after(5).create(claiming("large", 2, "10")).after(360).events.clear();
+
+    assertThat(w.create(claiming("small", 1, "10")).after(60).nodesOf("small")).containsExactly("");
+    assertThat(w.states()).containsExactly(PlanState.SOLVING, PlanState.NO_PLAN);
   }
 }

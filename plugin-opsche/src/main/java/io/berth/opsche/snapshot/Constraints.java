@@ -43,7 +43,10 @@ public final class Constraints {
     this.snapshot = snapshot;
   }
 
-  /** Returns the indexes of the usable nodes that the pod's node selector, node affinity, tolerations and volumes admit, as a new set. */
+  /**
+   * Returns the indexes of the usable nodes that the pod's node selector, node affinity, tolerations and volumes admit, as a new set. It
+   * lacks the nodes on which the pod could only use room that is held for a job.
+   */
   public BitSet allowedNodes(SnapshotPod pod) {
     BitSet admitted = (BitSet) allowed.computeIfAbsent(NodeRule.of(pod.arriving()), rule -> {
       var nodes = new BitSet();

@@ -8,6 +8,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.JobHolds;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -154,10 +155,11 @@ public final class SnapshotReader {
     List<List<SnapshotPod>> gangs = gangs(waiting, placed);
     List<SnapshotPod> all = Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).toList();
     attachLimits.ifPresent(limits -> all.forEach(pod -> pod.attach(limits.requestOf(pod.info()))));
-    Map<String, Set<String>> volumeNodes = new HashMap<>();
+    var held = new HeldNodes(JobHolds.of(handle), nodes);
+    Map<String, Set<String>> admitted = new HashMap<>();
     all.stream().filter(pod -> pod.pin() == null)
-        .forEach(pod -> volumeNodes.compute(pod.uid(), (uid, none) -> reading.volumes.reachedNodes(pod.arriving())));
-    return new PlanSnapshot(nodes, pending, gangs, reading.allowed, namespaceLabels(), volumeNodes, handle.featureGates());
+        .forEach(pod -> admitted.compute(pod.uid(), (uid, none) -> held.openAmong(reading.volumes.reachedNodes(pod.arriving()), pod)));
+    return new PlanSnapshot(nodes, pending, gangs, reading.allowed, namespaceLabels(), admitted, handle.featureGates());
   }
 
   /** Leaves out a gang for which room is being made already. */
