@@ -298,6 +298,13 @@ class BackfillScenarioTest {
         .arrives(in("a", job("small", 1))).then(runs("small")).run();
   }
 
+  @Test
+  void noRoomIsHeldForMembersThatExceedTheLimitWhileThoseWithinItFitNowhere() {
+    withQueues(nodes(8)).with(KaiQueue.of("a", "").withLimit("cpu", 3000), group("g", 2))
+        .arrives(members("g", 3, (pod, i) -> in("a", i == 0 ? pod.nodeSelector("disk", "none") : pod.cpu("2")))).after(DUE)
+        .arrives(in("a", job("small", 1))).after(SETTLE).then(runs("small")).run();
+  }
+
   private static Scenario fair(NodeFixture... nodes) {
     return withQueues(nodes).inThisOrderOnly().without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory())
         .with(KaiQueue.of("a", "").withQuota("cpu", 2000), KaiQueue.of("b", "").withQuota("cpu", 2000));

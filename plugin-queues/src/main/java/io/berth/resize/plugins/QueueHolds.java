@@ -161,7 +161,7 @@ final class QueueHolds {
    */
   @Nullable Room find(WaitingJob job, List<PodInfo> placed, Supplier<List<PodInfo>> credited, Supplier<List<PodInfo>> order) {
     SchedulerQueues all = queues;
-    List<QueuePod> core = all == null ? List.of() : job.core().stream().flatMap(pod -> Stream.ofNullable(all.counted(pod))).toList();
+    List<QueuePod> core = all == null ? List.of() : counted(job.core(), all);
     if (all == null || core.isEmpty()) {
       return new Room(List.of(), List.of());
     }
@@ -172,23 +172,31 @@ final class QueueHolds {
       return null;
     }
     QueueAmounts toCome = all.gangs().toCome(job.head()).plus(addedByNodes(placed, all));
+    // The gate of the queue judges the core. A gang with members to spare may find nodes for others, which its cycle then judges.
+    List<List<QueuePod>> choices = Stream.of(core, counted(placed, all)).filter(pods -> !pods.isEmpty()).toList();
+    Supplier<Optional<Hold>> obstacle =
+        () -> choices.stream().flatMap(pods -> Stream.ofNullable(check.holdTogether(pods, toCome))).findFirst();
     List<PodInfo> anyway = credited.get();
     Map<String, PodInfo> awaited = new LinkedHashMap<>();
-    for (Hold hold = check.holdTogether(core, toCome); hold != null; hold = check.holdTogether(core, toCome)) {
-      String full = hold.queue();
+    for (Optional<Hold> hold = obstacle.get(); hold.isPresent(); hold = obstacle.get()) {
+      String full = hold.get().queue();
       Iterator<PodInfo> candidates = Stream.concat(anyway.stream(), order.get().stream())
           .filter(pod -> !awaited.containsKey(pod.uid()) && usageOf(pod, all).containsKey(full)).iterator();
-      while (hold != null && hold.queue().equals(full)) {
+      while (hold.isPresent() && hold.get().queue().equals(full)) {
         if (!candidates.hasNext()) {
           return null;
         }
         PodInfo next = candidates.next();
         awaited.put(next.uid(), next);
         addTo(freed, usageOf(next, all));
-        hold = check.holdTogether(core, toCome);
+        hold = obstacle.get();
       }
     }
     return new Room(anyway, List.copyOf(awaited.values()));
+  }
+
+  private static List<QueuePod> counted(List<PodInfo> pods, SchedulerQueues all) {
+    return pods.stream().flatMap(pod -> Stream.ofNullable(all.counted(pod))).toList();
   }
 
   /** Returns how much more the pods need on their nodes than on the best one, as GPU memory does on a small GPU. */
