@@ -8,6 +8,7 @@ import static io.berth.conformance.queues.SharedCluster.many;
 import static io.berth.conformance.queues.SharedCluster.placed;
 import static io.berth.conformance.queues.SharedCluster.queue;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.AffinityKind.REQUIRED;
 import static io.berth.testkit.Fixtures.matching;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
@@ -44,6 +45,10 @@ final class ReclaimScenarioTest {
 
   private static Node host(String name, int gpus) {
     return node(name).label(HOST, name).cpu("8").resource(SharedCluster.GPU, "" + gpus).obj();
+  }
+
+  private static Node inZone(String name) {
+    return node(name).label("zone", "z").cpu("8").resource(SharedCluster.GPU, "2").obj();
   }
 
   @Test
@@ -137,6 +142,14 @@ final class ReclaimScenarioTest {
   void aPodGroupKeepsItsMinimumOrGoesAsAWhole(int minMember, int left) {
     cluster(2, 2).with(A, B, job(minMember)).running(member("b0", "n0"), member("b1", "n0"), member("b2", "n1"), member("b3", "n1"))
         .arrives(many("a", 1)).after(SETTLE).then(placed("b", left)).then(placed("a", 1)).run();
+  }
+
+  @Test
+  void theMembersOfAVictimOnOtherNodesLeaveTheZoneToo() {
+    cluster().with(A, queue("b", "", 0), job(2), inZone("n0"), inZone("n1"))
+        .running(member("b0", "n0").label("app", "x"), member("b1", "n1").label("app", "x"))
+        .arrives(in("a", "a0", 1).podAntiAffinity("zone", matching("app", "x"), REQUIRED)).after(SETTLE)
+        .then(evicted("b0", "b1")).then(placed("a", 1)).run();
   }
 
   @Test

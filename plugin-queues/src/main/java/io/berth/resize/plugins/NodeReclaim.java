@@ -145,9 +145,21 @@ final class NodeReclaim {
       return true;
     }
     if (fitsWithoutCandidates == null && asker.pod().requiredAffinityTerms().isEmpty()) {
-      fitsWithoutCandidates = passesFilters(candidates.stream().filter(this::isHere));
+      fitsWithoutCandidates = passesFiltersWithout(candidates.stream().filter(this::isHere).toList());
     }
     return false;
+  }
+
+  /** The rest of a victim's gang may leave other nodes, which ends an anti-affinity in the zone but can raise a skew. So both are tried. */
+  private boolean passesFiltersWithout(List<Candidate> here) {
+    if (passesFilters(here.stream())) {
+      return true;
+    }
+    Set<String> groups = new HashSet<>();
+    List<Candidate> elsewhere = here.stream().map(rules::groupOf).filter(group -> groups.add(group.name()))
+        .flatMap(group -> group.members().stream()).flatMap(pod -> Stream.ofNullable(round.candidates().get(pod)))
+        .filter(member -> !isHere(member)).toList();
+    return !elsewhere.isEmpty() && passesFilters(Stream.concat(here.stream(), elsewhere.stream()));
   }
 
   /** A resource that the node does not list is left to the filters, because devices may provide it. So is a resize. */

@@ -46,15 +46,13 @@ final class ReclaimRules {
     if (!victims.check().mayTakeFrom(chosen.queue()) || round.spares(chosen.pod()) || !isEvictable(chosen.pod())) {
       return null;
     }
-    RunningJobs.Job job = jobs.of(chosen.counted());
-    // A plugin's group may be larger than the job, and the job is known also for a single pod.
-    VictimGroup group = requireNonNullElse(rules.groupOf(chosen.pod()), job.group());
+    VictimGroup group = groupOf(chosen);
     Predicate<PodInfo> gone = pod -> victims.contains(pod) || shared.queues.planned().isLeaving(pod);
     List<PodInfo> rest = group.leavingWith(chosen.pod(), gone);
     if (rest.size() < group.members().stream().filter(gone.negate()).count()) {
       return withinBudgets(victims.plus(chosen, List.of(chosen)));
     }
-    if (!rest.stream().allMatch(this::isEvictable) || isTooYoung(job, chosen.queue())) {
+    if (!rest.stream().allMatch(this::isEvictable) || isTooYoung(jobs.of(chosen.counted()), chosen.queue())) {
       return null;
     }
     return withinBudgets(victims.plus(chosen, rest.stream().map(pod -> requireNonNull(round.candidates().get(pod))).toList()));
@@ -70,8 +68,13 @@ final class ReclaimRules {
 
   /** Returns a value that is equal for pods whose eviction has the same effect on their jobs. */
   String jobKey(Candidate candidate) {
-    List<PodInfo> pods = requireNonNullElse(rules.groupOf(candidate.pod()), jobs.of(candidate.counted()).group()).members();
+    List<PodInfo> pods = groupOf(candidate).members();
     return pods.size() > 1 ? pods.get(0).uid() : "";
+  }
+
+  /** Returns the pods that may have to leave with this one. A plugin's group may be larger than the job, which also a single pod has. */
+  VictimGroup groupOf(Candidate candidate) {
+    return requireNonNullElse(rules.groupOf(candidate.pod()), jobs.of(candidate.counted()).group());
   }
 
   private boolean isTooYoung(RunningJobs.Job job, QueueShare queue) {
