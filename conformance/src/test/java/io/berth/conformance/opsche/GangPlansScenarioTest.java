@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.conformance.gangs.Gangs;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Hold;
@@ -193,6 +194,18 @@ class GangPlansScenarioTest {
     world.workload(pod("train").cpu("1").podGroupName("g"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4"))
         .create(pod("second").cpu("4")).after(1);
     assertThat(installed().stream().flatMap(plan -> plan.victims().stream())).hasSize(moves);
+  }
+
+  @Test
+  void theLastMemberStaysWhenTheOthersHaveSucceeded() {
+    world.gates = world.gates.with(FeatureGates.GENERIC_WORKLOAD, true);
+    world.start(node("n0").cpu("4"), node("n1").cpu("2")).world.cluster().create(group("g", 2));
+    world.create(pod("done").podGroupName("g").on("n1")).workload(pod("last").cpu("1").podGroupName("g"), "n0");
+    world.world.cluster()
+        .updateStatus(ResourceKind.PODS, world.world.cluster().pod("done").edit().editStatus().withPhase("Succeeded").endStatus().build());
+
+    assertThat(world.create(pod("large").cpu("4")).settle().nodesOf("last")).containsExactly("n0");
+    assertThat(world.firstEnd()).startsWith("no plan");
   }
 
   @Test

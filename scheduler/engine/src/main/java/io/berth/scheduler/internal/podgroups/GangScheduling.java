@@ -125,7 +125,8 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     if (!unit.children().isEmpty() && !unit.hasMinimum(group::placedIn)) {
       minimum = Math.max(minimum, running.size()); // a tree that lacks one leaf has no surplus in another
     }
-    return minimum > (whole ? 0 : 1) || leaders > 0
+    boolean lastOfSeveral = minimum == 1 && unit.minPods() > 1; // the others have succeeded
+    return minimum > (whole ? 0 : 1) || leaders > 0 || lastOfSeveral
         ? new VictimGroup(group.sourceName() + " " + unit, List.copyOf(ordered), minimum, leaders, !unit.children().isEmpty())
         : null;
   }
