@@ -100,7 +100,8 @@ final class HoldChecks {
         count.accept("placements compared with a hold");
         boolean excluded = excludes(promise.room, winner, pod);
         List<PodInfo> others = held.stream().filter(other -> !other.room.isForResize())
-            .flatMap(other -> other.waiting().stream().filter(it -> other.holdsFor(it) && (!excluded || excludes(other.room, it, pod))))
+            .flatMap(other -> other.waiting().stream()
+                .filter(it -> other.holdsFor(it) && !isDisplaced(other, it) && (!excluded || excludes(other.room, it, pod))))
             .filter(other -> !other.uid().equals(winner.uid())).toList();
         String lack = lack(promise.room, current, winner.nodeName(), others, leaving);
         if (lack == null || lack(promise.room, current, winner.nodeName(), others, withoutPod) != null) {
@@ -115,6 +116,12 @@ final class HoldChecks {
         }
       }
     }
+  }
+
+  /** As upstream, a preemptor loses its nomination to one of higher priority on its node, also while its own evictions go on. */
+  private boolean isDisplaced(Promise promise, PodInfo winner) {
+    return !promise.room.holdsAgainstAll() && promise.has(Excuse.OUTRANKED)
+        && world.nominations().stream().noneMatch(nominee -> nominee.uid().equals(winner.uid()));
   }
 
   /** A resumed winner may have the devices of an interrupted binding. As upstream, it gives them up if they do not get ready. */

@@ -95,6 +95,10 @@ final class Promise {
     return excuses.stream().findFirst().orElse(null);
   }
 
+  boolean has(Excuse reason) {
+    return excuses.contains(reason);
+  }
+
   /** Returns whether the very devices that were held may be gone or taken. */
   boolean mayHaveLostDevices() {
     return excuses.contains(Excuse.CHANGE) || excuses.contains(Excuse.OUTRANKED);
