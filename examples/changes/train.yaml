@@ -11,14 +11,15 @@ spec:
   completionMode: Indexed
   completions: 2
   parallelism: 2
-  podFailurePolicy: # evictions do not count towards backoffLimit
-    rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]
+  backoffLimitPerIndex: 20 # evictions count too
+  maxFailedIndexes: 0
   template:
     spec:
       schedulerName: berth
       restartPolicy: Never
+      activeDeadlineSeconds: 86400 # for each pod, from its start
       containers:
-        - name: worker
+        - name: worker # must not exit with 0 on SIGTERM
           image: example.com/train
           resources:
             requests: {cpu: "32", memory: 256Gi}

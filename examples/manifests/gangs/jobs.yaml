@@ -9,8 +9,8 @@ spec:
   completionMode: Indexed
   completions: 3
   parallelism: 3
-  podFailurePolicy: # evictions do not count towards backoffLimit
-    rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]
+  backoffLimitPerIndex: 20 # evictions count too
+  maxFailedIndexes: 0
   template:
     spec:
       schedulerName: kai-scheduler
@@ -31,8 +31,8 @@ spec:
   completionMode: Indexed
   completions: 3
   parallelism: 3
-  podFailurePolicy: # evictions do not count towards backoffLimit
-    rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]
+  backoffLimitPerIndex: 20 # evictions count too
+  maxFailedIndexes: 0
   template:
     spec:
       schedulerName: kai-scheduler

@@ -12,8 +12,8 @@ spec:
   completionMode: Indexed
   completions: 2
   parallelism: 2
-  podFailurePolicy: # evictions do not count towards backoffLimit
-    rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]
+  backoffLimitPerIndex: 20 # evictions count too
+  maxFailedIndexes: 0
   template:
     spec:
       schedulerName: kai-scheduler

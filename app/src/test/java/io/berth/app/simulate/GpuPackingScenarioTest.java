@@ -345,10 +345,10 @@ final class GpuPackingScenarioTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void theJobOfTheGuideSurvivesAReclaimByItsPodFailurePolicy(boolean withPolicy) throws IOException {
-    String job = Files.readString(Path.of("../examples/changes/train.yaml")).replace("  parallelism:", "  backoffLimit: 1\n  parallelism:");
-    Path train =
-        Files.writeString(folder.resolve("train.yaml"), withPolicy ? job : job.replaceAll("(?m)^ +(podFailurePolicy|rules):.*\n", ""));
+  void theJobOfTheGuideSurvivesAReclaimBecauseItsLimitIsPerIndex(boolean perIndex) throws IOException {
+    String job = Files.readString(Path.of("../examples/changes/train.yaml")).replace("PerIndex: 20", "PerIndex: 1");
+    Path train = Files.writeString(folder.resolve("train.yaml"),
+        perIndex ? job : job.replace("PerIndex", "").replace("  maxFailedIndexes: 0\n", ""));
     Path queues =
         Files.writeString(folder.resolve("queues.yaml"), Files.readString(Path.of("../examples/manifests/gpu-cluster/queues.yaml"))
             .replaceFirst("quota: 16", "quota: 0").replaceFirst("quota: 16", "quota: 32"));
@@ -362,7 +362,7 @@ final class GpuPackingScenarioTest {
     Outcome outcome = nodes.simulate(train.toString(), queues.toString(), GPU_CLUSTER, "--script", script.toString(), "--until", "10m");
 
     assertThat(outcome.nodesOf("owner")).hasSize(1);
-    assertThat(outcome.report().get("pending")).hasSize(withPolicy ? 2 : 0);
+    assertThat(outcome.report().get("pending")).hasSize(perIndex ? 2 : 0);
   }
 
   @Test
