@@ -1,7 +1,5 @@
 package io.berth.app.run;
 
-import java.util.List;
-
 /**
  * Lets log lines begin with date and time, for commands that follow a real cluster.
  *
@@ -11,14 +9,13 @@ public final class LogTimes {
   private static final String FORMAT = "org.slf4j.simpleLogger.dateTimeFormat";
 
   /** Off by default, because simulations have these warnings in their reports. */
-  private static final List<String> REPORTED =
-      List.of("io.berth.resize.plugins.UnqueuedWorkloads", "io.berth.framework.podgroup.internal.GroupWarnings");
+  private static final String REPORTED = "io.berth.framework.podgroup.internal.GroupWarnings";
 
   private LogTimes() {}
 
   /** To be called before anything is logged; what the user has set stays. */
   public static void show() {
     System.getProperties().putIfAbsent(FORMAT, "yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
-    REPORTED.forEach(logger -> System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log." + logger, "warn"));
+    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log." + REPORTED, "warn");
   }
 }

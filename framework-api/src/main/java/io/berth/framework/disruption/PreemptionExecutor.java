@@ -3,6 +3,7 @@ package io.berth.framework.disruption;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -41,7 +42,7 @@ public final class PreemptionExecutor {
 
   /** Returns whether the pod's status shows that a scheduler has preempted it. */
   public static boolean isVictim(PodInfo pod) {
-    return RoomTracker.isMarked(pod);
+    return Evictor.isMarked(pod);
   }
 
   /** Returns a rejection while the pod's victims are being removed, and success otherwise. */

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class WatchedJobs implements EventSink<Job> {
   /** When each Job's last backoff has ended, or ends at the latest. */
   private final Map<String, Instant> backoffEnds = new HashMap<>();
   private final List<Listener> listeners = new ArrayList<>();
+  private BiConsumer<Job, Boolean> onObject = (job, exists) -> {};
   private boolean watching;
   private boolean warned;
 
@@ -74,6 +76,11 @@ public final class WatchedJobs implements EventSink<Job> {
     listeners.add(listener);
   }
 
+  /** Adds a callback for each version of a Job, and whether the Job still exists. Call it before the scheduler starts. */
+  public void onObject(BiConsumer<Job, Boolean> callback) {
+    onObject = onObject.andThen(callback);
+  }
+
   /** Returns the state of the Job with this UID, or {@code null} if it is unknown. */
   public @Nullable JobState state(String uid) {
     return states.get(uid);
@@ -92,6 +99,7 @@ public final class WatchedJobs implements EventSink<Job> {
   @Override
   public void added(Job job) {
     String uid = job.getMetadata().getUid();
+    onObject.accept(job, true);
     JobState after = JobState.of(job);
     JobState before = states.put(uid, after);
     Instant now = handle.timers().now();
@@ -116,6 +124,7 @@ public final class WatchedJobs implements EventSink<Job> {
   @Override
   public void deleted(Job job, boolean finalStateUnknown) {
     String uid = job.getMetadata().getUid();
+    onObject.accept(job, false);
     JobState before = states.remove(uid);
     backoffEnds.remove(uid);
     listeners.forEach(listener -> listener.changed(uid, before, null));

@@ -8,6 +8,7 @@ import java.util.Locale;
 public final class QueueRank {
   /** The dominant share for each unit used of a resource whose share is zero, as in KAI. */
   private static final double ZERO_SHARE_PENALTY = 1000;
+  private static final Step[] STEPS = Step.values();
 
   private final QueueShare share;
   private final boolean overFairShare;
@@ -46,7 +47,7 @@ public final class QueueRank {
     this.share = share;
     this.overFairShare = overInAll;
     this.overQuota = !withJob.isWithin(share.quota());
-    this.priority = share.priority();
+    this.priority = share.queue().priority();
     this.usesZeroShare = zeroShare;
     this.dominantWithJob = after;
     this.dominant = before;
@@ -65,20 +66,12 @@ public final class QueueRank {
   }
 
   private Step decidingStep(QueueRank other) {
-    if (overFairShare != other.overFairShare) {
-      return Step.FAIR_SHARE;
-    } else if (overQuota != other.overQuota) {
-      return Step.QUOTA;
-    } else if (priority != other.priority) {
-      return Step.PRIORITY;
-    } else if (usesZeroShare != other.usesZeroShare) {
-      return Step.ZERO_SHARE;
-    } else if (dominantWithJob != other.dominantWithJob) {
-      return Step.DOMINANT_WITH_JOB;
-    } else if (dominant != other.dominant) {
-      return Step.DOMINANT;
+    for (Step step : STEPS) {
+      if (compareAt(step, other) != 0) {
+        return step;
+      }
     }
-    return compareAt(Step.ALLOCATABLE, other) != 0 ? Step.ALLOCATABLE : Step.AGE;
+    return Step.AGE;
   }
 
   private int compareAt(Step step, QueueRank other) {

@@ -23,7 +23,6 @@ public final class QueueShare {
   private final ShareAmounts fairShare;
   private final ShareAmounts quota;
   private final ShareAmounts allocatable;
-  private final int priority;
 
   /** Creates the share of a queue below a parent, or of a root. */
   public QueueShare(QueueInfo queue, @Nullable QueueShare parent, ShareAmounts fairShare) {
@@ -34,7 +33,6 @@ public final class QueueShare {
     this.quota = ShareAmounts.of(resource -> bound(queue, Bound.QUOTA, resource));
     this.allocatable =
         ShareAmounts.of(resource -> quota.get(resource).max(fairShare.get(resource)).min(bound(queue, Bound.LIMIT, resource)));
-    this.priority = queue.priority();
   }
 
   static BigDecimal bound(QueueInfo queue, Bound bound, QueueResource resource) {
@@ -63,10 +61,6 @@ public final class QueueShare {
   /** Returns the larger of quota and fair share, capped by the limit. */
   ShareAmounts allocatable() {
     return allocatable;
-  }
-
-  int priority() {
-    return priority;
   }
 
   /** Returns this queue and then its ancestors. */

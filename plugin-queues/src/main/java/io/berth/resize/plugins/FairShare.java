@@ -96,10 +96,7 @@ public final class FairShare
 
   private FairShare(Handle handle, FairShareArgs args) {
     this.handle = handle;
-    queues = SchedulerQueues.of(handle);
-    if (!queues.checkedProfiles().contains(handle.profileName())) {
-      throw new IllegalArgumentException("profile " + handle.profileName() + ": enable " + QueueCapacity.NAME + " before " + NAME);
-    }
+    queues = SchedulerQueues.requiredBy(NAME, handle);
     accounting = queues.accounting();
     shared = handle.shared(SharedFairShare.class, () -> new SharedFairShare(handle, queues, args, Reclaim::new));
     if (!shared.args.equals(args)) {
@@ -216,36 +213,28 @@ public final class FairShare
   /** Enters the pod for the next round of reclaims, and reports the last round's answer. */
   @Override
   public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
-    if (handle.planning().isInTrial()) {
-      return CompletableFuture.completedStage(reclaimAtOnce(List.of(pod)));
+    Reclaim reclaim = handle.planning().isInTrial() ? null : shared.reclaims.of(pod);
+    if (reclaim == null) {
+      return CompletableFuture.completedStage(ask(List.of(pod)));
     }
-    Reclaim reclaim = shared.reclaims.of(pod);
-    if (reclaim != null) {
-      Status status = Status.of(Code.SUCCESS, "reclaim: waiting for room on node " + reclaim.node());
-      return CompletableFuture.completedStage(new PostFilterResult(status, NominatingInfo.override(reclaim.node())));
-    }
-    String refusal = !mayAsk(pod) ? "" : requireNonNullElse(shared.backlog.add(pod), "");
-    return CompletableFuture.completedStage(
-        refusal.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusal));
+    Status status = Status.of(Code.SUCCESS, "reclaim: waiting for room on node " + reclaim.node());
+    return CompletableFuture.completedStage(new PostFilterResult(status, NominatingInfo.override(reclaim.node())));
   }
 
   /** Enters all members for the next round of reclaims, and reports the last round's answer. */
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
-    if (handle.planning().isInTrial()) {
-      return reclaimAtOnce(members);
-    }
-    if (members.stream().anyMatch(member -> shared.reclaims.of(member) != null)) {
-      return new PostFilterResult(Status.of(Code.SUCCESS, "reclaim: waiting for room"), NominatingInfo.NOOP);
-    }
-    List<String> refusals = members.stream().filter(this::mayAsk).map(member -> requireNonNullElse(shared.backlog.add(member), ""))
-        .filter(refusal -> !refusal.isEmpty()).toList();
-    return refusals.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusals.get(0));
+    boolean hasRoom = !handle.planning().isInTrial() && members.stream().anyMatch(member -> shared.reclaims.of(member) != null);
+    return hasRoom ? new PostFilterResult(Status.of(Code.SUCCESS, "reclaim: waiting for room"), NominatingInfo.NOOP) : ask(members);
   }
 
   /** PostFilter runs in a trial only for a fit check, which cannot wait for the next round. */
-  private PostFilterResult reclaimAtOnce(List<PodInfo> pods) {
-    String refusal = shared.args.reclaim() ? shared.serveAtOnce(pods) : "";
+  private PostFilterResult ask(List<PodInfo> pods) {
+    List<String> refusals = handle.planning().isInTrial()
+        ? List.of(shared.args.reclaim() ? shared.serveAtOnce(pods) : "")
+        : pods.stream().filter(this::mayAsk).map(pod -> requireNonNullElse(shared.backlog.add(pod), "")).filter(text -> !text.isEmpty())
+            .toList();
+    String refusal = refusals.isEmpty() ? "" : refusals.get(0);
     return refusal.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusal);
   }
 

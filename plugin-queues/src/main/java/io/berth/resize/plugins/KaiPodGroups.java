@@ -70,10 +70,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     this.waitForPodGrouper = waitForPodGrouper;
     jobSets = new JobSets(handle, job -> handle.podGroups().changed(NAME, OWNER_LINK + job));
     warnings = new GroupWarnings(handle);
-    queues = SchedulerQueues.of(handle);
-    if (!queues.checkedProfiles().contains(handle.profileName())) {
-      throw new IllegalArgumentException("profile " + handle.profileName() + ": enable " + QueueCapacity.NAME + " before " + NAME);
-    }
+    queues = SchedulerQueues.requiredBy(NAME, handle);
     queues.accounting().placeGangsWhole();
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
     groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, group -> List.of(group.getSpec(), group.otherSettings()), this::build);

@@ -1,29 +1,16 @@
 package io.berth.resize.plugins;
 
-import io.berth.framework.CycleState;
-import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Handle;
-import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.PluginFactory;
-import io.berth.framework.PreEnqueuePlugin;
-import io.berth.framework.PreFilterDecision;
-import io.berth.framework.PreFilterPlugin;
-import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
-import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
-import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
-import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.resize.plugins.internal.formats.GroupObjects;
 import io.berth.resize.plugins.internal.formats.IgnoredSettings;
 import io.berth.resize.plugins.internal.formats.MinResources;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -32,30 +19,14 @@ import org.jspecify.annotations.Nullable;
  * Places the PodGroups of kubernetes-sigs/scheduler-plugins as gangs, by {@code minMember} and {@code minResources}. No member waits in
  * Permit, so {@code scheduleTimeoutSeconds} is not needed. The status is left to that project's controller.
  */
-public final class SchedulerPluginsPodGroups
-    implements
-      PodGroupSource,
-      PreEnqueuePlugin,
-      PreFilterPlugin,
-      EnqueueExtensions,
-      LifecycleExtensions {
+public final class SchedulerPluginsPodGroups extends SpecGroupSource<SpecObject.SchedulerPluginsPodGroup> {
   /** The plugin's name in a profile. */
   public static final String NAME = "SchedulerPluginsPodGroups";
 
   static final String LABEL = "scheduling.x-k8s.io/pod-group";
 
-  private final GroupObjects<SpecObject.SchedulerPluginsPodGroup> groups;
-  private final MinResources minResources;
-  private final Lister<DeviceClass> deviceClasses;
-  private final GroupWarnings warnings;
-
   private SchedulerPluginsPodGroups(Handle handle, boolean autoscaled) {
-    groups =
-        new GroupObjects<>(handle, NAME, SpecObject.SchedulerPluginsPodGroup.KIND, SpecObject::getSpec, SchedulerPluginsPodGroups::build);
-    minResources = MinResources.of(handle);
-    minResources.follow(NAME, groups.informer(), this::groupKeyOf, autoscaled);
-    deviceClasses = handle.lister(ResourceKind.DEVICE_CLASSES);
-    warnings = new GroupWarnings(handle);
+    super(handle, NAME, SpecObject.SchedulerPluginsPodGroup.KIND, SchedulerPluginsPodGroups::build, autoscaled);
   }
 
   private static PodGroupInfo build(SpecObject group) {
@@ -82,11 +53,6 @@ public final class SchedulerPluginsPodGroups
   }
 
   @Override
-  public String name() {
-    return NAME;
-  }
-
-  @Override
   public @Nullable String groupKeyOf(PodInfo pod) {
     String group = pod.labels().getOrDefault(LABEL, "");
     return group.isEmpty() ? null : pod.namespace() + "/" + group;
@@ -100,32 +66,6 @@ public final class SchedulerPluginsPodGroups
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
     return Set.of(SpecObject.SchedulerPluginsPodGroup.KIND, ResourceKind.DEVICE_CLASSES);
-  }
-
-  @Override
-  public void start() {
-    groups.start();
-  }
-
-  @Override
-  public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
-    return groups.ref(groupKeyOf(pod));
-  }
-
-  @Override
-  public String stalenessGracePeriodOf(PodInfo member) {
-    return groups.stalenessGracePeriod(groupKeyOf(member));
-  }
-
-  /** Rejects the first pod of a group while the cluster lacks room for its {@code minResources}. */
-  @Override
-  public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
-    return groupKeyOf(pod) == null ? PreFilterDecision.SKIP : minResources.check(pod, snapshot, deviceClasses);
-  }
-
-  @Override
-  public List<ClusterEventWithHint<?>> eventsToRegister() {
-    return MinResources.events();
   }
 
   /** Holds no pod, but warns of the settings of its group that are ignored. */

@@ -4,30 +4,21 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.CycleState;
-import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Handle;
-import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.PluginFactory;
-import io.berth.framework.PreEnqueuePlugin;
-import io.berth.framework.PreFilterDecision;
-import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
-import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.Informer;
-import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRank;
-import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
-import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.framework.resource.Resources;
@@ -38,7 +29,6 @@ import io.berth.resize.plugins.internal.formats.IgnoredSettings;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.formats.VolcanoPhases;
 import io.berth.resize.queues.QueueAccounting;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,15 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Places Volcano's PodGroups as gangs, by {@code minMember}, {@code minTaskMember}, {@code minResources} and {@code priorityClassName}. A
  * group with a hard {@code networkTopology} or a {@code subGroupPolicy} stays pending. Volcano's queues are ignored, with a warning.
  */
-public final class VolcanoPodGroups
-    implements
-      PodGroupSource,
-      PreEnqueuePlugin,
-      PreFilterPlugin,
-      EnqueueExtensions,
-      PreemptionExtensions,
-      LifecycleExtensions,
-      FailureSigner {
+public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPodGroup> implements PreemptionExtensions, FailureSigner {
   /** The plugin's name in a profile. */
   public static final String NAME = "VolcanoPodGroups";
 
@@ -75,25 +57,17 @@ public final class VolcanoPodGroups
 
   private final Handle handle;
   private final boolean writePhase;
-  private final GroupObjects<SpecObject.VolcanoPodGroup> groups;
   private final Usage<String> pods;
-  private final MinResources minResources;
-  private final Lister<DeviceClass> deviceClasses;
   private final Informer<PriorityClass> priorityClasses;
-  private final GroupWarnings warnings;
   /** The keys of the groups that name a priority class. */
   private final Set<String> ranked = new TreeSet<>();
 
   private VolcanoPodGroups(Handle handle, boolean writePhase, boolean autoscaled) {
+    super(handle, NAME, SpecObject.VolcanoPodGroup.KIND, VolcanoPodGroups::build, autoscaled);
     this.handle = handle;
     this.writePhase = writePhase;
-    groups = new GroupObjects<>(handle, NAME, SpecObject.VolcanoPodGroup.KIND, SpecObject::getSpec, VolcanoPodGroups::build);
     pods = handle.usage(this::groupKeyOf, pod -> Resources.EMPTY);
-    minResources = MinResources.of(handle);
-    minResources.follow(NAME, groups.informer(), this::groupKeyOf, autoscaled);
-    deviceClasses = handle.lister(ResourceKind.DEVICE_CLASSES);
     priorityClasses = handle.informer(QueueAccounting.PRIORITY_CLASSES);
-    warnings = new GroupWarnings(handle);
     VolcanoPhases.follow(handle, groups, pods, writePhase);
     GroupObjects.onChange(groups.informer(), group -> GroupObjects.text(group.getSpec(), CLASS),
         group -> rerank(List.of(GroupObjects.keyOf(group))));
@@ -126,11 +100,6 @@ public final class VolcanoPodGroups
   }
 
   @Override
-  public String name() {
-    return NAME;
-  }
-
-  @Override
   public @Nullable String groupKeyOf(PodInfo pod) {
     String group = GroupObjects.annotation(pod, ANNOTATION);
     return group.isEmpty() ? null : pod.namespace() + "/" + group;
@@ -146,32 +115,6 @@ public final class VolcanoPodGroups
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
     return Set.of(SpecObject.VolcanoPodGroup.KIND, ResourceKind.DEVICE_CLASSES, QueueAccounting.PRIORITY_CLASSES);
-  }
-
-  @Override
-  public void start() {
-    groups.start();
-  }
-
-  @Override
-  public @Nullable ObjectRef<?> objectOf(PodInfo pod) {
-    return groups.ref(groupKeyOf(pod));
-  }
-
-  @Override
-  public String stalenessGracePeriodOf(PodInfo member) {
-    return groups.stalenessGracePeriod(groupKeyOf(member));
-  }
-
-  /** Rejects the first pod of a group while the cluster lacks room for its {@code minResources}. */
-  @Override
-  public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
-    return groupKeyOf(pod) == null ? PreFilterDecision.SKIP : minResources.check(pod, snapshot, deviceClasses);
-  }
-
-  @Override
-  public List<ClusterEventWithHint<?>> eventsToRegister() {
-    return MinResources.events();
   }
 
   /** Holds no pod, but warns of the settings of the pod and its group that are ignored. */

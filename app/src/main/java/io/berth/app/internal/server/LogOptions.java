@@ -24,8 +24,7 @@ public final class LogOptions {
   private static final Pattern LEVEL = Pattern.compile("(?:([\\w.$]+)=)?((?i)trace|debug|info|warn|error|off)");
 
   /** Off in simulations, which have these warnings in their reports. */
-  private static final List<String> REPORTED =
-      List.of("io.berth.resize.plugins.UnqueuedWorkloads", "io.berth.framework.podgroup.internal.GroupWarnings");
+  private static final String REPORTED = "io.berth.framework.podgroup.internal.GroupWarnings";
 
   /** A name, because the class cannot be loaded in a program that has replaced slf4j-simple. */
   private static final String JSON_PROVIDER = "io.berth.app.internal.server.JsonLogProvider";
@@ -79,7 +78,7 @@ public final class LogOptions {
     chosen.putAll(system);
     String level = chosen.getProperty(PREFIX + "log." + BERTH, chosen.getProperty(PREFIX + "defaultLogLevel", "info"));
     system.putIfAbsent(PREFIX + "log." + BERTH, level);
-    REPORTED.forEach(logger -> system.putIfAbsent(PREFIX + "log." + logger, level));
+    system.putIfAbsent(PREFIX + "log." + REPORTED, level);
     system.putIfAbsent(PREFIX + "dateTimeFormat", chosen.getProperty(PREFIX + "dateTimeFormat", MessageWriter.TIME_PATTERN));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -34,6 +35,16 @@ final class LogOptionsTest {
     assertThat(configure(Map.of(BERTH, "off"), Map.of())).containsEntry(BERTH, "off");
     assertThat(configure(Map.of(BERTH, "off"), Map.of(), "--log-level", "ERROR,io.berth.opsche=debug"))
         .containsEntry(BERTH, "error").containsEntry(BERTH + ".opsche", "debug");
+  }
+
+  @Test
+  void aServerLogsTheWarningsThatSimulationsLeaveToTheirReports() throws IOException {
+    var shipped = new Properties();
+    try (InputStream in = LogOptions.class.getResourceAsStream("/simplelogger.properties")) {
+      shipped.load(in);
+    }
+    assertThat(shipped.stringPropertyNames()).filteredOn(key -> key.startsWith(BERTH)).isNotEmpty()
+        .allSatisfy(key -> assertThat(configure(Map.of(), Map.of())).containsEntry(key, "info"));
   }
 
   @Test

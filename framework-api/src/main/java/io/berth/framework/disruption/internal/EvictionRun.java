@@ -2,9 +2,6 @@ package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.internal.Policy.Owner;
-import io.berth.framework.disruption.internal.Policy.Pace;
-import io.berth.framework.disruption.internal.Policy.Retries;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * The evictions of one reservation. Victims leave in waves: those of a wave side by side, and no wave follows a failure. The members of a
  * group are in one wave, and once one of them is evicted the others follow even if the room is no longer needed.
  *
+ * <p>A plan's victims leave one by one, and a refusal is repeated only while the cluster throttles. Those of a preemption in PostFilter
+ * leave together, the last one last, without repetition. Any other request has one wave and five attempts, as has the rest of a group.
+ *
  * <p>Source of a preemption's order: pkg/scheduler/framework/preemption/executor.go (prepareCandidateAsync), v1.38.0-rc.0.
  */
 final class EvictionRun {
@@ -34,7 +34,7 @@ final class EvictionRun {
   private final OpenReservation reservation;
   private final Handle handle;
   private final RoomRequest request;
-  private final Policy policy;
+  private final Owner owner;
   private final Evictor evictor;
   private final Deque<List<Entry>> waves = new ArrayDeque<>();
   private final List<Entry> entries = new ArrayList<>();
@@ -65,13 +65,13 @@ final class EvictionRun {
     this.reservation = reservation;
     this.handle = handle;
     this.request = reservation.request();
-    this.policy = reservation.policy;
+    this.owner = reservation.owner;
     this.evictor = new Evictor(handle, request.plugin());
     for (int i = 0; i < units.size(); i++) {
       List<Entry> unit = new ArrayList<>();
       units.get(i).forEach(victim -> unit.add(new Entry(victim, unit)));
       entries.addAll(unit);
-      if (i == 0 || policy.pace() == Pace.ONE_BY_ONE || (policy.pace() == Pace.LAST_ONE_LAST && i == units.size() - 1)) {
+      if (i == 0 || owner == Owner.PLUGIN || (owner == Owner.POD && i == units.size() - 1)) {
         waves.add(new ArrayList<>());
       }
       waves.getLast().addAll(unit);
@@ -100,7 +100,7 @@ final class EvictionRun {
   private void attempt(List<Entry> wave) {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     for (Entry entry : wave) {
-      if (!policy.isOwnedBy(Owner.POD) && isGoing(entry.victim.pod())) {
+      if (owner != Owner.POD && RoomTracker.isGoing(handle, entry.victim.pod())) {
         answered(entry, new Eviction.AlreadyGone());
       } else if (isWanted(entry)) {
         entry.attempts++;
@@ -119,7 +119,7 @@ final class EvictionRun {
 
   /** A preemption's victims are all evicted, as upstream, even if the preemptor has gone meanwhile. */
   private boolean isWanted(Entry entry) {
-    if ((!policy.isOwnedBy(Owner.POD) || entry.attempts > 0) && handle.planning().isClosed()) {
+    if ((owner != Owner.POD || entry.attempts > 0) && handle.planning().isClosed()) {
       return false;
     }
     if (entry.completesGroup()) {
@@ -128,12 +128,12 @@ final class EvictionRun {
     if (reservation.isOpen()) {
       reservation.notify(listener -> listener.evicting(reservation, entry.victim));
     }
-    return policy.isOwnedBy(Owner.POD) || reservation.needsRoom();
+    return owner == Owner.POD || reservation.needsRoom();
   }
 
   private void answered(Entry entry, Eviction answer) {
     PodInfo pod = entry.victim.pod();
-    boolean leavesAnyway = answer instanceof Eviction.Refused && !policy.isOwnedBy(Owner.POD) && isGoing(pod);
+    boolean leavesAnyway = answer instanceof Eviction.Refused && owner != Owner.POD && RoomTracker.isGoing(handle, pod);
     Eviction outcome = leavesAnyway ? new Eviction.AlreadyGone() : answer;
     entry.outcome = outcome;
     if (outcome instanceof Eviction.Refused refused) {
@@ -164,14 +164,14 @@ final class EvictionRun {
     if (!(entry.outcome instanceof Eviction.Refused refused)) {
       return false;
     }
-    if (policy.retries() == Retries.WHILE_THROTTLED && refused.throttled() && reservation.isOpen()) {
+    if (owner == Owner.PLUGIN && refused.throttled() && reservation.isOpen()) {
       return true;
     }
-    return entry.attempts < ATTEMPTS && (policy.retries() == Retries.FIVE_ATTEMPTS || entry.completesGroup());
+    return entry.attempts < ATTEMPTS && (owner == Owner.SERVICE || entry.completesGroup());
   }
 
   private Duration pause(Entry entry) {
-    Duration own = policy.retries() == Retries.WHILE_THROTTLED && !entry.completesGroup()
+    Duration own = owner == Owner.PLUGIN && !entry.completesGroup()
         ? SHORTEST_PAUSE
         : Duration.ofSeconds(1L << (Math.min(entry.attempts, ATTEMPTS) - 1));
     return Collections.max(List.of(own, retryAfter(entry)));
@@ -206,15 +206,10 @@ final class EvictionRun {
   /** Returns whether the last victim's eviction has begun, and the watch shows it as terminating or gone. */
   boolean isLastGoing() {
     Entry last = entries.get(entries.size() - 1);
-    return last.attempts > 0 && isGoing(last.victim.pod());
+    return last.attempts > 0 && RoomTracker.isGoing(handle, last.victim.pod());
   }
 
   @Nullable Eviction lastOutcome() {
     return entries.get(entries.size() - 1).outcome;
-  }
-
-  private boolean isGoing(PodInfo victim) {
-    PodInfo known = RoomTracker.latest(handle, victim);
-    return known == null || known.terminating();
   }
 }

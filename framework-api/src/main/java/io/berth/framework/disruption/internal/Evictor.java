@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/framework/preemption/executor.go (PreemptPod), v1.38.0-rc.0.
  */
-final class Evictor {
+public final class Evictor {
   private static final String DISRUPTION_TARGET = "DisruptionTarget";
   private static final String PREEMPTION_BY_SCHEDULER = "PreemptionByScheduler";
   /** A stored format: the next scheduler, of whichever version, tells a preemption from a reclaim by this end of the condition's message. */
@@ -77,16 +77,14 @@ final class Evictor {
 
   /** Deletes the victim, with the given texts for its condition and for its event. */
   CompletionStage<Eviction> delete(PodInfo victim, @Nullable PodInfo preemptor, String cause, String note) {
-    PodInfo latest = handle.pod(victim.key());
-    PodInfo known = latest != null && latest.uid().equals(victim.uid()) ? latest : victim;
-    CompletionStage<Eviction> takenBack =
-        latest != null && latest.uid().equals(victim.uid()) && !known.nodeName().isEmpty() ? null : takeBack(victim);
+    PodInfo latest = RoomTracker.latest(handle, victim);
+    CompletionStage<Eviction> takenBack = latest != null && !latest.nodeName().isEmpty() ? null : takeBack(victim);
     if (takenBack != null) {
       tell(victim, preemptor, note + " (in kube-scheduler memory).");
       return takenBack;
     }
     ObjectRef<Pod> ref = ObjectRef.of(ResourceKind.PODS, victim.pod());
-    return mark(ref, known, Objects.requireNonNullElse(preemptor, victim).schedulerName() + ": " + cause)
+    return mark(ref, latest == null ? victim : latest, Objects.requireNonNullElse(preemptor, victim).schedulerName() + ": " + cause)
         .thenCompose(
             marked -> marked instanceof Eviction.Accepted
                 ? handle.writes().delete(ref).thenApply(Evictor::eviction)
@@ -131,12 +129,14 @@ final class Evictor {
     return handle.writes().patchPodStatus(ref, new PodStatusPatch(List.of(condition), null)).thenCompose(outcome -> marked(ref, outcome));
   }
 
-  static boolean isMarked(PodInfo pod) {
+  /** Returns whether the pod's status shows that a scheduler has preempted it. */
+  public static boolean isMarked(PodInfo pod) {
     PodCondition condition = condition(pod.pod());
     return condition != null && "True".equals(condition.getStatus()) && PREEMPTION_BY_SCHEDULER.equals(condition.getReason());
   }
 
-  static boolean isDisrupted(PodInfo pod) {
+  /** Returns whether the pod's status shows any disruption, such as a preemption, a drain or a lost node. */
+  public static boolean isDisrupted(PodInfo pod) {
     PodCondition condition = condition(pod.pod());
     return condition != null && "True".equals(condition.getStatus());
   }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public final class JobRoom implements RoomHold {
   private final String plugin;
   private final JobHold view;
-  private final Picture picture;
+  private final Map<String, List<AllocationResult>> devices;
   private final Map<String, List<RoomRequest.Placement>> byNode;
   private final Set<String> vacating;
   private final Function<PodInfo, Access> access;
@@ -39,14 +39,6 @@ public final class JobRoom implements RoomHold {
   }
 
   /**
-   * The state of the held nodes at the job's start, apart from the job's pods.
-   *
-   * @param vacating the pods that are gone by then
-   * @param devices the devices of the job's pods, by node
-   */
-  public record Picture(List<PodInfo> vacating, Map<String, List<AllocationResult>> devices) {}
-
-  /**
    * The part of the picture that only tenant queues read.
    *
    * @param gone the pods, on any nodes, that are gone at the job's start
@@ -54,15 +46,21 @@ public final class JobRoom implements RoomHold {
    */
   public record InQueues(List<PodInfo> gone, Resources toCome) {}
 
-  /** Creates a hold that is not in force yet. The function may change the holds, by noticing a lost member. */
-  public JobRoom(String plugin, JobHold view, Picture picture, InQueues inQueues, Function<PodInfo, Access> access) {
+  /**
+   * Creates a hold that is not in force yet.
+   *
+   * @param vacating the pods on the held nodes that are gone at the job's start
+   * @param access may change the holds, by noticing a lost member
+   */
+  public JobRoom(String plugin, JobHold view, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices,
+      InQueues inQueues, Function<PodInfo, Access> access) {
     this.plugin = plugin;
     this.view = view;
-    this.picture = picture;
+    this.devices = devices;
     this.inQueues = inQueues;
     this.access = access;
     byNode = view.placements().stream().collect(Collectors.groupingBy(RoomRequest.Placement::node));
-    vacating = picture.vacating.stream().map(PodInfo::uid).collect(Collectors.toSet());
+    this.vacating = vacating.stream().map(PodInfo::uid).collect(Collectors.toSet());
   }
 
   @Override
@@ -119,6 +117,6 @@ public final class JobRoom implements RoomHold {
 
   /** Returns the devices of the job's pods, by node. */
   public Map<String, List<AllocationResult>> devices() {
-    return picture.devices;
+    return devices;
   }
 }

@@ -82,9 +82,10 @@ public final class LeavingPods {
     return entry != null && !entry.reservations.isEmpty();
   }
 
-  boolean isEvicted(PodInfo pod) {
+  /** Returns whether the victim's eviction has been accepted, or it is terminating or gone. */
+  boolean hasLeft(PodInfo pod) {
     Entry entry = byUid.get(pod.uid());
-    return entry != null && entry.state != State.CHOSEN;
+    return isGoing(pod) || (entry != null && entry.state != State.CHOSEN);
   }
 
   void add(PodInfo pod, OpenReservation reservation) {
@@ -174,7 +175,6 @@ public final class LeavingPods {
   }
 
   private boolean isGoing(PodInfo pod) {
-    PodInfo latest = RoomTracker.latest(handle.get(), pod);
-    return latest == null || latest.terminating();
+    return RoomTracker.isGoing(handle.get(), pod);
   }
 }

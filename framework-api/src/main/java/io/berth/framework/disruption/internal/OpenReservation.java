@@ -7,7 +7,6 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.internal.Policy.Owner;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
@@ -42,9 +41,10 @@ final class OpenReservation implements Reservation {
   /** The victims, and other pods that are leaving the winners' nodes, by UID. Spared pods are removed. */
   private final Map<String, PodInfo> leaving = new LinkedHashMap<>();
   private final Set<String> ownVictims;
+  /** The pods that only this reservation keeps off a node, to be retried when room is released. */
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
   final EvictionRun run;
-  final Policy policy;
+  final Owner owner;
   /** The highest priority against which a preemptor's room is held. */
   final int heldUpTo;
   /** The position in the order of opening. */
@@ -105,7 +105,7 @@ final class OpenReservation implements Reservation {
 
     @Override
     public void retryLater(PodInfo pod) {
-      reservation.exclude(pod);
+      reservation.excluded.put(pod.uid(), pod);
     }
 
     @Override
@@ -114,8 +114,8 @@ final class OpenReservation implements Reservation {
     }
   }
 
-  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, Policy policy, long number) {
-    this.policy = policy;
+  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, Owner owner, long number) {
+    this.owner = owner;
     this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
     this.room = room;
     this.request = request;
@@ -131,14 +131,14 @@ final class OpenReservation implements Reservation {
     run = new EvictionRun(this, handle, new Groups(handle.runner().preemptionExtensions()).units(running));
   }
 
-  /** Returns whether the room is held against all priorities. */
+  /** Returns whether the room is held against all priorities, on the node and in its topology domains, as for a reclaim or plan. */
   boolean isExclusive() {
-    return policy.reach() == Policy.Reach.ALL_PRIORITIES;
+    return !request.cause().isPreemption();
   }
 
   @Override
   public boolean expires() {
-    return policy.isOwnedBy(Owner.SERVICE);
+    return owner == Owner.SERVICE;
   }
 
   Collection<Slot> slots() {
@@ -155,8 +155,8 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether the watch has yet to show that one of this request's victims on the node is leaving. */
   boolean hasRunningVictimOn(String node) {
-    return leaving.values().stream().filter(pod -> evicts(pod) && pod.nodeName().equals(node) && room.isVictim(pod))
-        .flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod))).anyMatch(pod -> !pod.terminating());
+    return leaving.values().stream()
+        .anyMatch(pod -> evicts(pod) && pod.nodeName().equals(node) && room.isVictim(pod) && !RoomTracker.isGoing(handle, pod));
   }
 
   /** Gives up on the victim of another request, which stays after all. */
@@ -168,11 +168,6 @@ final class OpenReservation implements Reservation {
 
   void alsoAwait(PodInfo pod) {
     leaving.putIfAbsent(pod.uid(), pod);
-  }
-
-  /** Remembers a pod that only this reservation keeps off a node, to retry it when room is released. */
-  void exclude(PodInfo pod) {
-    excluded.put(pod.uid(), pod);
   }
 
   void notify(Consumer<RoomListener> call) {
@@ -196,7 +191,7 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether further evictions serve a winner. A plan goes on for the sake of its order. */
   boolean needsRoom() {
-    return isOpen() && (policy.isOwnedBy(Owner.PLUGIN) || slots.values().stream().anyMatch(this::isWaiting));
+    return isOpen() && (owner == Owner.PLUGIN || slots.values().stream().anyMatch(this::isWaiting));
   }
 
   private boolean isWaiting(Slot slot) {
@@ -234,7 +229,7 @@ final class OpenReservation implements Reservation {
   private Stream<PodInfo> present() {
     Instant now = handle.timers().now();
     return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
-        .filter(pod -> room.isVictim(pod) && (policy.isOwnedBy(Owner.PLUGIN) || LeavingPods.overdueAt(pod).isAfter(now)));
+        .filter(pod -> room.isVictim(pod) && (owner == Owner.PLUGIN || LeavingPods.overdueAt(pod).isAfter(now)));
   }
 
   @Override
@@ -259,7 +254,7 @@ final class OpenReservation implements Reservation {
     }
     slot.pinned = false;
     Status status = handle.planning().nominate(pod, slot.placement.node(), leavingFrom(slot));
-    slot.pinned = !policy.isOwnedBy(Owner.POD) && status.isSuccess();
+    slot.pinned = owner != Owner.POD && status.isSuccess();
     slot.wasAssumed = false;
     return status;
   }
@@ -278,8 +273,8 @@ final class OpenReservation implements Reservation {
 
   private void withdraw(Slot slot) {
     slot.pinned = false;
-    if (!policy.isOwnedBy(Owner.POD) && !slot.placement.standIn() && !slot.isResize()) {
-      List<PodInfo> staying = leavingFrom(slot).stream().filter(pod -> !room.hasLeft(pod)).toList();
+    if (owner != Owner.POD && !slot.placement.standIn() && !slot.isResize()) {
+      List<PodInfo> staying = leavingFrom(slot).stream().filter(pod -> !room.victims.hasLeft(pod)).toList();
       handle.planning().withdraw(slot.pod(), slot.placement.node(), staying);
     }
   }
@@ -361,13 +356,13 @@ final class OpenReservation implements Reservation {
 
   private void spare(Map<RoomRequest.Victim, String> failures) {
     failures.forEach((victim, failure) -> room.victims.remove(victim.pod(), this));
-    if (!policy.isOwnedBy(Owner.POD)) {
+    if (owner != Owner.POD) {
       failures.entrySet().stream().filter(failure -> !failure.getValue().isEmpty()).findFirst()
           .ifPresent(failure -> abandon("pod " + failure.getKey().pod().key() + " could not be evicted: " + failure.getValue()));
     }
     List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
     for (RoomRequest.Placement placement : request.placements()) {
-      if (!pods.isEmpty() && (isOpen() || policy.isOwnedBy(Owner.POD)) && placement.pod().nodeName().isEmpty() && !placement.standIn()) {
+      if (!pods.isEmpty() && (isOpen() || owner == Owner.POD) && placement.pod().nodeName().isEmpty() && !placement.standIn()) {
         handle.runner().runNominationExtensionsVictimsSpared(placement.pod(), placement.node(), pods);
       }
     }
@@ -400,7 +395,7 @@ final class OpenReservation implements Reservation {
     if (pod != null && (slot.isResize() ? !pod.terminating() && !ResizeEvaluation.isPending(pod) : !pod.nodeName().isEmpty())) {
       remove(slot, pod.nodeName());
     } else if (pod == null || pod.terminating()) {
-      if (!policy.isOwnedBy(Owner.PLUGIN)) { // a plan may give the room to another replacement
+      if (owner != Owner.PLUGIN) { // a plan may give the room to another replacement
         room.brake.excuse(this);
         release(slot.pod(), "pod " + slot.pod().key() + " was deleted");
       }
@@ -408,7 +403,7 @@ final class OpenReservation implements Reservation {
       slot.attempted = false;
       if (slot.pinned && slot.wasAssumed && !handle.planning().isClosed()) {
         nominate(pod);
-      } else if (policy.isOwnedBy(Owner.POD) && hasLostRoom(slot)) {
+      } else if (owner == Owner.POD && hasLostRoom(slot)) {
         abandon("pod " + pod.key() + (slot.isResize() ? " still has no room" : " has lost its nomination"));
       }
     }

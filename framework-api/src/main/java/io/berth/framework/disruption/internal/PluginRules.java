@@ -66,9 +66,9 @@ final class PluginRules implements VictimRules {
     if (room.isManaged(preemptor)) {
       return HAS_ROOM;
     }
-    OpenReservation neighbour = cause == EvictionCause.PREEMPTION ? evictingNeighbour() : null;
+    OpenReservation.Slot neighbour = cause == EvictionCause.PREEMPTION ? evictingNeighbour() : null;
     if (neighbour != null) {
-      neighbour.exclude(preemptor);
+      neighbour.retryLater(preemptor);
       return NEIGHBOUR_EVICTS;
     }
     return PreemptionEligibility.ELIGIBLE;
@@ -78,10 +78,11 @@ final class PluginRules implements VictimRules {
    * Returns another request on the preemptor's node whose victims there do not show as terminating yet. Its winner is counted on the node
    * already, so the preemptor's room seems to be taken, and it would evict further pods.
    */
-  private @Nullable OpenReservation evictingNeighbour() {
+  private OpenReservation.@Nullable Slot evictingNeighbour() {
     OpenReservation.Slot own = room.slotOf(preemptor);
-    return own == null ? null : room.slotsOn(own.placement.node()).stream().map(slot -> slot.reservation)
-        .filter(other -> other.number > own.reservation.number && other.hasRunningVictimOn(own.placement.node())).findFirst().orElse(null);
+    return own == null ? null
+        : room.slotsOn(own.placement.node()).stream().filter(other -> other.reservation.number > own.reservation.number)
+            .filter(other -> other.reservation.hasRunningVictimOn(own.placement.node())).findFirst().orElse(null);
   }
 
   @Override
@@ -98,7 +99,7 @@ final class PluginRules implements VictimRules {
     }
     OpenReservation.Slot arriving = room.slotOf(victim);
     if (arriving != null && arriving.reservation.isExclusive() && !arriving.isResize() && !preemptor.isSystemCritical()) {
-      arriving.reservation.exclude(preemptor);
+      arriving.retryLater(preemptor);
       return ARRIVING;
     }
     return cause.isPreemption() ? PreemptionEligibility.ELIGIBLE : room.brake.mayEvict(victim);

@@ -21,7 +21,6 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.Policy.Owner;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.model.NodeInfo;
@@ -84,20 +83,16 @@ public final class RoomTracker implements RoomService {
     return handle.shared(RoomTracker.class, () -> new RoomTracker(name -> handle, uid -> false));
   }
 
-  /** Returns whether the pod's status shows that a scheduler has preempted it. */
-  public static boolean isMarked(PodInfo pod) {
-    return Evictor.isMarked(pod);
-  }
-
-  /** Returns whether the pod's status shows any disruption, such as a preemption, a drain or a lost node. */
-  public static boolean isDisrupted(PodInfo pod) {
-    return Evictor.isDisrupted(pod);
-  }
-
   /** Returns the pod as the watch shows it now, or {@code null} if it is gone. */
-  static @Nullable PodInfo latest(Handle handle, PodInfo pod) {
+  public static @Nullable PodInfo latest(Handle handle, PodInfo pod) {
     PodInfo known = handle.pod(pod.key());
     return known != null && known.uid().equals(pod.uid()) ? known : null;
+  }
+
+  /** Returns whether the watch shows the pod as terminating or gone. */
+  static boolean isGoing(Handle handle, PodInfo pod) {
+    PodInfo latest = latest(handle, pod);
+    return latest == null || latest.terminating();
   }
 
   static <V> Map<String, V> boundedMap(int size) {
@@ -163,7 +158,7 @@ public final class RoomTracker implements RoomService {
   public Opening open(RoomRequest request, RoomListener listener) {
     return request.victims().stream().flatMap(victim -> protection(victim, request).stream()).findFirst()
         .<Opening>map(why -> new Opening.Refused(Status.unschedulable(why), null))
-        .orElseGet(() -> open(request, listener, Policy.of(request)));
+        .orElseGet(() -> open(request, listener, Owner.of(request)));
   }
 
   /** Returns why the rules protect a victim from each of the winners. Which winner needs which victim, only the search knows. */
@@ -182,13 +177,14 @@ public final class RoomTracker implements RoomService {
     return Optional.of("pod " + victim.pod().key() + " may not be evicted: " + reason);
   }
 
-  Opening open(RoomRequest request, RoomListener listener, Policy policy) {
+  Opening open(RoomRequest request, RoomListener listener, Owner owner) {
     for (RoomRequest.Placement placement : request.placements()) {
       if (isManaged(placement.pod())) {
         return new Opening.Refused(Status.unschedulable("room is already held for pod " + placement.pod().key()), null);
       }
     }
-    Opening.Refused refused = policy.limited() ? limits.refusal(request) : null;
+    boolean limited = !request.cause().isPreemption();
+    Opening.Refused refused = limited ? limits.refusal(request) : null;
     if (refused != null) {
       return refused;
     }
@@ -197,9 +193,9 @@ public final class RoomTracker implements RoomService {
       return new Opening.Refused(ONLY_REHEARSED, null);
     }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
-    var reservation = new OpenReservation(this, request, listener, handle, policy, nextNumber++);
+    var reservation = new OpenReservation(this, request, listener, handle, owner, nextNumber++);
     Snapshot snapshot = handle.planning().currentSnapshot();
-    if (policy.isOwnedBy(Owner.SERVICE)) {
+    if (owner == Owner.SERVICE) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(pod -> pod.terminating() || isVictim(pod)).forEach(reservation::alsoAwait);
     }
@@ -212,7 +208,7 @@ public final class RoomTracker implements RoomService {
       reservation.slots().forEach(slot -> reservation.withdrawNomination(slot.pod()));
       return new Opening.Refused(nominated, null);
     }
-    if (policy.limited()) {
+    if (limited) {
       limits.opened(reservation);
       brake.watch(reservation);
     }
@@ -253,7 +249,7 @@ public final class RoomTracker implements RoomService {
     supersede(pod);
     // The search has ignored later requests on the pod's node, so the pod stays ahead of them.
     long number = earlier != null && earlier.placement.node().equals(node) ? earlier.reservation.number : nextNumber++;
-    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Policy.PREEMPTION, number);
+    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Owner.POD, number);
     reservation.slots().forEach(held::add);
     if (!reservation.run.isOver()) {
       preemptors.begin(handle, reservation);
@@ -278,7 +274,7 @@ public final class RoomTracker implements RoomService {
         beforeEvictions.run();
         reservation.run.nextWave();
       });
-    } else if (!reservation.policy.isOwnedBy(Owner.POD)) {
+    } else if (reservation.owner != Owner.POD) {
       reservation.reviewLater();
     }
   }
@@ -382,16 +378,10 @@ public final class RoomTracker implements RoomService {
     return open.contains(reservation) && isPlaced(pod) && !isVictim(pod);
   }
 
-  /** Returns whether the victim's eviction has been accepted, or it is terminating or gone. */
-  boolean hasLeft(PodInfo pod) {
-    PodInfo latest = latest(handle(), pod);
-    return latest == null || latest.terminating() || victims.isEvicted(pod);
-  }
-
   /** Returns whether the pod has room that no other search may replace. */
   boolean isManaged(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
-    return slot != null && !slot.reservation.policy.isOwnedBy(Owner.POD);
+    return slot != null && slot.reservation.owner != Owner.POD;
   }
 
   OpenReservation.@Nullable Slot slotOf(PodInfo pod) {

@@ -115,7 +115,7 @@ public final class Takeover {
     victims.forEach(victim -> request.evict(victim, ""));
     leaving.forEach(request::await);
     boolean kept = fits && !victims.isEmpty() && (preempted.isEmpty() || rest.size() > 1);
-    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Policy.OPENED_PREEMPTION : Policy.PREEMPTION);
+    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Owner.SERVICE : Owner.POD);
   }
 
   /** Returns the preempted pods on the nominee's node that it could have chosen. */

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns of a declaration of a gang that does not have the effect that its author expects: once, in the log and by an event. */
+/** Warns of a declaration of a gang or queue that does not have the effect that its author expects: once, in the log and by an event. */
 public final class GroupWarnings {
   /** The reason of the events, by which a simulation finds them. */
   public static final String REASON = "GangSettingIgnored";
@@ -39,9 +39,14 @@ public final class GroupWarnings {
       FitCheckLink.of(handle).doubt("the gang of " + message);
       return;
     }
+    warnOnce(object, REASON, message);
+  }
+
+  /** Logs the message and records it as an event with this reason, unless that has been done before. */
+  public void warnOnce(ObjectRef<?> object, String reason, String message) {
     if (!reported.remove(message)) {
       LOG.warn("{}", message);
-      handle.eventRecorder().event(object, EventNote.warning(REASON, "Scheduling", message, handle.profileName()));
+      handle.eventRecorder().event(object, EventNote.warning(reason, "Scheduling", message, handle.profileName()));
     }
     reported.add(message);
     if (reported.size() > REMEMBERED) {

@@ -9,6 +9,7 @@ import io.berth.framework.PodActivator;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.LongRunning;
@@ -366,7 +367,7 @@ public final class PodGroupIndex implements PodGroups {
       member.missed = group.isIncomplete();
       group.lost(member);
     }
-    if (member.missed && (member.pod.terminating() || !exists) && (isVictim.test(member.pod) || RoomTracker.isMarked(member.pod))) {
+    if (member.missed && (member.pod.terminating() || !exists) && (isVictim.test(member.pod) || Evictor.isMarked(member.pod))) {
       member.missed = false;
       group.evicted = group.isIncomplete();
     }

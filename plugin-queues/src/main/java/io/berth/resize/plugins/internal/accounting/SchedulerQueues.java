@@ -16,6 +16,7 @@ import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -23,6 +24,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.Bound;
+import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.NodePools;
@@ -69,7 +71,8 @@ public final class SchedulerQueues implements QueueListener {
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final LostPods lost;
   private final OrphanPods orphans;
-  private final UnqueuedWorkloads unqueued;
+  private final GroupWarnings warnings;
+  private final Batch unqueued;
   private final QueueMetrics metrics;
   private final Batch unpublished;
   private final FindingReporter queueFindings;
@@ -92,7 +95,8 @@ public final class SchedulerQueues implements QueueListener {
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
     queueFindings = new FindingReporter(handle, this::queueNames, accounting::queueFindings);
     groupFindings = new FindingReporter(handle, accounting::podGroups, accounting::groupFindings);
-    unqueued = new UnqueuedWorkloads(handle, accounting);
+    warnings = new GroupWarnings(handle);
+    unqueued = new Batch(handle, PUBLISH_DELAY, keys -> keys.forEach(this::warnIfWithoutQueue));
     FitCheckLink.of(handle).mayWatchOwners();
     new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
     follow(queues);
@@ -112,6 +116,15 @@ public final class SchedulerQueues implements QueueListener {
 
   public static SchedulerQueues of(Handle handle) {
     return handle.shared(SchedulerQueues.class, () -> new SchedulerQueues(handle));
+  }
+
+  /** Returns the instance for a plugin that must be enabled after {@code QueueCapacity}, or throws IllegalArgumentException. */
+  public static SchedulerQueues requiredBy(String plugin, Handle handle) {
+    SchedulerQueues queues = of(handle);
+    if (!queues.checkedProfiles.contains(handle.profileName())) {
+      throw new IllegalArgumentException("profile " + handle.profileName() + ": enable QueueCapacity before " + plugin);
+    }
+    return queues;
   }
 
   public QueueAccounting accounting() {
@@ -177,11 +190,6 @@ public final class SchedulerQueues implements QueueListener {
       notify(each -> each.podChanged(winner.key()));
       pathOf(winner).forEach(queue -> notify(each -> each.usageChanged(queue, !inForce && winner.nodeName().isEmpty())));
     }
-  }
-
-  /** Returns the mutable set of the profiles that enable {@code QueueCapacity}. */
-  public Set<String> checkedProfiles() {
-    return checkedProfiles;
   }
 
   /** Returns the latest version of a counted pod. A reserved pod has its node's name. */
@@ -384,7 +392,9 @@ public final class SchedulerQueues implements QueueListener {
     version++;
     planned.podChanged(pod);
     jobRoom.podChanged(pod);
-    unqueued.podChanged(pod);
+    if (accounting.pod(pod) == null) {
+      unqueued.add(pod);
+    }
     placed.podChanged(pod);
     notify(each -> each.podChanged(pod));
   }
@@ -413,6 +423,14 @@ public final class SchedulerQueues implements QueueListener {
 
   private List<String> queueNames() {
     return accounting.tree().queues().stream().map(QueueInfo::name).toList();
+  }
+
+  /** The pods of a workload have the same message, so it is reported once. */
+  private void warnIfWithoutQueue(String pod) {
+    Finding finding = accounting.withoutQueue(pod);
+    if (finding != null) {
+      warnings.warnOnce(finding.object(), finding.reason(), finding.message());
+    }
   }
 
   private void publish(String queue) {

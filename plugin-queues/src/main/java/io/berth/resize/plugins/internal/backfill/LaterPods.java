@@ -60,7 +60,7 @@ final class LaterPods {
     }
     int priority = queues.priority(first);
     var hold = new JobRoom(Backfill.NAME, new JobHold("the later pods of " + turn.job(), standIns, List.of(), null),
-        new JobRoom.Picture(List.of(), Map.of()), new JobRoom.InQueues(List.of(), Resources.EMPTY),
+        List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
         pod -> minResources.areSiblings(first, pod) || queues.priority(pod) > priority ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
     holds.put(hold, first);
     HeldRoom.of(handle).put(null, hold);

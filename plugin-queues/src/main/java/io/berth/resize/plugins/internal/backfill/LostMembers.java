@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.JobState;
@@ -68,7 +68,7 @@ final class LostMembers {
     if (!period.isZero() && handle.podGroups() instanceof PodGroupIndex index) {
       jobs.addListener((uid, before, after) -> reviewLater());
       index.onMemberLost((gang, pod) -> {
-        if (isServed.test(pod) && !handle.room().isVictim(pod) && !RoomTracker.isMarked(pod) && !gang.wasEvicted()) {
+        if (isServed.test(pod) && !handle.room().isVictim(pod) && !Evictor.isMarked(pod) && !gang.wasEvicted()) {
           lost(gang, pod);
         }
       });
@@ -88,7 +88,7 @@ final class LostMembers {
     var hold = new JobHold("a lost member of gang " + gang.root().name(),
         lost.stream().map(member -> new RoomRequest.Placement(member, member.nodeName(), true)).toList(), lost, null);
     int priority = lost.stream().mapToInt(queues::priorityOfDeparted).max().orElseThrow();
-    var entry = new JobRoom(Backfill.NAME, hold, new JobRoom.Picture(lost, devices), new JobRoom.InQueues(lost, Resources.EMPTY),
+    var entry = new JobRoom(Backfill.NAME, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY),
         other -> accessOf(other, gang.id(), priority));
     Instant now = handle.timers().now();
     Instant gone = RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).filter(now::isBefore).orElse(now);
@@ -176,7 +176,7 @@ final class LostMembers {
     }
     boolean crashed = !pod.terminating() && !LongRunning.restartsAlways(pod);
     return hasSurvivors || (uid.isEmpty() && OwnerReferences.controllerOf(pod.pod()) != null
-        && (crashed || RoomTracker.isDisrupted(pod)) && index().isDeclared(pod));
+        && (crashed || Evictor.isDisrupted(pod)) && index().isDeclared(pod));
   }
 
   private void end(Loss loss, String reason) {

@@ -1,12 +1,12 @@
 package io.berth.resize.plugins.internal.backfill;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -15,6 +15,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Prefixes;
 import io.berth.resize.plugins.internal.limits.WaitingJob;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,8 +60,9 @@ final class SoonestRoom {
    * The room on nodes.
    *
    * @param placed the job's pods with their nodes
+   * @param vacating the pods that must be gone for them
    */
-  record Room(List<PodInfo> placed, JobRoom.Picture picture) {}
+  record Room(List<PodInfo> placed, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices) {}
 
   /** Prepares the search. The departed pods have just ended, and their devices and volumes count as free. */
   SoonestRoom(Handle handle, PodEnds ends, OptionalQueues queues, WaitingJob job, List<PodInfo> departed) {
@@ -126,12 +128,12 @@ final class SoonestRoom {
 
   /** Returns whether a room is free before another: by its known time, then by what its nodes lack, then by the pods to wait for. */
   boolean isSooner(Room room, Room other) {
-    return Comparator.comparing((Room it) -> ends.ofAll(it.picture.vacating())).thenComparingDouble(this::lackOf)
-        .thenComparingInt(it -> it.picture.vacating().size()).compare(room, other) < 0;
+    return Comparator.comparing((Room it) -> ends.ofAll(it.vacating)).thenComparingDouble(this::lackOf)
+        .thenComparingInt(it -> it.vacating.size()).compare(room, other) < 0;
   }
 
   private double lackOf(Room room) {
-    return room.picture.vacating().stream().map(PodInfo::nodeName).distinct().flatMap(name -> Stream.ofNullable(snapshot.node(name)))
+    return room.vacating.stream().map(PodInfo::nodeName).distinct().flatMap(name -> Stream.ofNullable(snapshot.node(name)))
         .mapToDouble(this::lackOn).sorted().sum();
   }
 
@@ -152,24 +154,14 @@ final class SoonestRoom {
     }
     List<PodInfo> needed = new ArrayList<>();
     near.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()))
-        .forEach((node, pods) -> needed.addAll(cannotStay(pods, members.getOrDefault(node, List.of()))));
-    return needed;
-  }
-
-  private List<PodInfo> cannotStay(List<PodInfo> onNode, List<PodInfo> members) {
-    List<PodInfo> needed = new ArrayList<>(onNode);
-    for (int i = needed.size() - 1; i >= 0; i--) {
-      PodInfo candidate = needed.remove(i);
-      if (confirm(members, needed) == null) {
-        needed.add(i, candidate);
-      }
-    }
+        .forEach((node, pods) -> needed
+            .addAll(Prefixes.spareEach(pods, pods, fewer -> confirm(requireNonNull(members.get(node)), fewer) != null)));
     return needed;
   }
 
   /** Returns the verdict on a room, once these further pods have ended. */
   Status verdict(Room room, List<PodInfo> more) {
-    return StartCheck.wouldStart(handle, room.placed, Stream.of(departed, room.picture.vacating(), more).flatMap(List::stream).toList());
+    return StartCheck.wouldStart(handle, room.placed, Stream.of(departed, room.vacating, more).flatMap(List::stream).toList());
   }
 
   /** Returns all pods that must end before the job would start in the room, or {@code null} if it never would. */
@@ -184,7 +176,7 @@ final class SoonestRoom {
     List<PodInfo> needed = bounds.stream().map(bound -> enough.stream().filter(bound).toList())
         .filter(fewer -> fewer.size() < enough.size() && starts.test(fewer)).findFirst().orElse(enough);
     Set<String> seen = new HashSet<>();
-    return Stream.concat(room.picture.vacating().stream(), needed.stream()).filter(pod -> seen.add(pod.uid())).toList();
+    return Stream.concat(room.vacating.stream(), needed.stream()).filter(pod -> seen.add(pod.uid())).toList();
   }
 
   /** Returns, by node, the room that the job's later pods have beside its first ones. */
@@ -193,10 +185,10 @@ final class SoonestRoom {
     if (toCome.isEmpty()) {
       return Map.of();
     }
-    Set<String> draining = Stream.concat(room.placed.stream(), room.picture.vacating().stream()).map(PodInfo::nodeName)
+    Set<String> draining = Stream.concat(room.placed.stream(), room.vacating.stream()).map(PodInfo::nodeName)
         .collect(Collectors.toSet());
     return queues.nodeTrial(trial -> {
-      room.picture.vacating().forEach(trial::remove);
+      room.vacating.forEach(trial::remove);
       room.placed.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
       return MinResources.of(handle).roomFor(room.placed, toCome, trial.snapshot(), draining);
     });
@@ -209,7 +201,7 @@ final class SoonestRoom {
       vacating.forEach(trial::remove);
       boolean fits = placed.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       return fits
-          ? Optional.of(new Room(placed, new JobRoom.Picture(List.copyOf(vacating), HeldRoom.of(handle).devicesOf(placed))))
+          ? Optional.of(new Room(placed, List.copyOf(vacating), HeldRoom.of(handle).devicesOf(placed)))
           : Optional.empty();
     }).orElse(null);
   }

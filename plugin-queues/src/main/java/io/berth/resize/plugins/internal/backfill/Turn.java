@@ -10,6 +10,7 @@ import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -124,7 +125,7 @@ final class Turn {
   private static @Nullable Choice judge(SoonestRoom search, SoonestRoom.@Nullable Room nodes) {
     List<PodInfo> awaited = nodes == null ? null : search.awaitedFor(nodes);
     return nodes == null || awaited == null ? null
-        : new Choice(nodes, awaited, search.goneWith(nodes.picture().vacating()), search.roomForLaterPods(nodes));
+        : new Choice(nodes, awaited, search.goneWith(nodes.vacating()), search.roomForLaterPods(nodes));
   }
 
   void begin(WaitingJob job) {
@@ -259,7 +260,7 @@ final class Turn {
 
   private SoonestRoom.@Nullable Room confirmHeldNodes(WaitingJob job, SoonestRoom search) {
     SoonestRoom.Room held = choice.nodes;
-    List<PodInfo> remaining = held.picture().vacating().stream().filter(pod -> awaited.containsKey(pod.uid())).flatMap(this::latest)
+    List<PodInfo> remaining = held.vacating().stream().filter(pod -> awaited.containsKey(pod.uid())).flatMap(this::latest)
         .toList();
     boolean outdated = !uids(job.pods()).containsAll(uids(held.placed())) || job.core().size() > held.placed().size()
         || remaining.stream().anyMatch(pod -> ends.of(pod) == null);
@@ -275,8 +276,7 @@ final class Turn {
   }
 
   private Stream<PodInfo> latest(PodInfo pod) {
-    return Stream.ofNullable(handle.pod(pod.key())).filter(known -> known.uid().equals(pod.uid()))
-        .map(known -> known.withNodeName(pod.nodeName()));
+    return Stream.ofNullable(RoomTracker.latest(handle, pod)).map(known -> known.withNodeName(pod.nodeName()));
   }
 
   private static Set<String> uids(Collection<PodInfo> pods) {
@@ -310,7 +310,7 @@ final class Turn {
     queues.admissionChanged(job.pods());
     awaited.clear();
     pods.forEach(pod -> awaited.put(pod.uid(), pod));
-    var later = new JobRoom(Backfill.NAME, hold, next.nodes.picture(), inQueues, accessTo(hold, job));
+    var later = new JobRoom(Backfill.NAME, hold, next.nodes.vacating(), next.nodes.devices(), inQueues, accessTo(hold, job));
     entry = later;
     HeldRoom.of(handle).put(earlier, later);
     if (!sameNotice || pods.isEmpty()) {
@@ -320,7 +320,7 @@ final class Turn {
 
   private boolean isHeld(Choice other) {
     return uids(other.awaited()).equals(awaited.keySet()) && seatsOf(other).equals(seatsOf(choice)) && other.later.equals(choice.later)
-        && other.nodes.picture().devices().equals(choice.nodes.picture().devices());
+        && other.nodes.devices().equals(choice.nodes.devices());
   }
 
   private static Map<String, List<Object>> seatsOf(Choice choice) {

@@ -4,8 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
-import io.berth.framework.cluster.EventSink;
-import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.resize.kai.KaiPodGroup;
@@ -21,22 +20,20 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The Jobs of each JobSet, as subgroups. On a JobSet, {@value KaiPodGroup#MIN_MEMBER} counts replicated jobs, each with all its Jobs and
- * their parallel pods. Jobs are watched from the first such JobSet on.
+ * their parallel pods. Jobs are watched from the first such JobSet on, at the latest.
  */
-public final class JobSets implements EventSink<Job> {
+public final class JobSets {
   private static final String PREFIX = "jobset.sigs.k8s.io/";
 
-  private final Handle handle;
+  private final WatchedJobs jobs;
   private final Consumer<String> jobChanged;
   /** By {@code namespace/name} of the JobSet, and then by name. */
   private final Map<String, Map<String, Part>> sets = new HashMap<>();
   /** By the same keys, until a Job or a Topology changes. */
   private final Map<String, Subgroups> built = new HashMap<>();
-  private boolean watching;
 
   /** The subgroups of a JobSet's replicated jobs, and those of its Jobs by name. */
   private record Subgroups(List<PodGroupInfo> replicated, Map<String, PodGroupInfo> leaves) {}
@@ -46,8 +43,9 @@ public final class JobSets implements EventSink<Job> {
 
   /** Takes a callback for {@code namespace/name} of each Job whose pods may have another tree now. */
   public JobSets(Handle handle, Consumer<String> jobChanged) {
-    this.handle = handle;
     this.jobChanged = jobChanged;
+    jobs = WatchedJobs.of(handle);
+    jobs.onObject(this::set);
   }
 
   /**
@@ -58,10 +56,7 @@ public final class JobSets implements EventSink<Job> {
    */
   public PodGroupSource.Resolution resolve(OwnerRef set, String job, PodGroupInfo.Builder root, int needed,
       BiConsumer<PodGroupInfo.Builder, Map<String, String>> constrain) {
-    if (!watching) {
-      watching = true;
-      handle.watch(ResourceKind.of(Job.class).all(), this);
-    }
+    jobs.watch();
     String key = set.namespace() + "/" + set.name();
     Map<String, Part> parts = sets.getOrDefault(key, Map.of());
     if (!parts.containsKey(job)) {
@@ -101,26 +96,16 @@ public final class JobSets implements EventSink<Job> {
     return new Subgroups(replicated, leaves);
   }
 
-  @Override
-  public void added(Job job) {
+  private static Part partOf(Job job) {
     JobSpec spec = Objects.requireNonNullElseGet(job.getSpec(), JobSpec::new);
     int pods = Math.min(requireNonNullElse(spec.getParallelism(), 1), requireNonNullElse(spec.getCompletions(), Integer.MAX_VALUE));
-    set(job, new Part(pods, job.getMetadata().getLabels(), job.getMetadata().getAnnotations()));
+    return new Part(pods, job.getMetadata().getLabels(), job.getMetadata().getAnnotations());
   }
 
-  @Override
-  public void updated(Job before, Job after) {
-    added(after);
-  }
-
-  @Override
-  public void deleted(Job job, boolean finalStateUnknown) {
-    set(job, null);
-  }
-
-  private void set(Job job, @Nullable Part part) {
+  private void set(Job job, boolean exists) {
     ObjectMeta meta = job.getMetadata();
     meta.getOwnerReferences().stream().filter(owner -> "JobSet".equals(owner.getKind())).findFirst().ifPresent(owner -> {
+      Part part = exists ? partOf(job) : null;
       String key = meta.getNamespace() + "/" + owner.getName();
       Map<String, Part> parts = sets.computeIfAbsent(key, unused -> new TreeMap<>());
       if (!Objects.equals(part, part == null ? parts.remove(meta.getName()) : parts.put(meta.getName(), part))) {
@@ -129,10 +114,4 @@ public final class JobSets implements EventSink<Job> {
       sets.remove(key, Map.of());
     });
   }
-
-  @Override
-  public void synced() {}
-
-  @Override
-  public void stopped(@Nullable Throwable cause) {}
 }

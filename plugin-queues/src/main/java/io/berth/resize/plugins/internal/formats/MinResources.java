@@ -12,9 +12,6 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.event.ActionType;
-import io.berth.framework.event.ClusterEventWithHint;
-import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -365,12 +362,5 @@ public final class MinResources {
                 && preemption.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)
                 || (borrows.test(other) && reclaim.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)))
         .map(other -> other.resources().onNode().getExact(name)).reduce(BigInteger.ZERO, BigInteger::add);
-  }
-
-  /** Returns the events that may give a first pod its room. */
-  public static List<ClusterEventWithHint<?>> events() {
-    return List.of(ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE_POD_SCALE_DOWN)),
-        ClusterEventWithHint.of(EventResource.NODE,
-            ActionType.ADD.or(ActionType.UPDATE_NODE_ALLOCATABLE).or(ActionType.UPDATE_NODE_TAINT).or(ActionType.UPDATE_NODE_LABEL)));
   }
 }

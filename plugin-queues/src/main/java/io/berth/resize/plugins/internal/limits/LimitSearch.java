@@ -14,7 +14,6 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,7 +93,7 @@ public final class LimitSearch {
       return null;
     }
     List<PodInfo> picks = shortestPrefix(candidates, suffices);
-    List<PodInfo> kept = spareEach(picks, picks, suffices);
+    List<PodInfo> kept = Prefixes.spareEach(picks, picks, suffices);
     return new Result(search.apply(kept).placed(), withGroups(kept));
   }
 
@@ -112,31 +111,16 @@ public final class LimitSearch {
     List<PodInfo> hereFirst = candidates.stream().sorted(Comparator.comparing(pod -> !nodes.contains(pod.nodeName()))).toList();
     List<PodInfo> picks = Stream.of(candidates, hereFirst).distinct().map(order -> shortestPrefix(order, suffices))
         .min(Comparator.comparingInt(List::size)).orElseThrow();
-    return withGroups(spareEach(picks, picks, fewer -> !isExhausted.getAsBoolean() && suffices.test(fewer)));
+    return withGroups(Prefixes.spareEach(picks, picks, fewer -> !isExhausted.getAsBoolean() && suffices.test(fewer)));
   }
 
   /** Returns the picks that the node and the limits need. Most of those on other nodes are spared at once. */
   private List<PodInfo> spare(List<PodInfo> picks, String node) {
     Predicate<List<PodInfo>> suffices = pods -> !fitting(pods, List.of(node)).isEmpty();
     List<PodInfo> hereFirst = picks.stream().sorted(Comparator.comparing(pod -> !pod.nodeName().equals(node))).toList();
-    List<PodInfo> kept = new ArrayList<>(picks);
-    if (suffices.test(hereFirst)) {
-      long here = picks.stream().filter(pod -> pod.nodeName().equals(node)).count();
-      kept = new ArrayList<>(shortestPrefix(hereFirst, prefix -> prefix.size() >= here && suffices.test(prefix)));
-    }
-    return spareEach(picks, kept, suffices);
-  }
-
-  /** Returns the pods that are enough, without each pick that the others can do without. The most important is tried first. */
-  private static List<PodInfo> spareEach(List<PodInfo> picks, List<PodInfo> enough, Predicate<List<PodInfo>> suffices) {
-    List<PodInfo> kept = enough;
-    for (int i = picks.size() - 1; i >= 0; i--) {
-      List<PodInfo> fewer = new ArrayList<>(kept);
-      if (fewer.remove(picks.get(i)) && suffices.test(fewer)) {
-        kept = fewer;
-      }
-    }
-    return kept;
+    long here = picks.stream().filter(pod -> pod.nodeName().equals(node)).count();
+    List<PodInfo> kept = suffices.test(hereFirst) ? shortestPrefix(hereFirst, some -> some.size() >= here && suffices.test(some)) : picks;
+    return Prefixes.spareEach(picks, kept, suffices);
   }
 
   /** The whole list must pass the test. */

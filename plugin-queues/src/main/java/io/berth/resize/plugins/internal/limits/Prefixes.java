@@ -1,11 +1,12 @@
 package io.berth.resize.plugins.internal.limits;
 
 import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The search for how many of an ordered list of pods must leave. */
+/** The searches for how many, and which, of an ordered list of pods must leave. */
 public final class Prefixes {
   private Prefixes() {}
 
@@ -29,5 +30,17 @@ public final class Prefixes {
       }
     }
     return pods.subList(0, enough);
+  }
+
+  /** Returns the pods that are enough, without each pick that the others can do without. The last pick is tried first. */
+  public static List<PodInfo> spareEach(List<PodInfo> picks, List<PodInfo> enough, Predicate<List<PodInfo>> suffices) {
+    List<PodInfo> kept = enough;
+    for (int i = picks.size() - 1; i >= 0; i--) {
+      List<PodInfo> fewer = new ArrayList<>(kept);
+      if (fewer.remove(picks.get(i)) && suffices.test(fewer)) {
+        kept = fewer;
+      }
+    }
+    return kept;
   }
 }

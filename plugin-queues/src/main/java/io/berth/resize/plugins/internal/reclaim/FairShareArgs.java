@@ -9,10 +9,14 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Map;
 
-/** The arguments of {@code FairShare}. A zero {@code usageWindow} turns time-based weights off. */
+/**
+ * The arguments of {@code FairShare}. A zero {@code usageWindow} turns time-based weights off.
+ *
+ * @param savesWork whether loans evict only pods that lose little, and the victims are those that lose least; see {@link LostWork}
+ */
 public record FairShareArgs(
     boolean reclaim,
-    ReclaimPolicy reclaimPolicy,
+    boolean savesWork,
     Duration defaultReclaimMinRuntime,
     Duration defaultPreemptMinRuntime,
     boolean queuePriorityInQuotaReclaim,
@@ -22,12 +26,13 @@ public record FairShareArgs(
     boolean reclaimForResizes,
     boolean respectBudgets,
     EvictionLimits limits) {
+  private static final String LEAST_LOST_WORK = "leastLostWork";
 
   public static FairShareArgs read(Map<String, ?> values) {
     ArgsReader reader = ArgsReader.of(FairShare.NAME + "Args", values);
     var args = new FairShareArgs(
         reader.bool("reclaim", true),
-        policy(reader),
+        savesWork(reader),
         duration(reader, "defaultReclaimMinRuntime", Duration.ZERO),
         duration(reader, "defaultPreemptMinRuntime", Duration.ZERO),
         reader.bool("queuePriorityInQuotaReclaim", false),
@@ -44,19 +49,12 @@ public record FairShareArgs(
     return args;
   }
 
-  boolean savesWork() {
-    return reclaimPolicy == ReclaimPolicy.LEAST_LOST_WORK;
-  }
-
-  private static ReclaimPolicy policy(ArgsReader reader) {
-    String value = requireNonNullElse(reader.string("reclaimPolicy"), ReclaimPolicy.KAI.argument);
-    for (ReclaimPolicy policy : ReclaimPolicy.values()) {
-      if (policy.argument.equals(value)) {
-        return policy;
-      }
+  private static boolean savesWork(ArgsReader reader) {
+    String policy = requireNonNullElse(reader.string("reclaimPolicy"), "kai");
+    if (!policy.equals("kai") && !policy.equals(LEAST_LOST_WORK)) {
+      reader.problems().add(reader.path("reclaimPolicy"), "is \"" + policy + "\"; use kai or " + LEAST_LOST_WORK);
     }
-    reader.problems().add(reader.path("reclaimPolicy"), "is \"" + value + "\"; use kai or leastLostWork");
-    return ReclaimPolicy.KAI;
+    return policy.equals(LEAST_LOST_WORK);
   }
 
   public static Duration duration(ArgsReader reader, String field, Duration otherwise) {
