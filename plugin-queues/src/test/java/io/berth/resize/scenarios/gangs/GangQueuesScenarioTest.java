@@ -1,5 +1,6 @@
 package io.berth.resize.scenarios.gangs;
 
+import static io.berth.resize.scenarios.gangs.GangFormats.declared;
 import static io.berth.resize.scenarios.gangs.GangFormats.kai;
 import static io.berth.resize.scenarios.gangs.GangFormats.kaiGroup;
 import static io.berth.resize.scenarios.gangs.GangFormats.kaiMembers;
@@ -26,6 +27,7 @@ import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SpecObject;
+import io.berth.resize.plugins.VolcanoPodGroups;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
@@ -37,6 +39,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gangs in tenant queues: admission and reclaim. */
 class GangQueuesScenarioTest {
@@ -115,6 +119,21 @@ class GangQueuesScenarioTest {
     upstream(nodes(8)).using(QueueCapacity.NAME, QueueCapacity.factory()).with(KaiQueue.of("a", "").withLimit("cpu", 2000), group("g", 3))
         .arrives(members("g", 3, (pod, i) -> pod.label("kai.scheduler/queue", "a"))).after(SETTLE)
         .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("for 3 pods")).run();
+  }
+
+  @ParameterizedTest(name = "the second queue has a quota of {0}")
+  @ValueSource(ints = {0, 1})
+  void aGangInTwoQueuesIsReclaimedOnlyIfBothMayGive(int quota) {
+    kai(nodes(1, 1)).without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory()).inThisOrderOnly()
+        .using(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
+        .with(KaiQueue.of("a", "").withQuota("cpu", 0), KaiQueue.of("b", "").withQuota("cpu", 1000 * quota),
+            KaiQueue.of("owner", "").withQuota("cpu", 2000),
+            declared(new SpecObject.VolcanoPodGroup(), "g", Map.of("minMember", 2)))
+        .arrives(Stream.of("a", "b").map(queue -> pod("g-" + queue).label("kai.scheduler/queue", queue).cpu("1")
+            .annotation("scheduling.k8s.io/group-name", "g")).toArray(PodFixture[]::new))
+        .after(SETTLE).then(bound("g", 2))
+        .arrives(pod("x").label("kai.scheduler/queue", "owner").cpu("1"), pod("y").label("kai.scheduler/queue", "owner").cpu("1"))
+        .after(GONE).then(quota == 0 ? evicted("g-a", "g-b") : evicted()).run();
   }
 
   @Test

@@ -18,6 +18,8 @@ import io.berth.scenario.Stage;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -77,6 +79,17 @@ class SeveralTurnsScenarioTest {
     pools(2).using(QueueCapacity.NAME, QueueCapacity.factory()).with(KaiQueue.of("team", "").withLimit("cpu", limit))
         .arrives(largeIn(0, "a").label("kai.scheduler/queue", "team"), largeIn(1, "b").label("kai.scheduler/queue", "team")).after(DUE)
         .then(limit < 0 ? turnsOf("a", "b") : turnsOf("a")).run();
+  }
+
+  @Test
+  void equalJobsOfQueuesInTwoNodePoolsHaveTheirTurnsWithoutFairShare() {
+    Scenario scenario = pools(2).using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("nodePoolLabel", "pool")));
+    for (String pool : List.of("0", "1")) {
+      KaiQueue queue = KaiQueue.of("team" + pool, "");
+      queue.getMetadata().setLabels(Map.of("pool", pool));
+      scenario.with(queue).arrives(job("in" + pool, 2).label("kai.scheduler/queue", "team" + pool));
+    }
+    scenario.after(DUE).then(turnsOf("in0", "in1")).run();
   }
 
   @Test

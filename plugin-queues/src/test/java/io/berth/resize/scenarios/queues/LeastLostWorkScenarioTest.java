@@ -207,6 +207,15 @@ class LeastLostWorkScenarioTest {
         .then(stage -> assertThat(stage.pod("misfit")).isPendingBecause("0/1 nodes are available")).run();
   }
 
+  @Test
+  void aFractionThatNoNodeCouldHoldDoesNotCostAnotherItsShare() {
+    PodFixture half = pod("half").label("kai.scheduler/queue", "b").annotation("gpu-fraction", "0.5");
+    PodFixture misfit = pod("misfit").label("kai.scheduler/queue", "b").annotation("gpu-fraction", "0.5")
+        .annotation("gpu-fraction-num-devices", "80");
+    saving(2).with(queue("a", "", 0), queue("b", "", 1)).running(many("a", 2, "n0")).arrives(misfit, half).after(SETTLE)
+        .then(placed("half", 1)).run();
+  }
+
   private static PodFixture placeholder(int priority) {
     return pod("spare").request(GPU, "8").priority(priority);
   }

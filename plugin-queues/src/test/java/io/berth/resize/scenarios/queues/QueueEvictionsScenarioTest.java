@@ -57,6 +57,16 @@ class QueueEvictionsScenarioTest {
   }
 
   @Test
+  void aPodAtTheLimitPreemptsBehindAnEqualOneThatLacksQuota() {
+    atLimit(true, 1, 2)
+        .with(KaiPodGroup.of("default", "firm", "a").withPreemptibility("non-preemptible"), KaiPodGroup.of("default", "soft", "a"))
+        .running(in("a", "low", 1).priority(1).on("n0"))
+        .arrives(in("a", "first", 1).priority(10).annotation(KaiPodGroup.ANNOTATION, "firm"),
+            in("a", "second", 1).priority(10).annotation(KaiPodGroup.ANNOTATION, "soft"))
+        .after(SETTLE).then(evicted("low")).then(placed("second", 1)).run();
+  }
+
+  @Test
   void aPodAtTheLimitPreemptsTheLowestPrioritiesOfItsQueueOnSeveralNodes() {
     atLimit(true, 3, 1, 1, 1, 2)
         .running(in("a", "a0", 1).priority(1).on("n0"), in("a", "a1", 1).priority(5).on("n1"), in("a", "a2", 1).priority(2).on("n2"))

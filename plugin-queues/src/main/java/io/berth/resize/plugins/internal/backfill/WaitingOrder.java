@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.backfill;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
@@ -50,7 +51,7 @@ final class WaitingOrder {
   private final Map<String, Instant> pausedUntil = new HashMap<>();
 
   /** The pods of a lane have one place in the order apart from their age, and compete for the same nodes and bounds. */
-  record Lane(String queue, int priority, NodeNeeds needs, List<String> bounds) {}
+  record Lane(String queue, int priority, NodeNeeds needs, List<String> bounds, NodeConfinement.@Nullable Rule pool) {}
 
   private record Waiter(PodInfo pod, Lane lane, Instant created) {}
 
@@ -74,7 +75,8 @@ final class WaitingOrder {
   }
 
   private Lane laneOf(PodInfo pod) {
-    return new Lane(queues.rankedQueueOf(pod), queues.priority(pod), NodeNeeds.of(pod), queues.boundsOf(pod));
+    return new Lane(queues.rankedQueueOf(pod), queues.priority(pod), NodeNeeds.of(pod), queues.boundsOf(pod),
+        NodeConfinement.of(handle).ruleFor(pod));
   }
 
   private void leaveLane(Waiter waiter) {

@@ -9,6 +9,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.queues.Membership;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +55,9 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
 
   /** Returns a value that is equal for jobs whose searches for victims have the same result. */
   Object shape(SchedulerQueues queues) {
+    Membership member = queues.job(head()).membership();
     return gang != null ? name
-        : List.of(queues.job(head()).membership().queue(), queues.priority(head()), queues.demandOf(core), PodShape.of(head().pod()));
+        : List.of(member.queue(), member.preemptible(), queues.priority(head()), queues.demandOf(core), PodShape.of(head().pod()));
   }
 
   /** Returns the job's pods on the cheapest nodes that a trial has room on, or none. */

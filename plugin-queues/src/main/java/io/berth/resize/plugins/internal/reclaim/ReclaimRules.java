@@ -77,26 +77,29 @@ final class ReclaimRules {
     Predicate<PodInfo> gone = pod -> victims.contains(pod) || shared.queues.planned().isLeaving(pod);
     List<PodInfo> rest = group.leavingWith(chosen.pod(), gone);
     if (rest.size() < group.members().stream().filter(gone.negate()).count()) {
-      return isAffordable(victims.check(), chosen, List.of(chosen)) ? withinBudgets(victims.plus(chosen, List.of(chosen))) : null;
+      return isAffordable(victims.check(), chosen.queue(), List.of(chosen)) ? withinBudgets(victims.plus(chosen, List.of(chosen))) : null;
     }
     if (!rest.stream().allMatch(this::isEvictable)) {
       return null;
     }
     List<Candidate> all = rest.stream().map(pod -> requireNonNull(round.candidates().get(pod))).toList();
-    return isAffordable(victims.check(), chosen, all) && !isTooYoung(jobs.of(chosen.counted()), chosen.queue())
+    // The members of a gang may name different queues.
+    boolean allMayGive = VictimSet.byQueue(all).entrySet().stream()
+        .allMatch(part -> victims.check().mayTakeFrom(part.getKey()) && isAffordable(victims.check(), part.getKey(), part.getValue()));
+    return allMayGive && !isTooYoung(jobs.of(chosen.counted()), chosen.queue())
         ? withinBudgets(victims.plus(chosen, all))
         : null;
   }
 
   /** With {@code leastLostWork}, a loan takes only pods that lose little work, and leaves their queue its share. */
-  private boolean isAffordable(ReclaimCheck check, Candidate chosen, List<Candidate> pods) {
-    if (!shared.args.savesWork() || !check.isLoanFrom(chosen.queue())) {
+  private boolean isAffordable(ReclaimCheck check, QueueShare queue, List<Candidate> pods) {
+    if (!shared.args.savesWork() || !check.isLoanFrom(queue)) {
       return true;
     }
     if (!pods.stream().allMatch(this::losesLittle)) {
       return false;
     }
-    if (!check.keepsShareWithout(chosen.queue(), ShareAmounts.of(VictimSet.charges(pods.stream())))) {
+    if (!check.keepsShareWithout(queue, ShareAmounts.of(VictimSet.charges(pods.stream())))) {
       obstacles.add("the other queue would fall below its share");
       return false;
     }

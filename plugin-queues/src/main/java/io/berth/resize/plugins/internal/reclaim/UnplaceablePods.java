@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.internal.NodeConfinement;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +38,20 @@ final class UnplaceablePods {
   private final Map<String, NodeInfo> nodes = new LinkedHashMap<>();
   private Map<Shape, String> lastNodes = Map.of();
 
-  private record Shape(String queue, NodeNeeds needs, Resources requests) {}
+  private record Shape(String queue, NodeNeeds needs, Resources requests, Set<Map.Entry<String, String>> gpuFractions) {}
 
   UnplaceablePods(Handle handle, SchedulerQueues queues, ClusterTotal total) {
     this.queues = queues;
     this.total = total;
     pending = handle.usage(pod -> pod.nodeName().isEmpty() && !pod.terminating() && pod.schedulingGates().isEmpty()
-        ? new Shape(queues.job(pod).membership().queue(), NodeNeeds.of(pod), pod.resources().incoming())
+        ? new Shape(queues.job(pod).membership().queue(), NodeNeeds.of(pod), pod.resources().incoming(), gpuFractions(pod))
         : null);
+  }
+
+  /** Returns KAI's annotations that ask for parts of GPUs, which the requests do not show. */
+  private static Set<Map.Entry<String, String>> gpuFractions(PodInfo pod) {
+    return requireNonNullElse(pod.pod().getMetadata().getAnnotations(), Map.<String, String>of()).entrySet().stream()
+        .filter(entry -> entry.getKey().startsWith("gpu-") || entry.getKey().contains(".gpu-memory.")).collect(Collectors.toSet());
   }
 
   void nodeChanged(@Nullable Node before, @Nullable Node after) {

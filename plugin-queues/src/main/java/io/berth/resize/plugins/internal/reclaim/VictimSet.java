@@ -1,13 +1,17 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.QueueAmounts;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +37,15 @@ record VictimSet(List<Pick> picks, Set<String> uids, ReclaimCheck check) {
     morePicks.add(new Pick(chosen, pods, check));
     Set<String> moreUids = new HashSet<>(uids);
     pods.forEach(pod -> moreUids.add(pod.pod().uid()));
-    return new VictimSet(morePicks, moreUids, check.afterTaking(chosen.queue(), ShareAmounts.of(charges(pods.stream()))));
+    ReclaimCheck after = check;
+    for (Map.Entry<QueueShare, List<Candidate>> part : byQueue(pods).entrySet()) {
+      after = after.afterTaking(part.getKey(), ShareAmounts.of(charges(part.getValue().stream())));
+    }
+    return new VictimSet(morePicks, moreUids, after);
+  }
+
+  static Map<QueueShare, List<Candidate>> byQueue(List<Candidate> pods) {
+    return pods.stream().collect(Collectors.groupingBy(Candidate::queue, LinkedHashMap::new, Collectors.toList()));
   }
 
   static QueueAmounts charges(Stream<Candidate> pods) {
