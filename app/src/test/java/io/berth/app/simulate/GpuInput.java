@@ -119,14 +119,16 @@ final class GpuInput {
 
   /** Adds a running pod whose claim has a device. */
   GpuInput holding(String name, String node, String device, String request, String result) {
-    add("{apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: %s},"
+    add("{apiVersion: resource.k8s.io/v1, kind: ResourceClaim,"
+        + " metadata: {name: %s, finalizers: [resource.kubernetes.io/delete-protection]},"
         + " spec: {devices: {requests: [{name: r, exactly: {deviceClassName: devices, %s}}]}},"
         + " status: {reservedFor: [{resource: pods, name: %1$s, uid: %1$s}],"
         + " allocation: {devices: {results: [{request: r, driver: %s, pool: %s, device: %s, %s}]}}}}",
         name, request, DRIVER, node, device, result);
     return add("{apiVersion: v1, kind: Pod, metadata: {name: %s, uid: %1$s, labels: {%s}},"
-        + " spec: {nodeName: %s, containers: [{name: c, image: i}],"
-        + " resourceClaims: [{name: r, resourceClaimName: %1$s}]}}", name, queueLabel(name), node);
+        + " spec: {nodeName: %s, schedulerName: %s, containers: [{name: c, image: i}],"
+        + " resourceClaims: [{name: r, resourceClaimName: %1$s}]}}",
+        name, queueLabel(name), node, queueLabel(name).isEmpty() ? "default-scheduler" : "berth");
   }
 
   Ran run(String... options) {

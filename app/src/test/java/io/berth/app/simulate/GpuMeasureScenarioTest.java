@@ -5,6 +5,7 @@ import static io.berth.app.simulate.GpuInput.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -99,6 +100,29 @@ final class GpuMeasureScenarioTest {
 
     assertThat(outcome.nodesOf("q-")).hasSize(2);
     assertThat(outcome.gpusInUse().get("q")).isEqualByComparingTo("2");
+  }
+
+  @Test
+  void aPodThatNeedsTheDeviceOfAPodWithoutAQueueEarnsNoShare() {
+    GpuInput input = limitedTo(-1).queue("r", "quota: 0, overQuotaWeight: 1, limit: -1").deviceNode("n0", DRIVER, 4, "")
+        .holding("unqueued", "n0", "d0", "", "").claiming("r-0", "count: 4", "");
+
+    assertThat(claims(input, 3, "").simulateQueues().gpuShares()).containsEntry("r", BigDecimal.ZERO).containsEntry("q", new BigDecimal(3));
+  }
+
+  @Test
+  void aQuotaOfOneGpuReclaimsFourQuarters() {
+    String quarter = "capacity: {requests: {memory: 20Gi}}";
+    GpuInput input = new GpuInput().deviceClass(DRIVER, "").deviceNode("n0", DRIVER, 2, shareable("value: 80Gi"))
+        .queue("q", "quota: 1, limit: -1").queue("r", "quota: 1, limit: -1");
+    for (int i = 0; i < 8; i++) {
+      input.holding("r-" + i, "n0", "d" + i / 4, quarter,
+          "shareID: 00000000-0000-0000-0000-00000000000" + i + ", consumedCapacity: {memory: 20Gi}");
+    }
+    GpuInput.Outcome outcome = claims(input, 4, quarter).simulateQueues();
+
+    assertThat(outcome.nodesOf("q-")).hasSize(4);
+    assertThat(outcome.gpusInUse()).containsEntry("q", BigDecimal.ONE).containsEntry("r", BigDecimal.ONE);
   }
 
   @Test

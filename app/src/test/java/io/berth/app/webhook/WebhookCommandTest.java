@@ -6,8 +6,13 @@ import io.berth.app.BerthCommand;
 import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
+import io.berth.framework.resource.Resources;
+import io.berth.resize.queues.NodePools;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhook;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
@@ -20,6 +25,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -118,6 +124,25 @@ final class WebhookCommandTest {
     WebhookSettings upstream = settings("--config", file(head + "effectiveRequests: upstream"));
     assertThat(upstream.requests().name()).isEqualTo("upstream");
     assertThat(upstream.scope().schedulerNames()).containsExactly("mine");
+  }
+
+  @Test
+  void theSchedulersFileMayHaveNodePoolsAndExtraResources() throws IOException {
+    String config = file("""
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        profiles:
+          - schedulerName: mine
+            plugins: {multiPoint: {enabled: [{name: QueueCapacity}]}}
+            pluginConfig: [{name: QueueCapacity, args: {nodePoolLabel: example.com/pool, extraResources: [google.com/tpu]}}]
+        """);
+    var accounting = new QueueAccounting();
+    accounting.setRules(settings("--config", config, "--scheduler-name", "mine", "--scheduler-name", "other").jobRules());
+
+    assertThat(NodePools.of(accounting).label()).isEqualTo("example.com/pool");
+    assertThat(accounting.amountsOf(Resources.of(Map.of("google.com/tpu", new Quantity("2")))).get(QueueResource.GPU))
+        .isEqualByComparingTo("2");
+    assertThat(settings("--config", "../examples/config/gpu-cluster.yaml").scope().schedulerNames()).containsExactly("berth");
   }
 
   @Test
