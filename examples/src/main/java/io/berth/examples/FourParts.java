@@ -24,7 +24,7 @@ public final class FourParts {
         : PreemptionEligibility.ELIGIBLE;
     Profile profile = DefaultProfile.builder("berth")
         .preemption(PreemptionRules.UPSTREAM.andVictim(spareDatabases))
-        // Resize accounting: queues count what a pod holds while it is resized.
+        // Resize accounting: queues count what a pod uses while it is resized.
         .enable(QueueCapacity.NAME, QueueCapacity.factory())
         // OPSche: moves running pods to make room for pending ones.
         .enable(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))

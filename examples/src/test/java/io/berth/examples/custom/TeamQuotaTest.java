@@ -98,7 +98,7 @@ final class TeamQuotaTest {
   }
 
   @Nested
-  class Holds extends PreEnqueueContract<TeamQuota> {
+  class Blocks extends PreEnqueueContract<TeamQuota> {
     @Override
     protected TeamQuota create(Handle handle) {
       return new TeamQuota(handle);

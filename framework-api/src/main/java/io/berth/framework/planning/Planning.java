@@ -37,7 +37,11 @@ public interface Planning {
   /** Returns the cluster as it is now, with reserved pods. The snapshot is immutable and may be passed to other threads. */
   Snapshot currentSnapshot();
 
-  /** Runs the function on a copy of the current cluster and returns its result. Every change is rolled back, also if it throws. */
+  /**
+   * Runs the function on a copy of the current cluster and returns its result. Every change is rolled back, also if it throws.
+   * Activations and events that listeners raise meanwhile take effect after the trial. While a profile lacks a required kind, its pods fit
+   * no node and cannot be nominated.
+   */
   <T> T trial(Function<Trial, T> steps);
 
   /**

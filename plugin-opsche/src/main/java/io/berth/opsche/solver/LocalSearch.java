@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * rearrangements, and an ejection search that clears room for large pods and empties nodes. It respects all resources, node-local devices,
  * node affinity, taints, host ports, required pod affinity and anti-affinity, hard topology spread, disruption budgets, cuts and refusals.
  *
+ * <p>The tabu search forces further pods onto the 48 emptiest nodes and removes the overloads by swaps. It leaves pods with devices or
+ * topology rules where they are. Unless the search is thorough, the ejection search serves only gangs, and pods so large that more than
+ * four must leave any node. It stops after up to eight times the effort without an improvement, or at the time limit.
+ *
  * <p>It reads no clock. The time limit is converted to a number of search steps, so the same problem gives the same plan on every
  * machine, unless the search is stopped. Immutable and thread-safe.
  */

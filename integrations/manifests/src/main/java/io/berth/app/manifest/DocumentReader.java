@@ -6,7 +6,22 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What the readings of one input share: where objects go, and what is wrong with them. */
+/**
+ * What the readings of one input share: where objects go, and what is wrong with them.
+ *
+ * <p>A document may have Windows line ends, and comments in another encoding. A tab is an error only in indentation. An invisible
+ * character, such as a no-break space, is named where it matters. JSON with trailing commas or {@code #} comments is read as YAML, up to
+ * 256 KiB a document. The items of a list whose {@code kind} follows them need no kind.
+ *
+ * <p>A document past these limits is refused:
+ *
+ * <ul>
+ *   <li>512 levels; 100 million characters in a text, but no more than an eighth of the heap; 1 million keys and values before an object's
+ *       {@code kind}; 1,000 characters in a quantity.
+ *   <li>In YAML: 10 million characters in a word or in a line of a block; 1 million values from aliases, and 2 million in nested anchors.
+ *   <li>In JSON: 50,000 characters in a key; 1,000 digits in a number.
+ * </ul>
+ */
 final class DocumentReader {
 
   private final Problems problems;

@@ -44,7 +44,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -80,21 +79,21 @@ class GangFieldsTest {
     SCHEDULER_PLUGINS("scheduler-plugins", SpecObject.SchedulerPluginsPodGroup.class, "minMember", "minResources",
         "scheduleTimeoutSeconds");
 
-    final String row;
+    final String heading;
     final Class<? extends HasMetadata> type;
     final List<String> fields;
 
-    Format(String row, Class<? extends HasMetadata> type, String... fields) {
-      this.row = row;
+    Format(String heading, Class<? extends HasMetadata> type, String... fields) {
+      this.heading = heading;
       this.type = type;
       this.fields = List.of(fields);
     }
 
-    /** Returns the names in these columns of the format's row, counted from 1 for the honoured ones. */
-    List<String> listed(int... columns) throws IOException {
-      String[] cells = Files.readString(Path.of("../docs/features/gangs.md")).lines().dropWhile(line -> !line.equals("### Fields"))
-          .filter(line -> line.startsWith("| " + row + " |")).findFirst().orElseThrow().split("\\|", -1);
-      return IntStream.of(columns).boxed().flatMap(column -> NAME.matcher(cells[column + 1]).results()).map(name -> name.group(1)).toList();
+    /** Returns the names in those list items of the format's section that begin with this text. */
+    List<String> listed(String start) throws IOException {
+      String section = Files.readString(Path.of("../docs/features/gangs.md")).split("\n#### " + heading + "\n", -1)[1].split("\n#", -1)[0];
+      return section.replace("\n  ", " ").lines().filter(line -> line.startsWith("- " + start))
+          .flatMap(line -> NAME.matcher(line).results()).map(name -> name.group(1)).toList();
     }
 
     PodFixture member() {
@@ -111,7 +110,7 @@ class GangFieldsTest {
   @ParameterizedTest
   @EnumSource
   void theManualListsEachField(Format format) throws IOException {
-    List<String> listed = format.listed(1, 2, 3);
+    List<String> listed = format.listed("");
 
     assertThat(format.fields).allMatch(
         field -> listed.stream().anyMatch(name -> name.endsWith("*") ? field.startsWith(name.replace("*", "")) : field.equals(name)));
@@ -120,7 +119,7 @@ class GangFieldsTest {
   @ParameterizedTest
   @EnumSource
   void eachFieldThatIsListedAsWarnedOfGetsOneWarning(Format format) throws IOException {
-    for (String listed : format.listed(2)) {
+    for (String listed : format.listed("Ignored with a warning")) {
       String name = listed.replace("*", "any");
       assertThat(warnings(format, name)).as(name).singleElement().asString().contains(name + " is ignored");
     }

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the proxy for a server by Go's rules. Never resolves a name.
  *
+ * <p>{@code NO_PROXY} is a comma-separated list of domains and IP addresses, each with an optional port, CIDR ranges, or {@code *}.
+ * {@code example.com} includes its subdomains, and {@code .example.com} is the subdomains only. Loopback addresses and {@code localhost}
+ * are always reached directly.
+ *
  * <p>Source: golang.org/x/net/http/httpproxy/proxy.go.
  */
 final class Proxies {

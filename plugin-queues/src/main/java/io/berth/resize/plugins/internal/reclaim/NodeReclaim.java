@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It takes the preferred victims first and backtracks when the rules stop it, since a large victim may be allowed only after a small
  * one. Arithmetic on requests guides the search, and a trial with the profile's filters confirms the result. Once the round
- * has used up its work, there is no backtracking.
+ * has used up its work, there is no backtracking. It examines at most {@value #MAX_SETS} sets of victims.
  */
 final class NodeReclaim {
   private static final int MAX_SETS = 1000;
