@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Passes on the text of one source, or the files in it if it is compressed or an archive. Everything is streamed and nothing is written
  * to disk. An archive is read like a folder, in its own order.
  *
- * <p>It refuses more than 8 GiB of content, and above 128 MiB more than 300 times the packed size. Further limits are 4 layers, 1 MiB for an
- * entry's header, and 32 MiB for an uncompressed zip entry whose size follows its data.
+ * <p>It refuses more than 8 GiB of content, and above 128 MiB more than 300 times the packed size. Further limits are 4 layers, 1 MiB for
+ * an entry's header, and 32 MiB for an uncompressed zip entry whose size follows its data.
  *
  * <p>The streams that it passes on fail with {@link UncheckedIOException}, so that no parser takes a damaged archive for malformed text.
  */
