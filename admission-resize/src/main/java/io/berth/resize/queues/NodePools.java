@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,8 @@ public final class NodePools {
   private final Map<String, Map<String, String>> labelsByNode = new HashMap<>();
   private final Map<String, Integer> nodesByValue = new HashMap<>();
   private final Map<String, String> valueByQueue = new HashMap<>();
+  private final Map<String, Set<String>> poolsOfLeaves = new HashMap<>();
+  private long leavesVersion = -1;
   private Set<String> named = Set.of();
   private String label = "";
 
@@ -56,6 +60,28 @@ public final class NodePools {
         : tree.path(queue).stream().map(this::valueOf).filter(value -> !value.isEmpty()).findFirst().orElse(DEFAULT);
   }
 
+  /** Returns the pools of the leaves at or below a queue. */
+  public Set<String> ofLeaves(String queue) {
+    if (leavesVersion != tree.version()) {
+      leavesVersion = tree.version();
+      poolsOfLeaves.clear();
+      for (QueueInfo leaf : tree.queues().stream().filter(each -> tree.children(each.name()).isEmpty()).toList()) {
+        String pool = ofQueue(leaf.name());
+        tree.path(leaf.name()).forEach(level -> poolsOfLeaves.computeIfAbsent(level.name(), unused -> new TreeSet<>()).add(pool));
+      }
+    }
+    return poolsOfLeaves.getOrDefault(queue, Set.of(DEFAULT));
+  }
+
+  /** Returns the part of a queue's usage that its leaves in this pool have. */
+  public QueueUsage partIn(String pool, String queue, Function<String, QueueUsage> usage) {
+    Set<String> own = named.isEmpty() ? Set.of(pool) : ofLeaves(queue);
+    if (own.size() > 1) {
+      return tree.children(queue).stream().map(child -> partIn(pool, child.name(), usage)).reduce(QueueUsage.ZERO, QueueUsage::plus);
+    }
+    return own.contains(pool) ? usage.apply(queue) : QueueUsage.ZERO;
+  }
+
   /** Returns the pool of the node with this name. */
   public String ofNode(String node) {
     return ofValue(QueuePod.value(labelsByNode.get(node), label));
@@ -72,6 +98,7 @@ public final class NodePools {
 
   void setLabel(String key) {
     label = key;
+    leavesVersion = -1;
     nodesByValue.clear();
     labelsByNode.values().forEach(labels -> GpuCatalog.recount(nodesByValue, null, QueuePod.value(labels, label)));
     valueByQueue.clear();

@@ -81,6 +81,11 @@ public final class QueueTree {
     return existing(vertices.values().stream());
   }
 
+  /** Returns a number that grows with each change of a queue. */
+  long version() {
+    return version;
+  }
+
   /** Returns the names of all queues, and those that pods or queues refer to. */
   List<String> names() {
     return vertices.keySet().stream().sorted().toList();

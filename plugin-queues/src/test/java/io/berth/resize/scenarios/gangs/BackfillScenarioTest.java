@@ -341,6 +341,19 @@ class BackfillScenarioTest {
         .then(waits("large", "on node n0")).run();
   }
 
+  @ParameterizedTest(name = "GPU quota {0}")
+  @ValueSource(ints = {1, 2})
+  void aQueueWithoutACpuQuotaTakesABorrowersHeldGpusWithinItsGpuQuota(int quota) {
+    BiFunction<String, Integer, PodFixture> onGpus = (name, gpus) -> job(name, 1).req("nvidia.com/gpu", "" + gpus);
+    withQueues(node("n0").cpu("8").resource("nvidia.com/gpu", "4")).inThisOrderOnly().without(PrioritySort.NAME)
+        .using(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
+        .with(KaiQueue.of("a", "").withQuota("gpu", 2).withQuota("cpu", 0),
+            KaiQueue.of("b", "").withQuota("gpu", quota).withQuota("cpu", 0))
+        .running(in("a", onGpus.apply("x", 2)).on("n0")).arrives(in("a", onGpus.apply("large", 3))).after(Duration.ofMinutes(20))
+        .then(waits("large", "on node n0")).arrives(in("b", onGpus.apply("small", 2))).after(GONE)
+        .then(evicted()).then(bound("small", quota == 2 ? 1 : 0)).run();
+  }
+
   @Test
   void noNodeIsHeldOnWhichTheJobsGpuMemoryExceedsItsLimit() {
     withQueues(node("small").cpu("2").resource("nvidia.com/gpu", "1").label("nvidia.com/gpu.memory", "10000"),

@@ -6,13 +6,16 @@ import static io.berth.resize.scenarios.queues.SharedCluster.evicted;
 import static io.berth.resize.scenarios.queues.SharedCluster.many;
 import static io.berth.resize.scenarios.queues.SharedCluster.placed;
 import static io.berth.resize.scenarios.queues.SharedCluster.queue;
+import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
@@ -77,6 +80,28 @@ final class NodePoolsScenarioTest {
             in("t4", queue("c", "y", 0)))
         .running(many("a", 4, "h100")).running(many("c", 4, "t4")).arrives(many("b", 4)).after(Duration.ofMinutes(2))
         .then(runs("b", 2, "h100")).then(runs("c", 4, "t4")).run();
+  }
+
+  /** Department x has the team a on H100s. Department y has b there, and c, which fills the T4s. */
+  private static Scenario departments(int quotaOfX, int quotaOfY) {
+    return fleet().with(queue("x", "", quotaOfX), queue("y", "", quotaOfY), in("h100", queue("a", "x", 4)), in("h100", queue("b", "y", 4)),
+        in("t4", queue("c", "y", 4))).running(many("c", 4, "t4"));
+  }
+
+  @Test
+  void aDepartmentsUseOfOnePoolDoesNotPutItLastInAnother() {
+    departments(4, 4).running(many("a", 3, "h100")).running(pod("service").request(GPU, "1").on("h100"))
+        .arrives(SharedCluster.in("a", "a-next", 1), SharedCluster.in("b", "b-next", 1)).after(SETTLE)
+        .when("a GPU comes free", stage -> stage.delete("service")).after(Duration.ofMinutes(1)).then(runs("b", 1, "h100"))
+        .then(evicted()).run();
+  }
+
+  @Test
+  void aDepartmentThatFillsOnePoolPassesABorrowersTurnInAnother() {
+    departments(1, 2).using(Backfill.NAME, Backfill.factory()).running(SharedCluster.in("a", "a-old", 2).restartPolicy("Never").on("h100"))
+        .arrives(SharedCluster.in("a", "large", 3)).after(Duration.ofMinutes(6))
+        .then(stage -> assertThat(stage.pod("large")).isPendingBecause("room is held for this job"))
+        .arrives(many("b", 2)).after(Duration.ofMinutes(1)).then(runs("b", 2, "h100")).then(evicted()).run();
   }
 
   @Test

@@ -81,7 +81,7 @@ public final class OptionalQueues {
   /** Returns whether the pod's job stays within its quota, and a job that room is held for does not. */
   boolean isOwnerAgainst(PodInfo pod, Supplier<QuotaStanding> held) {
     QuotaStanding own = standingOf(pod);
-    return own.above().size() < own.path().size() && own.isOwnerAgainst(held.get());
+    return own.borrowing().size() < own.path().size() && own.isOwnerAgainst(held.get());
   }
 
   /** Must be called when holds may admit these pods, although they keep out pods that were equal to them. */

@@ -23,9 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +41,8 @@ public final class Shares {
   private final NodePools nodePools;
   private final FairShareArgs args;
   private final Map<String, PoolShares> pools = new TreeMap<>();
-  /** The pools of each queue's leaves. Empty while no queue names a pool. */
-  private final Map<String, Set<String>> poolsByQueue = new HashMap<>();
   private Map<String, QueueShare> byName = Map.of();
   private Map<String, ShareAmounts> pastUsage = Map.of();
-  private ShareAmounts total = ShareAmounts.ZERO;
   private boolean queuesEdited;
 
   Shares(SchedulerQueues queues, FairShareArgs args, Instant start) {
@@ -76,7 +71,7 @@ public final class Shares {
     Function<String, QueueUsage> earning = queue -> withoutRequests(planned.of(queue), ignored.get(queue));
     for (Map.Entry<String, PoolShares> pool : pools.entrySet()) {
       String name = pool.getKey();
-      changed |= pool.getValue().record(tree, available(name, totals), queue -> partIn(name, queue, earning), now);
+      changed |= pool.getValue().record(tree, available(name, totals), queue -> nodePools.partIn(name, queue, earning), now);
     }
     if (changed) {
       pools.values().forEach(pool -> pool.divide(tree));
@@ -88,17 +83,6 @@ public final class Shares {
   private void assignPools(Instant now) {
     pools.keySet().removeIf(pool -> !pool.equals(NodePools.DEFAULT) && !nodePools.named().contains(pool));
     nodePools.named().forEach(pool -> pools.computeIfAbsent(pool, unused -> new PoolShares(args, now)));
-    poolsByQueue.clear();
-    for (QueueInfo queue : nodePools.named().isEmpty() ? List.<QueueInfo>of() : tree.queues()) {
-      if (tree.children(queue.name()).isEmpty()) {
-        String pool = nodePools.ofQueue(queue.name());
-        tree.path(queue.name()).forEach(level -> poolsByQueue.computeIfAbsent(level.name(), unused -> new TreeSet<>()).add(pool));
-      }
-    }
-  }
-
-  private Set<String> poolsOf(String queue) {
-    return poolsByQueue.getOrDefault(queue, Set.of(NodePools.DEFAULT));
   }
 
   /** The pods of a queue that is gone or has no root keep their room only if they are not preemptible. */
@@ -112,29 +96,21 @@ public final class Shares {
     return ignored == null ? usage : new QueueUsage(usage.allocated(), usage.allocatedNonPreemptible(), usage.requested().minus(ignored));
   }
 
-  private QueueUsage partIn(String pool, String queue, Function<String, QueueUsage> usage) {
-    Set<String> own = poolsOf(queue);
-    if (own.size() > 1) {
-      return tree.children(queue).stream().map(child -> partIn(pool, child.name(), usage)).reduce(QueueUsage.ZERO, QueueUsage::plus);
-    }
-    return own.contains(pool) ? usage.apply(queue) : QueueUsage.ZERO;
-  }
-
   /** Returns the part of a usage by queue that lies in the node pool of this leaf. */
   Function<String, QueueUsage> inPoolOf(QueueShare leaf, Function<String, QueueUsage> usage) {
-    String pool = poolsOf(leaf.name()).iterator().next();
-    return poolsByQueue.isEmpty() ? usage : queue -> partIn(pool, queue, usage);
+    String pool = nodePools.ofQueue(leaf.name());
+    return queue -> nodePools.partIn(pool, queue, usage);
   }
 
   boolean inSamePool(QueueShare one, QueueShare other) {
-    return poolsByQueue.isEmpty() || poolsOf(one.name()).equals(poolsOf(other.name()));
+    return nodePools.named().isEmpty() || nodePools.ofLeaves(one.name()).equals(nodePools.ofLeaves(other.name()));
   }
 
   private void publish() {
     Map<String, QueueShare> shares = new LinkedHashMap<>();
     Map<String, ShareAmounts> past = new HashMap<>();
     pool(NodePools.DEFAULT).byName().forEach((name, any) -> {
-      List<PoolShares> own = poolsOf(name).stream().map(this::pool).toList();
+      List<PoolShares> own = nodePools.ofLeaves(name).stream().map(this::pool).toList();
       List<QueueShare> parts = own.stream().map(pool -> requireNonNull(pool.byName().get(name))).toList();
       shares.put(name, parts.size() == 1 ? parts.get(0)
           : new QueueShare(any.queue(), shares.get(any.queue().parent()), sum(parts.stream().map(QueueShare::fairShare).toList())));
@@ -146,7 +122,6 @@ public final class Shares {
     });
     byName = Collections.unmodifiableMap(shares);
     pastUsage = past;
-    total = sum(pools.values().stream().map(PoolShares::total).toList());
   }
 
   private static ShareAmounts sum(List<ShareAmounts> terms) {
@@ -157,9 +132,9 @@ public final class Shares {
     return requireNonNull(pools.get(name));
   }
 
-  private ShareAmounts totalFor(String queue) {
-    Set<String> own = poolsByQueue.get(queue);
-    return own == null || own.size() > 1 ? total : pool(own.iterator().next()).total();
+  /** A pool that is newer than the division has no shares yet. */
+  private PoolShares latest(String pool) {
+    return pools.getOrDefault(pool, pool(NodePools.DEFAULT));
   }
 
   public Map<String, QueueShare> byName() {
@@ -169,7 +144,8 @@ public final class Shares {
   /** Returns the part of the queue's node pool that is not the fair share of another branch than this queue's. */
   public BigDecimal leftByOthers(QueueShare own, QueueResource resource) {
     return byName.values().stream().filter(other -> !other.equals(own) && inSamePool(own, other) && tree.children(other.name()).isEmpty())
-        .map(other -> other.fairShare().get(resource)).reduce(totalFor(own.name()).get(resource), BigDecimal::subtract);
+        .map(other -> other.fairShare().get(resource))
+        .reduce(latest(nodePools.ofQueue(own.name())).total().get(resource), BigDecimal::subtract);
   }
 
   /** Returns each queue's past usage as a fraction of its pool; for a queue in several pools, the largest. */
@@ -182,20 +158,21 @@ public final class Shares {
     return pool(NodePools.DEFAULT).nextUsageStep();
   }
 
-  /** Ranks a queue by its planned usage. A queue that is newer than the division has only its quota. */
-  public QueueRank rank(String queue, ShareAmounts job) {
-    QueueShare share = byName.get(queue);
+  /** Ranks a queue by its planned usage in the node pool of the job's leaf. A queue that is newer than the division has only its quota. */
+  public QueueRank rank(String queue, String leaf, ShareAmounts job) {
+    String pool = nodePools.ofQueue(leaf);
+    QueueShare share = latest(pool).byName().get(queue);
     if (share == null) {
       QueueInfo info = tree.queue(queue);
       share = new QueueShare(info == null ? QueueInfo.of(KaiQueue.of(queue, "")) : info, null, ShareAmounts.ZERO);
     }
-    return new QueueRank(share, ShareAmounts.of(planned.of(queue).allocated()), job, totalFor(queue));
+    return new QueueRank(share, ShareAmounts.of(nodePools.partIn(pool, queue, planned::of).allocated()), job, latest(pool).total());
   }
 
   /** Returns the ranks from the root down to a leaf, for {@link #comparePaths}. */
   public List<QueueRank> rankPath(QueueShare leaf, ShareAmounts job) {
     List<QueueRank> ranks = new ArrayList<>();
-    leaf.path().forEach(level -> ranks.add(rank(level.name(), job)));
+    leaf.path().forEach(level -> ranks.add(rank(level.name(), leaf.name(), job)));
     Collections.reverse(ranks);
     return ranks;
   }
