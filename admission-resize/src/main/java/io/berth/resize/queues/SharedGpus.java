@@ -97,8 +97,8 @@ public final class SharedGpus {
     return used.size() <= gpus;
   }
 
-  /** KAI shares only the GPUs of these resources. */
-  private static long wholeGpus(Resources resources) {
+  /** Returns the number of GPUs among these resources that KAI can share. */
+  public static long wholeGpus(Resources resources) {
     return resources.names().stream().filter(name -> name.isExtended() && name.name().endsWith("/gpu")).mapToLong(resources::get).sum();
   }
 }

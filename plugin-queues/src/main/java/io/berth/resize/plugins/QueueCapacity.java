@@ -91,6 +91,7 @@ public final class QueueCapacity
   public static final String NAME = "QueueCapacity";
 
   private static final Status NO_GPU_LEFT = Status.unschedulable("node(s) had no GPU with enough left");
+  private static final Status NO_GPU = Status.unresolvable(NO_GPU_LEFT.message());
   private static final Status OTHER_POOL = Status.unresolvable("node(s) were not in the node pool of the pod's queue");
   private static final StateKey.Immutable<NodeChecks> NODE_CHECKS = StateKey.ofImmutable("PreFilter" + NAME);
   private static final PreemptionEligibility OTHER_QUEUE = new PreemptionEligibility.NotEligible("pods belong to another queue", NAME);
@@ -340,7 +341,10 @@ public final class QueueCapacity
     }
     QueuePod pending = pending(pod);
     Hold hold = pending == null || queues.isSuspended() ? null : capacity.hold(pending, node.name());
-    return hold == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node) ? NO_GPU_LEFT : status(pod, hold);
+    if (hold == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node)) {
+      return SharedGpus.wholeGpus(node.allocatable()) == 0 ? NO_GPU : NO_GPU_LEFT;
+    }
+    return status(pod, hold);
   }
 
   @Override

@@ -84,12 +84,40 @@ class SeveralTurnsScenarioTest {
   @Test
   void equalJobsOfQueuesInTwoNodePoolsHaveTheirTurnsWithoutFairShare() {
     Scenario scenario = pools(2).using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("nodePoolLabel", "pool")));
-    for (String pool : List.of("0", "1")) {
-      KaiQueue queue = KaiQueue.of("team" + pool, "");
-      queue.getMetadata().setLabels(Map.of("pool", pool));
-      scenario.with(queue).arrives(job("in" + pool, 2).label("kai.scheduler/queue", "team" + pool));
+    for (int pool : List.of(0, 1)) {
+      scenario.with(queueIn(pool, "team" + pool)).arrives(job("in" + pool, 2).label("kai.scheduler/queue", "team" + pool));
     }
     scenario.after(DUE).then(turnsOf("in0", "in1")).run();
+  }
+
+  @Test
+  void jobsNoLongerCompeteOnceTheirLimitIsLifted() {
+    pools(2).using(QueueCapacity.NAME, QueueCapacity.factory()).with(KaiQueue.of("team", "").withLimit("cpu", 8000))
+        .arrives(largeIn(0, "a").label("kai.scheduler/queue", "team"), largeIn(1, "b").label("kai.scheduler/queue", "team")).after(DUE)
+        .then(turnsOf("a")).when("the limit is lifted", stage -> stage.update(KaiQueue.of("team", ""))).after(SETTLE)
+        .then(turnsOf("a", "b")).run();
+  }
+
+  private static KaiQueue queueIn(int pool, String name) {
+    KaiQueue queue = KaiQueue.of(name, "");
+    queue.getMetadata().setLabels(Map.of("pool", "" + pool));
+    return queue;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void jobsNoLongerCompeteOnceAQueueMovesToAnotherNodePool(String moved) {
+    pools(2).using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("nodePoolLabel", "pool"))).with(queueIn(0, "a"), queueIn(0, "b"))
+        .arrives(job("a", 2).label("kai.scheduler/queue", "a"), job("b", 2).label("kai.scheduler/queue", "b")).after(DUE)
+        .then(turnsOf("a")).when("a queue moves", stage -> stage.update(queueIn(1, moved))).after(SETTLE).then(turnsOf("a", "b")).run();
+  }
+
+  @Test
+  void aJobWithAFractionOfAGpuDoesNotCompeteForANodeWithoutGpus() {
+    pools(1).using(QueueCapacity.NAME, QueueCapacity.factory()).with(node("gpu").cpu("2").resource("nvidia.com/gpu", "1").obj())
+        .running(job("onGpu", 1).on("gpu")).arrives(largeIn(0, "a"), job("either", 2), job("half", 2).annotation("gpu-fraction", "0.5"))
+        .after(DUE).then(turnsOf("a")).when("the job for either node gives up", stage -> stage.delete("either"))
+        .when("a pod comes", stage -> stage.create(job("later", 2))).after(DUE).then(turnsOf("a", "half")).run();
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
+import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import java.util.List;
 
@@ -15,11 +16,13 @@ import java.util.List;
  *
  * @param claims the namespace and name of each claim or template
  */
-public record NodeNeeds(List<ResourceName> resources, RequiredNodeAffinity affinity, TolerationSet tolerations, List<String> claims) {
+public record NodeNeeds(
+    List<ResourceName> resources, RequiredNodeAffinity affinity, TolerationSet tolerations, List<String> claims, boolean gpuFraction) {
   public static NodeNeeds of(PodInfo pod) {
     List<String> claims = requireNonNullElse(pod.pod().getSpec().getResourceClaims(), List.<PodResourceClaim>of()).stream()
         .map(claim -> pod.namespace() + "/" + claim.getResourceClaimTemplateName() + "/" + claim.getResourceClaimName()).toList();
-    return new NodeNeeds(pod.resources().incoming().names(), pod.requiredNodeAffinity(), pod.tolerations(), claims);
+    return new NodeNeeds(pod.resources().incoming().names(), pod.requiredNodeAffinity(), pod.tolerations(), claims,
+        SharedGpus.annotationOf(pod.pod().getMetadata().getAnnotations()) != null);
   }
 
   /** Returns whether the node's labels and taints admit the pod. */

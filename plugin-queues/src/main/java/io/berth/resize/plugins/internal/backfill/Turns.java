@@ -188,7 +188,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   @Override
   public void takeOver() {
     leading = true;
-    queues.follow(this::clusterChanged, pod -> {
+    queues.follow(this::queuesEdited, pod -> {
       if (pod.nodeName().isEmpty() && profiles.contains(pod.schedulerName())) {
         waiting.put(pod);
         reviewAfterPause(waiting.dueAt(pod));
@@ -197,6 +197,14 @@ public final class Turns implements HeldRoom.TurnGiver {
     });
     continueTurns(toldOfTurn().toList(), turns, Turn::begin);
     review();
+  }
+
+  /** Limits and node pools decide which jobs compete. */
+  private void queuesEdited() {
+    waiting.readAllAgain();
+    turns.forEach(turn -> turn.rivals.clear());
+    yieldsTo.clear();
+    clusterChanged();
   }
 
   private Stream<PodInfo> toldOfTurn() {

@@ -49,6 +49,7 @@ final class WaitingOrder {
   private final NavigableMap<Instant, List<Waiter>> paused = new TreeMap<>();
   /** The same time by the UID of a controller, or of a pod. */
   private final Map<String, Instant> pausedUntil = new HashMap<>();
+  private boolean lanesOutdated;
 
   /** The pods of a lane have one place in the order apart from their age, and compete for the same nodes and bounds. */
   record Lane(String queue, int priority, NodeNeeds needs, List<String> bounds, NodeConfinement.@Nullable Rule pool) {}
@@ -64,6 +65,10 @@ final class WaitingOrder {
   /** Notes a pod that has begun to wait, or whose job has changed. It is read at the next {@link #refresh}, when its queue is known. */
   void put(PodInfo pod) {
     changed.put(pod.uid(), pod);
+  }
+
+  void readAllAgain() {
+    lanesOutdated = true;
   }
 
   void remove(PodInfo pod) {
@@ -94,6 +99,10 @@ final class WaitingOrder {
 
   /** Reads the changed pods, and ends the pauses that are over. */
   void refresh() {
+    if (lanesOutdated) {
+      lanesOutdated = false;
+      all().filter(pod -> !changed.containsKey(pod.uid())).forEach(this::put);
+    }
     for (PodInfo pod : List.copyOf(changed.values())) {
       remove(pod);
       if (!queues.isPlaceholder(pod)) {
