@@ -41,6 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The objects of each operator, in the order in which it creates them. */
 class OperatorOrderScenarioTest {
@@ -281,6 +282,21 @@ class OperatorOrderScenarioTest {
         .then(stage -> assertThat(stage.pod("small-0")).isPendingBecause("held for the later pods of pod default/a-driver"))
         .arrives(format.member("a", "0"), format.member("a", "1")).after(SETTLE).then(bound("a", 3))
         .when("the last ends", finish("job-3")).after(SETTLE).then(bound("small", 1)).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRoomOfLaterPodsHasNoPartOfTheFirstPodsGpu(boolean started) {
+    Scenario scenario = withBothFormats(Scenario.withNodes(node("n0").cpu("3").resource("nvidia.com/gpu", "1")).strict()
+        .using(QueueCapacity.NAME, QueueCapacity.factory()), Map.of()).using(Backfill.NAME, Backfill.factory())
+        .with(KaiQueue.of("q", "").withLimit("gpu", 1), application(Format.VOLCANO, "a"))
+        .running(pod("job").cpu("1").restartPolicy("Never").on("n0")).arrives(queued("a", "driver").annotation("gpu-fraction", "0.5"))
+        .after(Duration.ofMinutes(6)).then(stage -> assertThat(stage.pod("a-driver")).isPendingBecause("room is held for this job"));
+    if (started) {
+      scenario.when("the job ends", finish("job")).after(SETTLE).then(bound("a", 1));
+    }
+    scenario.arrives(pod("half").label("kai.scheduler/queue", "q").annotation("gpu-fraction", "0.5")).after(SETTLE).then(bound("half", 1))
+        .run();
   }
 
   @Test

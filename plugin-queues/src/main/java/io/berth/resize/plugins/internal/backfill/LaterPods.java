@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.backfill;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
@@ -9,6 +11,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.internal.formats.MinResources;
+import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -37,13 +40,15 @@ final class LaterPods {
     minResources.onRelease(this::review);
   }
 
-  /** Returns a stand-in with these requests. It has the first pod's metadata, by which it belongs to the same queue. */
+  /** Returns a stand-in with these requests. It has the first pod's metadata, by which it belongs to the same queue, but not its GPU. */
   RoomRequest.Placement standIn(PodInfo first, String node, Resources amounts) {
     Map<String, Quantity> requests = new TreeMap<>();
     amounts.forEach((name, amount) -> requests.put(name.name(), new Quantity(amount + (name.isMilli() ? "m" : ""))));
+    Map<String, String> annotations = new TreeMap<>(requireNonNullElse(first.pod().getMetadata().getAnnotations(), Map.of()));
+    annotations.keySet().removeIf(key -> SharedGpus.annotationOf(Map.of(key, "")) != null);
     PodSpec spec = first.pod().getSpec();
     Pod pod = new PodBuilder().withNewMetadataLike(first.pod().getMetadata()).withName(first.name() + " (later pods on " + node + ")")
-        .withUid(first.uid() + "/" + node).endMetadata()
+        .withUid(first.uid() + "/" + node).withAnnotations(annotations).endMetadata()
         .withNewSpec().withSchedulerName(spec.getSchedulerName()).withPriority(spec.getPriority())
         .withPriorityClassName(spec.getPriorityClassName())
         .withContainers(new ContainerBuilder().withName("later").withNewResources().withRequests(requests).endResources().build())
