@@ -121,19 +121,29 @@ class GangQueuesScenarioTest {
         .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("for 3 pods")).run();
   }
 
-  @ParameterizedTest(name = "the second queue has a quota of {0}")
-  @ValueSource(ints = {0, 1})
-  void aGangInTwoQueuesIsReclaimedOnlyIfBothMayGive(int quota) {
-    kai(nodes(1, 1)).without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory()).inThisOrderOnly()
+  /** Returns a gang that runs in queue {@code a} and in this queue {@code b}, a minute after an owner has asked for its room. */
+  private static Scenario gangInTwoQueues(KaiQueue second) {
+    return kai(nodes(1, 1)).without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory()).inThisOrderOnly()
         .using(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
-        .with(KaiQueue.of("a", "").withQuota("cpu", 0), KaiQueue.of("b", "").withQuota("cpu", 1000 * quota),
-            KaiQueue.of("owner", "").withQuota("cpu", 2000),
+        .with(KaiQueue.of("a", "").withQuota("cpu", 0), second, KaiQueue.of("owner", "").withQuota("cpu", 2000),
             declared(new SpecObject.VolcanoPodGroup(), "g", Map.of("minMember", 2)))
         .arrives(Stream.of("a", "b").map(queue -> pod("g-" + queue).label("kai.scheduler/queue", queue).cpu("1")
             .annotation("scheduling.k8s.io/group-name", "g")).toArray(PodFixture[]::new))
         .after(SETTLE).then(bound("g", 2))
         .arrives(pod("x").label("kai.scheduler/queue", "owner").cpu("1"), pod("y").label("kai.scheduler/queue", "owner").cpu("1"))
-        .after(GONE).then(quota == 0 ? evicted("g-a", "g-b") : evicted()).run();
+        .after(GONE);
+  }
+
+  @ParameterizedTest(name = "the second queue has a quota of {0}")
+  @ValueSource(ints = {0, 1})
+  void aGangInTwoQueuesIsReclaimedOnlyIfBothMayGive(int quota) {
+    gangInTwoQueues(KaiQueue.of("b", "").withQuota("cpu", 1000 * quota)).then(quota == 0 ? evicted("g-a", "g-b") : evicted()).run();
+  }
+
+  @Test
+  void aGangInTwoQueuesHasTheLongerMinimumRunTime() {
+    gangInTwoQueues(KaiQueue.of("b", "").withQuota("cpu", 0).withMinRuntimes(null, "10m")).then(evicted())
+        .after(Duration.ofMinutes(10)).then(evicted("g-a", "g-b")).run();
   }
 
   @Test

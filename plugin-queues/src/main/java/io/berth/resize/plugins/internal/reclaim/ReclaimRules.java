@@ -86,7 +86,7 @@ final class ReclaimRules {
     // The members of a gang may name different queues.
     boolean allMayGive = VictimSet.byQueue(all).entrySet().stream()
         .allMatch(part -> victims.check().mayTakeFrom(part.getKey()) && isAffordable(victims.check(), part.getKey(), part.getValue()));
-    return allMayGive && !isTooYoung(jobs.of(chosen.counted()), chosen.queue())
+    return allMayGive && all.stream().map(Candidate::queue).distinct().noneMatch(queue -> isTooYoung(jobs.of(chosen.counted()), queue))
         ? withinBudgets(victims.plus(chosen, all))
         : null;
   }
