@@ -117,7 +117,7 @@ class SeveralTurnsScenarioTest {
     pools(1).using(QueueCapacity.NAME, QueueCapacity.factory()).with(node("gpu").cpu("2").resource("nvidia.com/gpu", "1").obj())
         .running(job("onGpu", 1).on("gpu")).arrives(largeIn(0, "a"), job("either", 2), job("half", 2).annotation("gpu-fraction", "0.5"))
         .after(DUE).then(turnsOf("a")).when("the job for either node gives up", stage -> stage.delete("either"))
-        .when("a pod comes", stage -> stage.create(job("later", 2))).after(DUE).then(turnsOf("a", "half")).run();
+        .after(SETTLE).then(turnsOf("a", "half")).run();
   }
 
   @Test

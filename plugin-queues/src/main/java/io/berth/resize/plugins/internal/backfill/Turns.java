@@ -144,6 +144,8 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
     if (before != null && before.allocated() && (after == null || !after.allocated())) {
       left(pod);
+    } else if (after == null) {
+      clusterChanged(); // later jobs may have waited behind it
     }
     lostMembers.reviewLater();
   }
