@@ -49,7 +49,7 @@ record JobEnd(boolean failed, @Nullable String reason, @Nullable String message)
     if (tally.failures(job) > JobSpecs.backoffLimit(job) || hasRestartedTooOften(job, pods)) {
       return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
     }
-    boolean complete = hasAllCompletions(job, tally) && OwnedPods.active(pods).isEmpty();
+    boolean complete = hasAllCompletions(job, tally) && (JobSpecs.isSuspended(job) || OwnedPods.active(pods).isEmpty());
     if (overdue && !complete) {
       return failure("DeadlineExceeded", "Job was active longer than specified deadline");
     }

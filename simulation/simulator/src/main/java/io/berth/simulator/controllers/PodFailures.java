@@ -85,7 +85,8 @@ final class PodFailures {
 
   /**
    * Returns the time from which a pod's backoff counts: when its last container ended, else when it became unready, else when it was
-   * deleted. So the backoff for a pod of a lost node is mostly over when the pod is evicted.
+   * deleted, or created if its kubelet has rejected it. So the backoff for a pod of a lost node is mostly over when the pod is evicted.
+   * It is empty for a pod of which a script or test has set only the phase.
    */
   static Optional<Instant> finishTime(Pod pod) {
     List<Optional<String>> ends = containers(pod).map(each -> end(each).map(ContainerStateTerminated::getFinishedAt)).toList();
@@ -97,7 +98,9 @@ final class PodFailures {
       return Optional.of(Instant.parse(ready.getLastTransitionTime()));
     }
     long grace = Objects.requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L);
-    return Optional.ofNullable(pod.getMetadata().getDeletionTimestamp()).map(time -> Instant.parse(time).minusSeconds(grace));
+    return Optional.ofNullable(pod.getMetadata().getDeletionTimestamp()).map(time -> Instant.parse(time).minusSeconds(grace))
+        .or(() -> Optional.ofNullable(pod.getStatus().getReason()).map(rejected -> pod.getMetadata().getCreationTimestamp())
+            .map(Instant::parse));
   }
 
   /** Returns the state in which a finalizer would have kept a pod that was just removed. If it still ran, its containers were killed. */

@@ -328,6 +328,17 @@ class WorkloadsScenarioTest {
   }
 
   @Test
+  void theBackoffCountsFromWhenOnlyAPodsPhaseWasSet() {
+    cluster.create(job(1, 1));
+    seconds(60);
+    cluster.update(new PodBuilder(pods().get(0)).editStatus().withPhase("Failed").endStatus().build());
+    seconds(9);
+    assertThat(pods()).hasSize(1);
+    seconds(1);
+    assertThat(pods()).hasSize(2);
+  }
+
+  @Test
   void aPodThatWasTakenFromItsJobIsReplaced() {
     cluster.create(job(1, 1));
     bindAll();
