@@ -22,7 +22,8 @@ enum SuiteKind {
   TIMELINE("scripts played to the complete scheduler: order of cycles, bindings, who sleeps where", TimelineSuite::new),
   VOLUMES("the four volume plugins: statuses, scores and hints", VolumesSuite::new),
   CLAIMNOMINATION("scripts of preemption for devices: victims, nominations, bindings, allocations", ClaimNominationSuite::new),
-  PODGROUPS("scripts with pod groups: bindings, victims, nominations, conditions", PodGroupsSuite::new);
+  PODGROUPS("scripts with pod groups: bindings, victims, nominations, conditions", PodGroupsSuite::new),
+  JOBS("stories of a Job's pods: when the simulated controller creates pods, and how the Job ends", JobsSuite::new);
 
   private final String description;
   private final Supplier<Suite> factory;

@@ -53,6 +53,25 @@ class GangJobCasesTest {
   }
 
   @Test
+  void aGangWithABackoffPerIndexIsWholeAMinuteAfterItsDrain() {
+    assertThat(placed(simulate("backoff-per-index", RECOMMENDED, "--until", "2m"))).hasSize(16);
+  }
+
+  @Test
+  void aGangWhoseJobADrainHasFailedIsReportedAndNotReplaced() {
+    JsonNode result = simulate("failed-job-looks-healthy", RECOMMENDED, "--until", "5m");
+
+    assertThat(placed(result)).isEmpty();
+    assertThat(result.path("incomplete").toString()).contains("train", "has failed");
+  }
+
+  @Test
+  void aMemberIsReplacedWhenItsLostNodeIsOutOfService() {
+    assertThat(simulate("out-of-service-taint", RECOMMENDED, "--until", "10m").path("placements").valueStream())
+        .anyMatch(it -> it.path("node").asString().equals("gpu-3"));
+  }
+
+  @Test
   void theReasonNamesAMemberThatIsStuckOnALostNode() {
     assertThat(run("gang-waits-for-pod-of-lost-node", RECOMMENDED, "--until", "1h").out())
         .contains("is still terminating on node doomed", "node.kubernetes.io/out-of-service");
