@@ -166,9 +166,6 @@ final class JobSession {
       status.setCompletedIndexes(tally.completedIndexes().isEmpty() ? null : JobPods.format(tally.completedIndexes()));
       status.setFailedIndexes(JobSpecs.hasLimitPerIndex(job) ? JobPods.format(tally.failedIndexes()) : null);
     }
-    if (status.getStartTime() == null && !JobSpecs.isSuspended(job)) {
-      status.setStartTime(now());
-    }
     if (end == null) {
       noteSuspension(status, JobSpecs.isSuspended(job));
     } else {
@@ -177,6 +174,10 @@ final class JobSession {
         setCondition(status, end.finalCondition(), "True", end.reason(), end.message());
         status.setCompletionTime(end.failed() ? null : now());
       }
+    }
+    // Upstream writes no status for the start time alone. That shows in a Job that is resumed after its end was decided.
+    if (status.getStartTime() == null && !JobSpecs.isSuspended(job) && (end == null || !status.equals(job.getStatus()))) {
+      status.setStartTime(now());
     }
     return status;
   }
