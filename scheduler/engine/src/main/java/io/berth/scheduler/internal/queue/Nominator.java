@@ -67,6 +67,9 @@ public final class Nominator implements PodNominator {
     String now = nodeByPod.get(pod.uid());
     if (ours && before != null && now != null && !now.equals(before)) {
       earlierByPod.computeIfAbsent(pod.uid(), uid -> new HashSet<>(2)).add(before);
+    } else if (ours && before == null && now != null && !pod.nominatedNodeName().isEmpty()) {
+      // The status has yet to show that the last nomination was cleared, and that news must not end this one.
+      earlierByPod.computeIfAbsent(pod.uid(), uid -> new HashSet<>(2)).add("");
     } else if (ours && now != null && now.equals(before)) {
       listeners.forEach(listener -> listener.added(pod, now, true));
     }

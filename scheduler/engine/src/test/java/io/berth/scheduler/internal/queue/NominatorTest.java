@@ -132,6 +132,22 @@ final class NominatorTest {
   }
 
   @Test
+  void theLateEchoOfAClearedNominationLeavesTheNewOne() {
+    nominator.updateNominatedPod(pod("p"), nominated("p", "n1"));
+    nominator.addNominatedPod(nominated("p", "n1"), NominatingInfo.CLEAR);
+    nominator.addNominatedPod(nominated("p", "n1"), NominatingInfo.override("n1"));
+    losses.clear();
+
+    nominator.updateNominatedPod(nominated("p", "n1"), pod("p"));
+    nominator.updateNominatedPod(pod("p"), nominated("p", "n1"));
+    assertThat(on("n1")).containsExactly("p");
+    assertThat(losses).isEmpty();
+
+    nominator.updateNominatedPod(nominated("p", "n1"), pod("p"));
+    assertThat(on("n1")).as("somebody else has cleared this one").isEmpty();
+  }
+
+  @Test
   void anUpdateThatSetsChangesOrRemovesTheNominationDoesSo() {
     nominator.updateNominatedPod(pod("p"), nominated("p", "n1"));
     nominator.updateNominatedPod(nominated("p", "n1"), nominated("p", "n2"));
