@@ -54,8 +54,9 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- The root of the repository. Modules that lie one folder deeper set it themselves. -->
     <berth.root>${project.basedir}/..</berth.root>
-    <!-- Tests and Javadoc end before the optimising compiler pays off. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <!-- Tests and Javadoc end before the optimising compiler pays off, as does Maven (.mvn/jvm.config). Without that compiler, the code
+         cache shrinks to 48 MB, which the larger modules' tests fill. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=128m</argLine>
     <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
 
     <archunit.version>1.5.1</archunit.version>
