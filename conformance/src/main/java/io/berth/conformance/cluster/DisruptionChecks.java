@@ -1,5 +1,7 @@
 package io.berth.conformance.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.conformance.cluster.DisruptionLog.Outcome;
 import io.berth.conformance.cluster.DisruptionStory.Disruption;
 import io.berth.conformance.cluster.DisruptionStory.JobKind;
@@ -164,7 +166,7 @@ public final class DisruptionChecks {
             scripted(step)))
         .toList());
     var now = new AtomicReference<Supplier<Instant>>(() -> StartTime.EARLIEST);
-    var log = new DisruptionLog(() -> Duration.between(StartTime.EARLIEST, now.get().get()));
+    var log = new DisruptionLog(() -> Duration.between(StartTime.EARLIEST, requireNonNull(now.get()).get()));
     var setup = new Setup();
     setup.input = List.of(Input.ofPaths(List.of(Files.writeString(folder.resolve("cluster.yaml"), SURROUNDINGS + TRAININGS))));
     setup.listener = new RunListener() {
