@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to the gangs of the {@link DisruptionStory stories}, as watches show it. The cluster may be real or simulated. */
+/** Records what watches show of the gangs of the {@link DisruptionStory stories}. The cluster may be real or simulated. */
 final class DisruptionLog {
   /**
    * How a story has ended.

@@ -28,7 +28,7 @@ record DisruptionStory(JobKind job, Disruption disruption) {
     }
   }
 
-  /** What happens to the gang, with the GPUs of the nodes that it fills. The first node is the one that is hit. */
+  /** The event that hits the gang, with the GPUs of the nodes that it fills. The first node is the one that is hit. */
   enum Disruption {
     DRAIN(45, 8, 8),
     /** Comes after the minimum run time. */
