@@ -53,6 +53,11 @@ final class NaiveStorage {
     seen.all(VOLUMES).forEach(volume -> volumes.put(volume.getMetadata().getName(), volume));
   }
 
+  /** Replaces what was seen of a volume. */
+  void put(PersistentVolume volume) {
+    volumes.put(volume.getMetadata().getName(), volume);
+  }
+
   static String key(HasMetadata object) {
     return object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
   }

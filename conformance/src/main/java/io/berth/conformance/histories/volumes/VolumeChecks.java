@@ -69,6 +69,16 @@ final class VolumeChecks implements WorldObserver {
         .anyMatch(other -> key(other).equals(key(claim)) || Stream.of(other, claim).map(NaiveStorage::className).allMatch(LOCAL::equals));
   }
 
+  /** Returns the volumes, as the cluster has them, that the scheduler has given to claims and whose change its watch has yet to show. */
+  Stream<PersistentVolume> givenButUnseen(World world, Seen seen) {
+    return seen.all(VOLUMES).stream().filter(volume -> volume.getSpec().getClaimRef() == null).flatMap(volume -> {
+      Write write = writes.get(volume.getMetadata().getName());
+      PersistentVolume stored = world.cluster().get(volume);
+      boolean unseen = write != null && write.volume.getMetadata().getResourceVersion().equals(volume.getMetadata().getResourceVersion());
+      return unseen && stored != null && stored.getSpec().getClaimRef() != null ? Stream.of(stored) : Stream.empty();
+    });
+  }
+
   /** Returns the claims, as they were at the placement, of those of the pods that are placed on the node and wait for their volumes. */
   Stream<PersistentVolumeClaim> claimsUnderWay(String node, Predicate<Pod> pods) {
     return placements.values().stream().filter(placement -> placement.assumedUntil.equals(Instant.MAX))

@@ -100,6 +100,9 @@ final class VolumesRun implements ThemeRun {
       return null;
     }
     var storage = new NaiveStorage(question.seen());
+    if (question.surely()) {
+      checks.givenButUnseen(requireNonNull(world), question.seen()).forEach(storage::put);
+    }
     String missing = storage.missingVolume(pod, question.node());
     if (missing != null) {
       return missing;
