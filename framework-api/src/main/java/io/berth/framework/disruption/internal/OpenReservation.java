@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,8 @@ final class OpenReservation implements Reservation {
   private final Map<String, Slot> slots = new LinkedHashMap<>();
   /** The victims, and other pods that are leaving the winners' nodes, by UID. Spared pods are removed. */
   private final Map<String, PodInfo> leaving = new LinkedHashMap<>();
+  /** The same pods by node, until they change. */
+  private @Nullable Map<String, List<PodInfo>> leavingByNode;
   private final Set<String> ownVictims;
   /** The pods that only this reservation keeps off a node, to be retried when room is released. */
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
@@ -155,19 +158,20 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether the watch has yet to show that one of this request's victims on the node is leaving. */
   boolean hasRunningVictimOn(String node) {
-    return leaving.values().stream()
-        .anyMatch(pod -> evicts(pod) && pod.nodeName().equals(node) && room.isVictim(pod) && !RoomTracker.isGoing(handle, pod));
+    return leavingOn(node).anyMatch(pod -> evicts(pod) && room.isVictim(pod) && !RoomTracker.isGoing(handle, pod));
   }
 
   /** Gives up on the victim of another request, which stays after all. */
   void stopAwaiting(PodInfo pod) {
     leaving.remove(pod.uid());
+    leavingByNode = null;
     slots().stream().filter(slot -> !slot.isResize())
         .forEach(slot -> handle.runner().runNominationExtensionsVictimsSpared(slot.pod(), slot.placement.node(), List.of(pod)));
   }
 
   void alsoAwait(PodInfo pod) {
     leaving.putIfAbsent(pod.uid(), pod);
+    leavingByNode = null;
   }
 
   void notify(Consumer<RoomListener> call) {
@@ -260,7 +264,14 @@ final class OpenReservation implements Reservation {
   }
 
   List<PodInfo> leavingFrom(Slot slot) {
-    return leaving.values().stream().filter(pod -> pod.nodeName().equals(slot.placement.node()) && !room.isBack(pod, this)).toList();
+    return leavingOn(slot.placement.node()).filter(pod -> !room.isBack(pod, this)).toList();
+  }
+
+  private Stream<PodInfo> leavingOn(String node) {
+    if (leavingByNode == null) {
+      leavingByNode = leaving.values().stream().collect(Collectors.groupingBy(PodInfo::nodeName));
+    }
+    return leavingByNode.getOrDefault(node, List.of()).stream();
   }
 
   @Override
@@ -367,6 +378,7 @@ final class OpenReservation implements Reservation {
       }
     }
     pods.forEach(pod -> leaving.remove(pod.uid()));
+    leavingByNode = null;
     failures.forEach((victim, failure) -> notify(each -> each.spared(this, victim, !failure.isEmpty())));
   }
 
@@ -427,7 +439,7 @@ final class OpenReservation implements Reservation {
     }
     victimsGoneAt = requireNonNullElse(victimsGoneAt, now);
     boolean waits = slots.values().stream().flatMap(slot -> room.slotsOn(slot.placement.node()).stream())
-        .anyMatch(slot -> !slot.reservation.run.isOver() || slot.reservation.present().findAny().isPresent())
+        .map(slot -> slot.reservation).distinct().anyMatch(other -> !other.run.isOver() || other.present().findAny().isPresent())
         || (!awaited().isEmpty() && now.isBefore(victimsGoneAt.plus(CLAIM_PATIENCE)));
     if (!waits && freeAt == null && slots.size() > 1 && !ownVictims.isEmpty()) { // a gang would serve its whole backoff beside free room
       handle.activator().activate(slots().stream().filter(this::isWaiting).map(Slot::pod).toList());

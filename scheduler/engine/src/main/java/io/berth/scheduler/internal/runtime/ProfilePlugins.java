@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -53,6 +54,7 @@ public final class ProfilePlugins {
   private final List<PodGroupPostFilterPlugin> podGroupPostFilter;
   private final Map<String, Plugin> byName;
   private final Map<String, Integer> weights;
+  private final Map<Class<?>, List<?>> byType = new ConcurrentHashMap<>();
 
   private ProfilePlugins(Profile profile, Map<String, Plugin> byName) {
     this.byName = byName;
@@ -182,8 +184,9 @@ public final class ProfilePlugins {
   }
 
   /** Returns the plugins of this type, in the profile's order. */
+  @SuppressWarnings("unchecked") // each list holds instances of its key
   public <T extends Plugin> List<T> of(Class<T> type) {
-    return byName.values().stream().filter(type::isInstance).map(type::cast).toList();
+    return (List<T>) byType.computeIfAbsent(type, unused -> byName.values().stream().filter(type::isInstance).toList());
   }
 
   static String[] names(List<? extends Plugin> plugins) {
