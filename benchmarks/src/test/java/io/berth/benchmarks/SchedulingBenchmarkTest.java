@@ -3,6 +3,7 @@ package io.berth.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.FeatureGates;
+import io.berth.testkit.internal.Sweep;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ class SchedulingBenchmarkTest {
   }
 
   static List<Workload> workloads() {
-    return Workloads.generated();
+    return Sweep.share(Workloads.generated());
   }
 
   @ParameterizedTest

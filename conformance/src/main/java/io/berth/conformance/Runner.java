@@ -20,6 +20,11 @@ final class Runner {
    * @throws UnusableInput when it is no case file of this suite
    */
   void run(InputStream in) {
+    run(in, Integer.MAX_VALUE);
+  }
+
+  /** As {@link #run(InputStream)}, for the first cases only. */
+  void run(InputStream in, int most) {
     try (CaseFile file = kind.read(in)) {
       if (!file.suite().equals(kind.suiteName())) {
         throw new UnusableInput("is of the suite \"" + file.suite() + "\", not " + kind.suiteName());
@@ -29,7 +34,8 @@ final class Runner {
       if (!header.isEmpty()) {
         report.add("header", new Verdict.Failed(header));
       }
-      for (Case one = file.next(); one != null; one = file.next()) {
+      int count = 0;
+      for (Case one = file.next(); one != null && count++ < most; one = file.next()) {
         runCase(suite, one);
       }
       suite.remarks().forEach(report::remark);

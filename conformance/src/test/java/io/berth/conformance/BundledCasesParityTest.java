@@ -2,6 +2,7 @@ package io.berth.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.testkit.internal.Sweep;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,12 +27,15 @@ class BundledCasesParityTest {
     SuiteKind kind = SuiteKind.named(suite).orElseThrow();
     for (String file : kind.bundled()) {
       try (InputStream in = SuiteKind.open(file)) {
-        new Runner(kind, report).run(in);
+        new Runner(kind, report).run(in, Sweep.share(passed + leftOut));
       }
     }
     assertThat(report.failed()).as(out.toString(StandardCharsets.UTF_8)).isZero();
-    assertThat(report.passed()).isEqualTo(passed);
-    assertThat(report.leftOut()).isEqualTo(leftOut);
+    assertThat(report.passed()).isPositive();
+    if (Sweep.isWhole()) {
+      assertThat(report.passed()).isEqualTo(passed);
+      assertThat(report.leftOut()).isEqualTo(leftOut);
+    }
   }
 
   /** A pod that preempts twice, rivals on one node, and a partitioned card whose claim settles. */

@@ -8,6 +8,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.SeededCases;
+import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -36,7 +37,7 @@ final class QueueAccountingPropertyTest {
   void accountingFromEventsEqualsAccountingFromScratch() {
     SeededCases.of(1).check(random -> {
       var model = new Model(random);
-      for (int event = 1; event <= EVENTS; event++) {
+      for (int event = 1; event <= Sweep.share(EVENTS); event++) {
         model.step();
         if (event % 100 == 0) {
           model.check(event);

@@ -2,6 +2,7 @@ package io.berth.app.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.testkit.internal.Sweep;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,7 @@ class AnyInputPropertyTest {
   void theCommandNeverFallsOver() throws IOException {
     List<byte[]> seeds = seeds();
     int usable = 0;
-    int runs = Integer.getInteger("berth.runs", 200);
+    int runs = Integer.getInteger("berth.runs", Sweep.share(200));
     for (int run = 0; run < runs; run++) {
       long runSeed = Long.getLong("berth.seed", SEED) + run;
       var random = new Random(runSeed * 0x9E3779B97F4A7C15L); // seeds side by side begin alike
@@ -96,7 +97,7 @@ class AnyInputPropertyTest {
                 """)
             .getBytes(StandardCharsets.UTF_8);
     int usable = 0;
-    int runs = Integer.getInteger("berth.runs", 200) / 2;
+    int runs = Integer.getInteger("berth.runs", Sweep.share(200)) / 2;
     for (int run = 0; run < runs; run++) {
       long runSeed = Long.getLong("berth.seed", SEED) + run;
       byte[] script = mutated(seed, new Random(runSeed * 0x9E3779B97F4A7C15L));

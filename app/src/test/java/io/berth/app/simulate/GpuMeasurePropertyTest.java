@@ -4,6 +4,7 @@ import static io.berth.app.simulate.GpuInput.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.testkit.SeededCases;
+import io.berth.testkit.internal.Sweep;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ final class GpuMeasurePropertyTest {
   private static final String DRIVER = "gpu.nvidia.com";
   private static final String RESOURCE = "nvidia.com/gpu";
   private static final String WHOLE = "selectors: [{cel: {expression: \"device.attributes['gpu.nvidia.com'].type == 'gpu'\"}}]";
-  private static final int CASES = Integer.getInteger("gpus.runs", 8);
+  private static final int CASES = Integer.getInteger("gpus.runs", Sweep.share(8));
 
   private enum Form {
     DEVICE_PLUGIN, WHOLE_DEVICES, PLUGIN_AND_DEVICES, SHAREABLE, PARTITIONS

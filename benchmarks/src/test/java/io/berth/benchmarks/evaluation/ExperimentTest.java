@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.conformance.opsche.Setting;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.solver.LocalSearch;
+import io.berth.testkit.internal.Sweep;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class ExperimentTest {
 
   @Test
   void eachModeActivatesPlansAndRepeatsExactly() {
-    for (Configuration configuration : Configuration.MAIN) {
+    for (Configuration configuration : Sweep.share(Configuration.MAIN)) {
       Outcome outcome = run(configuration, Parameters.DEFAULT);
       assertThat(outcome.activations()).as(configuration.label()).isBetween(1, outcome.solverRuns());
       assertThat(outcome.failed()).isZero();

@@ -2,6 +2,7 @@ package io.berth.benchmarks.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.testkit.internal.Sweep;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -35,7 +36,7 @@ class PlanBenchmarksTest {
 
   @Test
   void thePrintedCommandsComeTrueUnderOtherSchedulers() throws IOException {
-    assertThat(new ByHandCheck(FOLDER, out).run(1, 10)).as("%s", text).isTrue();
+    assertThat(new ByHandCheck(FOLDER, out).run(1, Sweep.share(10))).as("%s", text).isTrue();
   }
 
   @Test

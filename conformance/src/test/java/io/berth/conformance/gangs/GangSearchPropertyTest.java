@@ -7,6 +7,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
+import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Seeded gangs with subgroups, topologies, affinity and volumes, judged against an exhaustive search. */
 class GangSearchPropertyTest {
   private static final int FIRST = Integer.getInteger("gangs.first", 0);
-  private static final int RUNS = Integer.getInteger("gangs.runs", 40);
+  private static final int RUNS = Integer.getInteger("gangs.runs", Sweep.share(40));
   /** This gang reaches the limit of steps unless the search notices that a member has no match left. */
   private static final int WAITS_FOR_A_MATCH = 2284;
 

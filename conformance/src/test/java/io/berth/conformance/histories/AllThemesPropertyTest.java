@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.testkit.internal.Sweep;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -11,12 +12,14 @@ final class AllThemesPropertyTest {
   @Test
   void everyRuleHoldsWhileTheMechanismsEvictTogether() {
     Set<String> cases = new TreeSet<>();
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= Sweep.share(10); seed++) {
       HistoryRun.Result result = run(seed, "all");
       assertThat(result.message()).as("conformance/histories --with all --count 1 --seed %d", seed).isEmpty();
       cases.addAll(result.counts().keySet());
     }
-    assertThat(cases).contains("victims: preemption", "victims: reclaim", "requests whose winners ran");
+    if (Sweep.isWhole()) {
+      assertThat(cases).contains("victims: preemption", "victims: reclaim", "requests whose winners ran");
+    }
   }
 
   private static HistoryRun.Result run(long seed, String themes) {

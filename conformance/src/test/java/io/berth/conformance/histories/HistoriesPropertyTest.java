@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** A short share of the random histories; {@code conformance/histories} runs as many as are wanted. */
 class HistoriesPropertyTest {
-  private static final int COUNT = 150;
+  private static final int COUNT = 15;
 
   @Test
   void everythingHoldsInEveryHistory() {

@@ -3,6 +3,7 @@ package io.berth.conformance.histories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.opsche.enforce.PlanState;
+import io.berth.testkit.internal.Sweep;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -17,14 +18,16 @@ final class OpscheHistoriesPropertyTest {
   @Test
   void everyRuleHoldsWhileRunsEndInEveryWay() {
     Set<String> cases = new TreeSet<>();
-    for (long seed = 1; seed <= 72; seed++) {
+    for (long seed = 1; seed <= Sweep.share(72); seed++) {
       HistoryRun.Result result = run(seed);
       assertThat(result.message()).as("conformance/histories --with opsche --count 1 --seed %d", seed).isEmpty();
       cases.addAll(result.counts().keySet());
     }
-    Stream.of(PlanState.values()).filter(PlanState::isEnd)
-        .forEach(end -> assertThat(cases).as("%s", end).anyMatch(name -> name.startsWith("runs ended") && name.contains(": " + end)));
-    assertThat(cases).contains("evictions: Evicted", "pods placed by a plan", "restarts while evicting");
+    if (Sweep.isWhole()) {
+      Stream.of(PlanState.values()).filter(PlanState::isEnd)
+          .forEach(end -> assertThat(cases).as("%s", end).anyMatch(name -> name.startsWith("runs ended") && name.contains(": " + end)));
+      assertThat(cases).contains("evictions: Evicted", "pods placed by a plan", "restarts while evicting");
+    }
   }
 
   @Test

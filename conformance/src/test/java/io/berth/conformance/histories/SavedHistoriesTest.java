@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.testkit.internal.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ final class SavedHistoriesTest {
 
   static List<Path> files() throws IOException {
     try (Stream<Path> files = Files.list(FOLDER)) {
-      return files.sorted().toList();
+      return Sweep.share(files.sorted().toList());
     }
   }
 

@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.testkit.internal.Sweep;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,13 +13,15 @@ final class VolumeHistoriesPropertyTest {
   @Test
   void everyRuleHoldsWhileClaimsAreBoundAndLimitsAreReached() {
     Set<String> cases = new TreeSet<>();
-    for (long seed = 1; seed <= 15; seed++) {
+    for (long seed = 1; seed <= Sweep.share(15); seed++) {
       HistoryRun.Result result = HistoryRun.of(history(seed, "volumes"));
       assertThat(result.message()).as("conformance/histories --with volumes --count 1 --seed %d", seed).isEmpty();
       cases.addAll(result.counts().keySet());
     }
-    assertThat(cases)
-        .contains("existing volumes given to claims", "nodes at their attach limit", "placements with claims that were given up");
+    if (Sweep.isWhole()) {
+      assertThat(cases)
+          .contains("existing volumes given to claims", "nodes at their attach limit", "placements with claims that were given up");
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.berth.dynamicresources.cel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.testkit.internal.Sweep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,7 +65,7 @@ class RememberedVerdictsPropertyTest {
 
   @Test
   void aRememberedVerdictIsTheOneThatEvaluationComesTo() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed = 0; seed < Sweep.share(SEEDS); seed++) {
       Random random = new Random(seed);
       CompiledSelector selector = compiler.selector(expression(random, 2));
       assertThat(selector.error()).as("seed %s: %s", seed, selector).isNull();

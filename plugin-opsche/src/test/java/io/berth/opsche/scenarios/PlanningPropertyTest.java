@@ -17,6 +17,7 @@ import io.berth.testkit.AffinityKind;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.SeededCases;
+import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class PlanningPropertyTest {
   @Test
   void everyPlanPassesTheFilterPluginsAtOnceInItsOwnOrderAndIsRepeatable() {
     List<Step> steps = new ArrayList<>();
-    SeededCases.of(Integer.getInteger("berth.cases", 150)).check(random -> {
+    SeededCases.of(Integer.getInteger("berth.cases", Sweep.share(150))).check(random -> {
       var bench = new PlanningBench(cluster(random));
       int maxMoves = random.nextInt(1, 10);
       for (Goal goal : List.of(Goal.PLACE_PENDING, Goal.FEWEST_NODES, Goal.empty(List.of("n0", "n1")))) {
@@ -53,7 +54,7 @@ class PlanningPropertyTest {
 
   @Test
   void aPodThatTheFilterPluginsAcceptSomewhereIsPlacedWithoutAMove() {
-    SeededCases.of(Integer.getInteger("berth.cases", 150)).check(random -> {
+    SeededCases.of(Integer.getInteger("berth.cases", Sweep.share(150))).check(random -> {
       List<HasMetadata> objects = cluster(random);
       objects.removeIf(object -> object instanceof Pod pod && pod.getSpec().getNodeName() == null);
       objects.add(randomPod("p", random).preemptionPolicy("Never").obj());

@@ -11,6 +11,7 @@ import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Verdict;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.SeededCases;
+import io.berth.testkit.internal.Sweep;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -102,7 +103,7 @@ class LocalSearchPropertyTest {
   @Test
   void onePodIsPlacedWithTheFewestMovesWheneverThreeSuffice() {
     Set<Integer> seen = new HashSet<>();
-    SeededCases.of(300).check(random -> {
+    SeededCases.of(Sweep.share(300)).check(random -> {
       var instance = new Instance(random, 1);
       Plan plan = instance.solve(Goal.PLACE_PENDING);
       boolean reachable = instance.fewestMoves <= 3 || !plan.isEmpty();
@@ -110,26 +111,28 @@ class LocalSearchPropertyTest {
       assertThat(plan.moves()).hasSize(reachable ? instance.fewestMoves : 0);
       seen.add(plan.moves().size());
     });
-    assertThat(seen).contains(0, 1, 2, 3, 4);
+    if (Sweep.isWhole()) {
+      assertThat(seen).contains(0, 1, 2, 3, 4);
+    }
   }
 
   @Test
   void severalPodsArePlacedOptimallyInNineOfTenCasesAndNeverTwoFewer() {
     List<Integer> gaps = new ArrayList<>();
-    SeededCases.of(200).check(random -> {
+    SeededCases.of(Sweep.share(200)).check(random -> {
       var instance = new Instance(random, 3);
       gaps.add(instance.mostPlaced - instance.solve(Goal.PLACE_PENDING).placements().size());
     });
-    assertThat(gaps).isSubsetOf(0, 1).filteredOn(gap -> gap == 0).hasSizeGreaterThanOrEqualTo(180);
+    assertThat(gaps).isSubsetOf(0, 1).filteredOn(gap -> gap == 0).hasSizeGreaterThanOrEqualTo(Sweep.share(180));
   }
 
   @Test
   void theMostNodesAreFreedInNineOfTenCasesAndNeverTwoFewer() {
     List<Long> gaps = new ArrayList<>();
-    SeededCases.of(200).check(random -> {
+    SeededCases.of(Sweep.share(200)).check(random -> {
       var instance = new Instance(random, 0);
       gaps.add(instance.mostEmpty - Goal.FEWEST_NODES.emptied(instance.cluster.reader.take(), instance.solve(Goal.FEWEST_NODES)).size());
     });
-    assertThat(gaps).isSubsetOf(0L, 1L).filteredOn(gap -> gap == 0).hasSizeGreaterThanOrEqualTo(180);
+    assertThat(gaps).isSubsetOf(0L, 1L).filteredOn(gap -> gap == 0).hasSizeGreaterThanOrEqualTo(Sweep.share(180));
   }
 }

@@ -22,6 +22,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.scheduler.fake.SchedulerHarness;
 import io.berth.scheduler.internal.cycle.UnseededRandom;
 import io.berth.testkit.NodeFixture;
+import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ class KeptRankingPropertyTest {
 
   @Test
   void withTheSameSeedEachPodGetsTheNodeOfThePlainPath() {
-    for (int seed = 0; seed < 8; seed++) {
+    for (int seed = 0; seed < Sweep.share(8); seed++) {
       var kept = new Sparse(true);
       var plain = new Sparse(false);
 

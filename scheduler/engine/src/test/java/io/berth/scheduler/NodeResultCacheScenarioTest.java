@@ -18,6 +18,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.scheduler.fake.SchedulerHarness;
+import io.berth.testkit.internal.Sweep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -152,7 +153,7 @@ class NodeResultCacheScenarioTest {
 
   @Test
   void randomHistoriesPlacePodsAsWithoutTheCache() {
-    for (int seed = 0; seed < 10; seed++) {
+    for (int seed = 0; seed < Sweep.share(10); seed++) {
       FreeCpu cached = new FreeCpu(true);
       FreeCpu uncached = new FreeCpu(false);
 
@@ -204,7 +205,7 @@ class NodeResultCacheScenarioTest {
 
   @Test
   void pluginsWithoutASignatureGetTheSameCallsAsWithoutTheCache() {
-    for (int seed = 0; seed < 10; seed++) {
+    for (int seed = 0; seed < Sweep.share(10); seed++) {
       List<List<String>> runs = new ArrayList<>();
       for (int mode = 0; mode < 3; mode++) {
         FreeCpu signed = new FreeCpu(mode == 0);
@@ -248,7 +249,7 @@ class NodeResultCacheScenarioTest {
 
   @Test
   void searchesOfAShareOfManyNodesPlacePodsAsWithoutTheCache() {
-    for (int nodes : List.of(128, 333)) {
+    for (int nodes : Sweep.share(List.of(128, 333))) {
       List<List<String>> runs = new ArrayList<>();
       for (boolean pure : List.of(true, false)) {
         Random random = new Random(nodes);

@@ -25,6 +25,7 @@ import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.scheduler.fake.SchedulerHarness;
+import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
@@ -34,8 +35,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random histories: pods and nodes come, change and go; bindings fail or are late; plugins make pods wait and think long. The invariants
@@ -51,8 +53,12 @@ class SchedulerPropertyTest {
   private boolean faults = true;
   private int names;
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Sweep.share(24));
+  }
+
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24})
+  @MethodSource("seeds")
   void noHistoryBreaksTheInvariantsAndInTheEndNobodyWaitsWhoFits(long seed) {
     random = new Random(seed);
     SchedulerHarness harness = new SchedulerHarness(profileOfSlowPlugins());

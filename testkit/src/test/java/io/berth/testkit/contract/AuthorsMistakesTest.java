@@ -13,6 +13,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,14 +56,19 @@ final class AuthorsMistakesTest {
       PreBind    | PODS_NOT_SHAPED        | no random pod needs PreBind
       """)
   void aMistakeIsFound(String kit, Mistake mistake, String message) throws ReflectiveOperationException {
-    assertThat(failures(kit(kit, mistake))).anySatisfy(failure -> assertThat(failure).contains(message));
+    assertThat(failures(kit(kit, mistake), failure -> failure.contains(message))).anySatisfy(failure -> assertThat(failure).contains(message));
   }
 
   static List<String> failures(PluginContract<?> kit) throws ReflectiveOperationException {
+    return failures(kit, failure -> false);
+  }
+
+  /** Runs the kit's tests until one fails in the expected way. */
+  static List<String> failures(PluginContract<?> kit, Predicate<String> expected) throws ReflectiveOperationException {
     var failures = new ArrayList<String>();
     for (Method method : kit.getClass().getSuperclass().getDeclaredMethods()) {
       try {
-        if (method.isAnnotationPresent(Test.class)) {
+        if (method.isAnnotationPresent(Test.class) && failures.stream().noneMatch(expected)) {
           method.invoke(kit);
         }
       } catch (InvocationTargetException e) {

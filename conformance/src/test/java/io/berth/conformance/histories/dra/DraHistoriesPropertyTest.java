@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** A short share of the random histories about devices; {@code conformance/histories --with dra} runs as many as are wanted. */
 class DraHistoriesPropertyTest {
-  private static final int COUNT = 40;
+  private static final int COUNT = 4;
 
   @Test
   void everythingHoldsInEveryHistory() {

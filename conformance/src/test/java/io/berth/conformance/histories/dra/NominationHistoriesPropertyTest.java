@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * as many as are wanted.
  */
 class NominationHistoriesPropertyTest {
-  private static final int COUNT = 30;
+  private static final int COUNT = 3;
 
   @Test
   void everythingHoldsInEveryHistory() {

@@ -37,6 +37,7 @@ import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** In a long queue, one pod is retried for all that are equal to it. The tests count attempts, and compare with retrying every pod. */
 class EqualPodsScenarioTest {
@@ -371,9 +373,13 @@ class EqualPodsScenarioTest {
     return List.copyOf(bindings);
   }
 
-  /** Jobs end, come and are deleted. They preempt, reclaim and have room held. More seeds: {@code -DequalPods.runs=20}. */
+  static List<Setup> sweptSetups() {
+    return Sweep.share(List.of(Setup.values()));
+  }
+
+  /** Jobs end, come and are deleted. They preempt, reclaim and have room held. More seeds: {@code -Dberth.sweep -DequalPods.runs=20}. */
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("sweptSetups")
   void noJobWaitsBesideRoomThatFits(Setup setup) {
     for (int seed = 0; seed < Integer.getInteger("equalPods.runs", 1); seed++) {
       var random = new Random(seed);

@@ -13,6 +13,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.plugins.internal.index.PodChurn;
 import io.berth.plugins.internal.index.RandomObjects;
 import io.berth.plugins.internal.index.TestCluster;
+import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -44,7 +45,7 @@ class InterPodAffinityPropertyTest {
   private Map<String, Map<String, String>> namespaces;
 
   static LongStream seeds() {
-    return LongStream.range(0, 60);
+    return LongStream.range(0, Sweep.share(60));
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -36,11 +36,12 @@ class ExplanationsTest {
 
   /** Nodes that all plugins are asked about, one explanation after the other. */
   private static Explanations withNodes(int nodes, List<Integer> asked) {
+    Explanation explanation = explanation(nodes);
     var explanations =
         new Explanations(
             pod -> {
               asked.add(pod);
-              return Optional.of(explanation(nodes));
+              return Optional.of(explanation);
             });
     for (int i = 0; i < nodes; i++) {
       explanations.hear(moment(What.NODE_JOINED, i, 0), "");

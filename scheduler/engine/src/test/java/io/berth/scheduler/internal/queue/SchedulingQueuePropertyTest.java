@@ -14,6 +14,7 @@ import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.Fixtures;
+import io.berth.testkit.internal.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,14 +39,14 @@ final class SchedulingQueuePropertyTest {
 
   @Test
   void aQueueDoesWhatThePlainOneDoes() {
-    for (long seed = 0; seed < 75; seed++) {
+    for (long seed = 0; seed < Sweep.share(75); seed++) {
       new Run(seed, true).go(150);
     }
   }
 
   @Test
   void aQueueWithoutEarlyPopsDoesWhatThePlainOneDoes() {
-    for (long seed = 0; seed < 75; seed++) {
+    for (long seed = 0; seed < Sweep.share(75); seed++) {
       new Run(seed, false).go(150);
     }
   }

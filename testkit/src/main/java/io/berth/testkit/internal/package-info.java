@@ -1,0 +1,5 @@
+/** Support for Berth's own tests. */
+@NullMarked
+package io.berth.testkit.internal;
+
+import org.jspecify.annotations.NullMarked;
