@@ -98,6 +98,17 @@ class SeveralTurnsScenarioTest {
         .then(turnsOf("a", "b")).run();
   }
 
+  @Test
+  void jobsNoLongerCompeteOnceANodeLosesTheLabelThatOneSelects() {
+    pools(2).when("both nodes are fast", stage -> List.of("n0", "n1").forEach(node -> label(stage, node, "fast")))
+        .arrives(largeIn(0, "a"), job("b", 2).nodeSelector("speed", "fast")).after(DUE).then(turnsOf("a"))
+        .when("the held node is slow", stage -> label(stage, "n0", "slow")).after(SETTLE).then(turnsOf("a", "b")).run();
+  }
+
+  private static void label(Stage stage, String name, String speed) {
+    stage.update(node(name).label("pool", name.substring(1)).label("speed", speed).cpu("2").obj());
+  }
+
   private static KaiQueue queueIn(int pool, String name) {
     KaiQueue queue = KaiQueue.of(name, "");
     queue.getMetadata().setLabels(Map.of("pool", "" + pool));

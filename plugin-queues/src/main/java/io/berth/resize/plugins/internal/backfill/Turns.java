@@ -107,7 +107,7 @@ public final class Turns implements HeldRoom.TurnGiver {
         clusterChanged();
       }
     });
-    ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, (before, after) -> clusterChanged());
+    ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, (before, after) -> forgetRivals());
     HeldRoom.of(handle).onChange((hold, inForce) -> {
       if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
         reviewIfMember(hold.arriving().get(0).pod());
@@ -201,9 +201,13 @@ public final class Turns implements HeldRoom.TurnGiver {
     review();
   }
 
-  /** Limits and node pools decide which jobs compete. */
   private void queuesEdited() {
     waiting.readAllAgain();
+    forgetRivals();
+  }
+
+  /** Limits, node pools and the nodes themselves decide which jobs compete. */
+  private void forgetRivals() {
     turns.forEach(turn -> turn.rivals.clear());
     yieldsTo.clear();
     clusterChanged();
