@@ -19,9 +19,9 @@ Y
 }
 
 start_for berth
-# The chart's garbage collector.
-BERTH_JAVA_OPTS=${BERTH_JAVA_OPTS--XX:+UseSerialGC} "$berth" run --config "$RUN_DIR/scheduler.yaml" --port 0 \
-  > "$RUN_DIR/scheduler.log" 2>&1 < /dev/null &
+# The chart's garbage collector and heap, as in a container with its limit of 1Gi.
+BERTH_JAVA_OPTS=${BERTH_JAVA_OPTS--XX:+UseSerialGC -XX:MaxRAM=1g -XX:MaxRAMPercentage=60} \
+  "$berth" run --config "$RUN_DIR/scheduler.yaml" --port 0 > "$RUN_DIR/scheduler.log" 2>&1 < /dev/null &
 echo $! > "$RUN_DIR/scheduler.pid"
 start_for kube-scheduler
 "$control_plane" scheduler --config scheduler.yaml

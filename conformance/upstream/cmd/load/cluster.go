@@ -38,6 +38,7 @@ type result struct {
 	podsPerSecond float64
 	cpu           cpuMillis
 	requests      map[string]float64
+	memory        residentMiB
 }
 
 func connect(name, dir string) *cluster {
@@ -101,7 +102,7 @@ func (c *cluster) run(pods int) result {
 		delete(requests, own)
 	}
 	cpu := cpuMillis{(after.scheduler - before.scheduler) / n, (after.apiServer - before.apiServer) / n, (after.etcd - before.etcd) / n}
-	return result{n / last.Sub(start).Seconds(), cpu, requests}
+	return result{n / last.Sub(start).Seconds(), cpu, requests, c.resident()}
 }
 
 // watchBindings returns a channel with the time at which each binding is seen.

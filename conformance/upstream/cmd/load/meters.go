@@ -18,6 +18,11 @@ const tickMillis = 10
 var requestSeries = regexp.MustCompile(
 	`(?m)^apiserver_request_total\{.*,resource="([^"]+)".*,subresource="([^"]*)",verb="(\w+)".*\} (\S+)$`)
 
+var residentLines = regexp.MustCompile(`(?s)VmHWM:\s*(\d+) kB.*VmRSS:\s*(\d+) kB`)
+
+// residentMiB is the resident memory of a process: the most since its start, and the present.
+type residentMiB struct{ peak, now float64 }
+
 // cpuMillis is processor time, in user and kernel mode, of all threads.
 type cpuMillis struct{ scheduler, apiServer, etcd float64 }
 
@@ -27,9 +32,18 @@ func (c *cluster) cpu() cpuMillis {
 	return cpuMillis{c.cpuOf("scheduler"), c.cpuOf("apiserver"), c.cpuOf("etcd")}
 }
 
-func (c *cluster) cpuOf(process string) float64 {
+func (c *cluster) resident() residentMiB {
+	kib := residentLines.FindStringSubmatch(c.procFile("scheduler", "status"))
+	return residentMiB{number(kib[1]) / 1024, number(kib[2]) / 1024}
+}
+
+func (c *cluster) procFile(process, name string) string {
 	pid := strings.TrimSpace(read(filepath.Join(c.dir, process+".pid")))
-	stat := read(filepath.Join("/proc", pid, "stat"))
+	return read(filepath.Join("/proc", pid, name))
+}
+
+func (c *cluster) cpuOf(process string) float64 {
+	stat := c.procFile(process, "stat")
 	afterName := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
 	return (number(afterName[11]) + number(afterName[12])) * tickMillis
 }

@@ -151,6 +151,27 @@ record Inputs(Path folder) {
             containers: [{name: c, image: x, resources: {claims: [{name: gpu}], requests: {cpu: 100m}}}]
       """;
 
+  private static final String JOB = """
+      apiVersion: batch/v1
+      kind: Job
+      metadata: {name: job-%d, labels: {kai.scheduler/queue: team-%d}, annotations: {%s}}
+      spec:
+        completions: 4
+        parallelism: 4
+        template:
+          spec:
+            schedulerName: %s
+            restartPolicy: Never
+            containers: [{name: c, image: x, resources: {requests: {cpu: 1}, limits: {nvidia.com/gpu: 1}}}]
+      """;
+
+  private static final String QUEUE = """
+      apiVersion: scheduling.run.ai/v2
+      kind: Queue
+      metadata: {name: team-%d}
+      spec: {resources: {cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}, gpu: {quota: %d, limit: -1, overQuotaWeight: 1}}}
+      """;
+
   record Case(String title, List<String> arguments, String answer) {}
 
   /** Running pods with their ReplicaSets, Deployments and budgets, and a new image for one Deployment. */
@@ -197,6 +218,28 @@ record Inputs(Path folder) {
         """.formatted(i));
     String workload = write("workloads.yaml", Stream.of(CLAIMING_WORKLOAD.replace("REPLICAS", Integer.toString(pods))));
     return new Case(pods + " pods with claims", List.of(nodes(pods / 8), slices, workload), placed(pods));
+  }
+
+  /** Jobs of four pods with a GPU each, of which half fit, for the scheduler of this file. Several queues have equal quotas, and gangs. */
+  Case queuedJobs(int jobs, int queues, String config) throws IOException {
+    String gang = queues == 1 ? "" : "kai.scheduler/batch-min-member: '4'";
+    List<String> arguments = List.of(gpuNodes(jobs / 4), write("workloads.yaml", jobs, i -> JOB.formatted(i, i % queues, gang, "berth")),
+        write("queues.yaml", queues, i -> QUEUE.formatted(i, queues == 1 ? -1 : 2 * jobs / queues)), "--config", config);
+    return new Case(jobs + " Jobs in " + (queues == 1 ? "one queue" : queues + " queues, as gangs"), arguments, halfPlaced(jobs));
+  }
+
+  /** The same Jobs for the default profile. */
+  Case plainJobs(int jobs) throws IOException {
+    String workloads = write("workloads.yaml", jobs, i -> JOB.formatted(i, 0, "", "default-scheduler"));
+    return new Case(jobs + " Jobs with the default profile", List.of(gpuNodes(jobs / 4), workloads), halfPlaced(jobs));
+  }
+
+  private static String halfPlaced(int jobs) {
+    return 2 * jobs + " placed, " + 2 * jobs + " pending\n";
+  }
+
+  private String gpuNodes(int count) throws IOException {
+    return write("nodes.yaml", count, i -> NODE.formatted(i, i % 3).replace("pods: ", "nvidia.com/gpu: \"8\", pods: "));
   }
 
   static Case replay(String file, String mode) {

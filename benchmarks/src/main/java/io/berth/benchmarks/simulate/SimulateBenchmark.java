@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The command behind {@code benchmarks/simulate}. */
 public final class SimulateBenchmark {
-  private static final List<String> NAMES = List.of("start", "apply", "dump", "place", "script", "claims");
+  private static final List<String> NAMES = List.of("start", "apply", "dump", "place", "script", "claims", "jobs");
   private static final int PAIRS = 5;
   private static final double LIMIT_AGAINST_RELEASE = 1.5;
   private static final Pattern PEAK_KIB = Pattern.compile("VmHWM:\\s*(\\d+)");
@@ -68,8 +68,15 @@ public final class SimulateBenchmark {
       case "dump" -> compare(run(inputs.dump(1_000, 10_000)), run(inputs.dump(10_000, 100_000)));
       case "place" -> compare(run(inputs.place(1_000, 10_000)), run(inputs.place(10_000, 100_000)));
       case "claims" -> compare(run(inputs.claims(800)), run(inputs.claims(8_000)));
+      case "jobs" -> jobs(Path.of(berth).resolveSibling("examples/config/gpu-cluster.yaml").toString());
       default -> compare(run(inputs.script(1_800)), run(inputs.script(18_000)));
     }
+  }
+
+  private void jobs(String config) throws IOException, InterruptedException {
+    compare(run(inputs.queuedJobs(300, 10, config)), run(inputs.queuedJobs(3_000, 10, config)));
+    double ratio = run(inputs.queuedJobs(1_000, 1, config)).cpuSeconds / run(inputs.plainJobs(1_000)).cpuSeconds;
+    System.out.printf(Locale.ROOT, "  %.2f times the default profile's processor time%n", ratio);
   }
 
   /** The machine's speed drifts, so each run is compared with the release's run that follows it. */

@@ -38,6 +38,8 @@ class InputsTest {
   void smallInputsGiveTheExpectedAnswers() throws IOException {
     run(inputs.dump(10, 100));
     run(inputs.place(10, 100));
+    run(inputs.plainJobs(8));
+    run(inputs.queuedJobs(8, 2, "../examples/config/gpu-cluster.yaml"));
   }
 
   /** The case script-steps-quadratic: each step used to copy and search the list of all pods. */
