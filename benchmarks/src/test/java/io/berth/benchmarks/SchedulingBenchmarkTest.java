@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -122,15 +121,23 @@ class SchedulingBenchmarkTest {
             "benchmarks/run: missing bool value for DRAPreemption; write DRAPreemption=true or DRAPreemption=false");
   }
 
+  static List<String> withOtherPluginsOrChurn() {
+    return Sweep.share(List.of("queues", "own-plugin", "churn", "unschedulable"));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"queues", "own-plugin", "churn", "unschedulable"})
+  @MethodSource("withOtherPluginsOrChurn")
   void bindsEveryPodWithOtherPluginsAndUnderChurn(String name) throws InterruptedException {
     assertThat(run(name, "--nodes", "20", "--pods", "600", "--warmups", "1")).isZero();
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"workload\":\"" + name + "\"", "\"bound\":600", "\"warmups\":1");
   }
 
+  static List<String> backlogs() {
+    return Sweep.share(List.of("backlog-gpu-cluster", "gang-backlog-gpu-cluster", "backlog", "gang-backlog"));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"backlog", "gang-backlog", "backlog-gpu-cluster", "gang-backlog-gpu-cluster"})
+  @MethodSource("backlogs")
   void aFullClusterBindsAsManyPodsAsEnd(String name) throws InterruptedException {
     assertThat(run(name, "--nodes", "50", "--pods", "12", "--warmups", "0")).isZero();
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"pods\":12,\"bound\":12");

@@ -6,6 +6,7 @@ import io.berth.testkit.contract.EnqueueContract;
 import io.berth.testkit.contract.PreEnqueueContract;
 import io.berth.testkit.contract.PreFilterContract;
 import io.berth.testkit.contract.ReserveContract;
+import io.berth.testkit.internal.Sweep;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 
@@ -13,6 +14,11 @@ import org.junit.jupiter.api.Nested;
 class OpscheContractTest {
   @Nested
   class PreEnqueue extends PreEnqueueContract<Opsche> {
+    @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+
     @Override
     protected Opsche create(Handle handle) {
       return ActivePlan.install(handle, Hold.ALL);
@@ -22,6 +28,11 @@ class OpscheContractTest {
   @Nested
   class PreFilter extends PreFilterContract<Opsche> {
     @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+
+    @Override
     protected Opsche create(Handle handle) {
       return ActivePlan.install(handle, Hold.PLAN_NODES);
     }
@@ -30,6 +41,11 @@ class OpscheContractTest {
   @Nested
   class Enqueue extends EnqueueContract<Opsche> {
     @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+
+    @Override
     protected Opsche create(Handle handle) {
       return ActivePlan.install(handle, Hold.PLAN_NODES);
     }
@@ -37,6 +53,11 @@ class OpscheContractTest {
 
   @Nested
   class Reserve extends ReserveContract<Opsche> {
+    @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+
     @Override
     protected Opsche create(Handle handle) {
       return ActivePlan.install(handle, Hold.PLAN_NODES);

@@ -1,10 +1,13 @@
 package io.berth.app.simulate;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +40,7 @@ class PlansInSimulationTest {
     Ran ran = Ran.berth("simulate", FRAGMENTED, ON_FAILURE, "--timeline", "-o", "yaml", "--html=" + page);
     String[] life = {"planSolving", "planValidating", "planEvicting", "planStep", "planActivating", "planRealising", "planDone"};
     assertThat(ran.out()).containsSubsequence(life).contains("state: done");
-    assertThat(page).content().containsSubsequence(life);
+    assertThat(page).content().containsPattern(Stream.of(life).map(Pattern::quote).collect(joining("(?s).*?")));
   }
 
   @Test

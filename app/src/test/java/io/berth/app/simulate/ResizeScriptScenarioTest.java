@@ -1,10 +1,12 @@
 package io.berth.app.simulate;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +42,7 @@ class ResizeScriptScenarioTest {
       "queue research uses CPU 4"
     };
     assertThat(ran.out()).containsSubsequence(story).contains("40s  ml/sweep bound to ml-2");
-    assertThat(page).content().containsSubsequence(story);
+    assertThat(page).content().containsPattern(Stream.of(story).map(Pattern::quote).collect(joining("(?s).*?")));
     assertThat(ran.err()).isEmpty();
   }
 

@@ -7,6 +7,7 @@ import io.berth.testkit.PodFixture;
 import io.berth.testkit.contract.EnqueueContract;
 import io.berth.testkit.contract.PreEnqueueContract;
 import io.berth.testkit.contract.PreFilterContract;
+import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -29,6 +30,11 @@ final class QueueCapacityContractTest {
   @Nested
   final class PreEnqueue extends PreEnqueueContract<QueueCapacity> {
     @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+
+    @Override
     protected QueueCapacity create(Handle handle) {
       return (QueueCapacity) QueueCapacity.factory().create(handle);
     }
@@ -47,6 +53,11 @@ final class QueueCapacityContractTest {
   @Nested
   final class PreFilter extends PreFilterContract<QueueCapacity> {
     @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+
+    @Override
     protected QueueCapacity create(Handle handle) {
       return (QueueCapacity) QueueCapacity.factory().create(handle);
     }
@@ -64,6 +75,11 @@ final class QueueCapacityContractTest {
 
   @Nested
   final class Enqueue extends EnqueueContract<QueueCapacity> {
+    @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+
     @Override
     protected QueueCapacity create(Handle handle) {
       return (QueueCapacity) QueueCapacity.factory().create(handle);

@@ -1,6 +1,10 @@
 package io.berth.plugins;
 
+import io.berth.framework.EnqueueExtensions;
+import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.ScorePlugin;
 import io.berth.plugins.imagelocality.ImageLocality;
 import io.berth.plugins.interpodaffinity.InterPodAffinity;
 import io.berth.plugins.interpodaffinity.InterPodAffinityArgs;
@@ -22,6 +26,7 @@ import io.berth.testkit.contract.EnqueueContract;
 import io.berth.testkit.contract.PreFilterContract;
 import io.berth.testkit.contract.QueueSortContract;
 import io.berth.testkit.contract.ScoreContract;
+import io.berth.testkit.internal.Sweep;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
 
@@ -30,8 +35,29 @@ import org.junit.jupiter.api.Nested;
  * see that a new node is free of other pods' anti-affinity, so that such a pod waits for the flush.
  */
 class ContractsTest {
+  abstract static class Filters<P extends PreFilterPlugin & FilterPlugin> extends PreFilterContract<P> {
+    @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+  }
+
+  abstract static class Wakes<P extends FilterPlugin & EnqueueExtensions> extends EnqueueContract<P> {
+    @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+  }
+
+  abstract static class Scores<P extends ScorePlugin> extends ScoreContract<P> {
+    @Override
+    protected int cases() {
+      return Sweep.share(super.cases());
+    }
+  }
+
   @Nested
-  class NodeNameFilters extends PreFilterContract<NodeName> {
+  class NodeNameFilters extends Filters<NodeName> {
     @Override
     protected NodeName create(Handle handle) {
       return new NodeName();
@@ -39,7 +65,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodePortsFilters extends PreFilterContract<NodePorts> {
+  class NodePortsFilters extends Filters<NodePorts> {
     @Override
     protected NodePorts create(Handle handle) {
       return new NodePorts();
@@ -47,7 +73,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeUnschedulableFilters extends PreFilterContract<NodeUnschedulable> {
+  class NodeUnschedulableFilters extends Filters<NodeUnschedulable> {
     @Override
     protected NodeUnschedulable create(Handle handle) {
       return new NodeUnschedulable(handle);
@@ -55,7 +81,7 @@ class ContractsTest {
   }
 
   @Nested
-  class TaintTolerationFilters extends PreFilterContract<TaintToleration> {
+  class TaintTolerationFilters extends Filters<TaintToleration> {
     @Override
     protected TaintToleration create(Handle handle) {
       return new TaintToleration(handle);
@@ -63,7 +89,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeAffinityFilters extends PreFilterContract<NodeAffinity> {
+  class NodeAffinityFilters extends Filters<NodeAffinity> {
     @Override
     protected NodeAffinity create(Handle handle) {
       return new NodeAffinity(NodeAffinityArgs.DEFAULT);
@@ -71,7 +97,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeResourcesFitFilters extends PreFilterContract<NodeResourcesFit> {
+  class NodeResourcesFitFilters extends Filters<NodeResourcesFit> {
     @Override
     protected NodeResourcesFit create(Handle handle) {
       return new NodeResourcesFit(handle, NodeResourcesFitArgs.DEFAULT);
@@ -79,7 +105,7 @@ class ContractsTest {
   }
 
   @Nested
-  class PodTopologySpreadFilters extends PreFilterContract<PodTopologySpread> {
+  class PodTopologySpreadFilters extends Filters<PodTopologySpread> {
     @Override
     protected PodTopologySpread create(Handle handle) {
       return new PodTopologySpread(handle, PodTopologySpreadArgs.from(Map.of()));
@@ -87,7 +113,7 @@ class ContractsTest {
   }
 
   @Nested
-  class InterPodAffinityFilters extends PreFilterContract<InterPodAffinity> {
+  class InterPodAffinityFilters extends Filters<InterPodAffinity> {
     @Override
     protected InterPodAffinity create(Handle handle) {
       return new InterPodAffinity(handle, InterPodAffinityArgs.DEFAULT);
@@ -95,7 +121,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeDeclaredFeaturesFilters extends PreFilterContract<NodeDeclaredFeatures> {
+  class NodeDeclaredFeaturesFilters extends Filters<NodeDeclaredFeatures> {
     @Override
     protected NodeDeclaredFeatures create(Handle handle) {
       return new NodeDeclaredFeatures(handle);
@@ -103,7 +129,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeNameWakes extends EnqueueContract<NodeName> {
+  class NodeNameWakes extends Wakes<NodeName> {
     @Override
     protected NodeName create(Handle handle) {
       return new NodeName();
@@ -111,7 +137,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodePortsWakes extends EnqueueContract<NodePorts> {
+  class NodePortsWakes extends Wakes<NodePorts> {
     @Override
     protected NodePorts create(Handle handle) {
       return new NodePorts();
@@ -119,7 +145,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeUnschedulableWakes extends EnqueueContract<NodeUnschedulable> {
+  class NodeUnschedulableWakes extends Wakes<NodeUnschedulable> {
     @Override
     protected NodeUnschedulable create(Handle handle) {
       return new NodeUnschedulable(handle);
@@ -127,7 +153,7 @@ class ContractsTest {
   }
 
   @Nested
-  class TaintTolerationWakes extends EnqueueContract<TaintToleration> {
+  class TaintTolerationWakes extends Wakes<TaintToleration> {
     @Override
     protected TaintToleration create(Handle handle) {
       return new TaintToleration(handle);
@@ -135,7 +161,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeAffinityWakes extends EnqueueContract<NodeAffinity> {
+  class NodeAffinityWakes extends Wakes<NodeAffinity> {
     @Override
     protected NodeAffinity create(Handle handle) {
       return new NodeAffinity(NodeAffinityArgs.DEFAULT);
@@ -143,7 +169,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeResourcesFitWakes extends EnqueueContract<NodeResourcesFit> {
+  class NodeResourcesFitWakes extends Wakes<NodeResourcesFit> {
     @Override
     protected NodeResourcesFit create(Handle handle) {
       return new NodeResourcesFit(handle, NodeResourcesFitArgs.DEFAULT);
@@ -151,7 +177,7 @@ class ContractsTest {
   }
 
   @Nested
-  class PodTopologySpreadWakes extends EnqueueContract<PodTopologySpread> {
+  class PodTopologySpreadWakes extends Wakes<PodTopologySpread> {
     @Override
     protected PodTopologySpread create(Handle handle) {
       return new PodTopologySpread(handle, PodTopologySpreadArgs.from(Map.of()));
@@ -159,7 +185,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeDeclaredFeaturesWakes extends EnqueueContract<NodeDeclaredFeatures> {
+  class NodeDeclaredFeaturesWakes extends Wakes<NodeDeclaredFeatures> {
     @Override
     protected NodeDeclaredFeatures create(Handle handle) {
       return new NodeDeclaredFeatures(handle);
@@ -167,7 +193,7 @@ class ContractsTest {
   }
 
   @Nested
-  class TaintTolerationScores extends ScoreContract<TaintToleration> {
+  class TaintTolerationScores extends Scores<TaintToleration> {
     @Override
     protected TaintToleration create(Handle handle) {
       return new TaintToleration(handle);
@@ -175,7 +201,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeAffinityScores extends ScoreContract<NodeAffinity> {
+  class NodeAffinityScores extends Scores<NodeAffinity> {
     @Override
     protected NodeAffinity create(Handle handle) {
       return new NodeAffinity(NodeAffinityArgs.DEFAULT);
@@ -183,7 +209,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeResourcesFitScores extends ScoreContract<NodeResourcesFit> {
+  class NodeResourcesFitScores extends Scores<NodeResourcesFit> {
     @Override
     protected NodeResourcesFit create(Handle handle) {
       return new NodeResourcesFit(handle, NodeResourcesFitArgs.DEFAULT);
@@ -191,7 +217,7 @@ class ContractsTest {
   }
 
   @Nested
-  class PodTopologySpreadScores extends ScoreContract<PodTopologySpread> {
+  class PodTopologySpreadScores extends Scores<PodTopologySpread> {
     @Override
     protected PodTopologySpread create(Handle handle) {
       return new PodTopologySpread(handle, PodTopologySpreadArgs.from(Map.of()));
@@ -199,7 +225,7 @@ class ContractsTest {
   }
 
   @Nested
-  class InterPodAffinityScores extends ScoreContract<InterPodAffinity> {
+  class InterPodAffinityScores extends Scores<InterPodAffinity> {
     @Override
     protected InterPodAffinity create(Handle handle) {
       return new InterPodAffinity(handle, InterPodAffinityArgs.DEFAULT);
@@ -207,7 +233,7 @@ class ContractsTest {
   }
 
   @Nested
-  class NodeResourcesBalancedAllocationScores extends ScoreContract<NodeResourcesBalancedAllocation> {
+  class NodeResourcesBalancedAllocationScores extends Scores<NodeResourcesBalancedAllocation> {
     @Override
     protected NodeResourcesBalancedAllocation create(Handle handle) {
       return new NodeResourcesBalancedAllocation(handle, NodeResourcesBalancedAllocationArgs.DEFAULT);
@@ -215,7 +241,7 @@ class ContractsTest {
   }
 
   @Nested
-  class ImageLocalityScores extends ScoreContract<ImageLocality> {
+  class ImageLocalityScores extends Scores<ImageLocality> {
     @Override
     protected ImageLocality create(Handle handle) {
       return new ImageLocality(handle);
