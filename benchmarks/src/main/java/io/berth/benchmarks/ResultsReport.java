@@ -71,7 +71,7 @@ final class ResultsReport {
       String pods = figure(row.pods()) + (row.pods() < row.fullPods() ? " of " + figure(row.fullPods()) : "");
       List<String> cells =
           List.of(
-              "`" + row.workload() + "`",
+              "`" + row.workload() + "`" + (row.needsGate() ? " (gate)" : ""),
               figure(row.nodes()),
               pods,
               row.mode(),
@@ -85,7 +85,8 @@ final class ResultsReport {
     Summary summary = Summary.of(rows);
     return table + "\nThe lowest ratio is " + figure(summary.lowestRatio()) + " (`" + summary.lowest()
         + "`), and the geometric mean of the "
-        + summary.workloads() + " workloads is " + figure(summary.geometricMean()) + ".\n";
+        + summary.workloads() + " workloads" + (summary.workloads() < rows.size() ? " with default gates" : "") + " is "
+        + figure(summary.geometricMean()) + ".\n";
   }
 
   private static String figure(int count) {

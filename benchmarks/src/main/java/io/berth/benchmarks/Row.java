@@ -36,6 +36,12 @@ record Row(
     return JSON.readValue(line, Row.class);
   }
 
+  /** Returns whether the workload turns on a feature gate that is off by default. */
+  boolean needsGate() {
+    return Workloads.generated().stream()
+        .anyMatch(known -> known.toString().equals(workload) && (known.hasBacklog() || !known.gates().isEmpty()));
+  }
+
   String toJson() {
     ObjectNode fields = JSON.valueToTree(this);
     return fields.removeNulls().toString();

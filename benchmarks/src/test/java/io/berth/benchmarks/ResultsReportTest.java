@@ -43,6 +43,17 @@ final class ResultsReportTest {
   }
 
   @Test
+  void workloadsThatNeedAGateCountForTheLowestRatioButNotForTheMean() throws IOException {
+    Path results = Files.write(folder.resolve("results"),
+        List.of(result("gang", 2000, 3), result("backlog", 2000, 200), result("churn", 2000, 4), result("openb", 2000, 16)));
+
+    assertThat(report(results.toString())).isZero();
+
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("| `gang` (gate) |", "| `backlog` (gate) |", "| `churn` |")
+        .endsWith("The lowest ratio is 3.0 (`gang`), and the geometric mean of the 2 workloads with default gates is 8.0.\n");
+  }
+
+  @Test
   void rejectsFilesWithoutResults() throws IOException {
     assertThat(report(Files.writeString(folder.resolve("empty"), "").toString())).isEqualTo(2);
     assertThat(report(Files.writeString(folder.resolve("other"), "{\"workloads\":2}").toString())).isEqualTo(2);
