@@ -56,7 +56,8 @@ final class AuthorsMistakesTest {
       PreBind    | PODS_NOT_SHAPED        | no random pod needs PreBind
       """)
   void aMistakeIsFound(String kit, Mistake mistake, String message) throws ReflectiveOperationException {
-    assertThat(failures(kit(kit, mistake), failure -> failure.contains(message))).anySatisfy(failure -> assertThat(failure).contains(message));
+    assertThat(failures(kit(kit, mistake), failure -> failure.contains(message)))
+        .anySatisfy(failure -> assertThat(failure).contains(message));
   }
 
   static List<String> failures(PluginContract<?> kit) throws ReflectiveOperationException {

@@ -155,7 +155,8 @@ final class PodGroupMistakesTest {
       PostFilter | ROOM_AGAIN         | reservationOf first
       """)
   void aMistakeIsFound(String kit, Mistake mistake, String message) throws ReflectiveOperationException {
-    assertThat(failures(kit(kit, mistake), failure -> failure.contains(message))).anySatisfy(failure -> assertThat(failure).contains(message));
+    assertThat(failures(kit(kit, mistake), failure -> failure.contains(message)))
+        .anySatisfy(failure -> assertThat(failure).contains(message));
   }
 
   private static PluginContract<NamespaceGangs> kit(String name, Mistake mistake) {
