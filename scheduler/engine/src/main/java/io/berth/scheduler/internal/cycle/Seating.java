@@ -47,7 +47,6 @@ final class Seating {
   private final @Nullable ToLongFunction<String> nodeCost;
   private final Map<String, String> preferredNodes;
   private final Map<PodGroupInfo, List<PodInfo>> pending;
-  private final List<PodInfo> members;
   private final Map<String, Integer> shapes = new HashMap<>();
   private final Map<Domain, int[]> cheapestFirst = new HashMap<>();
   private final Map<Domain, List<String>> lastRanked = new HashMap<>();
@@ -86,17 +85,9 @@ final class Seating {
     this.preferredNodes = settings.preferredNodes();
     this.pending = group.byLeaf(members.stream().sorted(Comparator.comparing(pod -> !preferredNodes.containsKey(pod.uid()))).toList());
     this.running = group.byLeaf(group.placed());
-    this.members = members;
-  }
-
-  /** Numbers the members' shapes from 0. Only a search in which a member finds no node asks for them. */
-  private Map<String, Integer> shapes() {
-    if (shapes.isEmpty()) {
-      List<Selector> selectors = members.stream().flatMap(Seating::requiredSelectors).distinct().toList();
-      Map<Object, Integer> numbers = new HashMap<>();
-      members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors), unused -> numbers.size())));
-    }
-    return shapes;
+    List<Selector> selectors = members.stream().flatMap(Seating::requiredSelectors).distinct().toList();
+    Map<Object, Integer> numbers = new HashMap<>();
+    members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors), unused -> numbers.size())));
   }
 
   /** Counts only these of the group's placed members, for minimums and for domains. */
@@ -138,7 +129,7 @@ final class Seating {
   }
 
   int shapeOf(PodInfo pod) {
-    return requireNonNull(shapes().get(pod.uid()));
+    return requireNonNull(shapes.get(pod.uid()));
   }
 
   /** Returns whether it can matter which node a member takes. Equal members with one rule about other pods fill nodes in any order. */
@@ -162,7 +153,7 @@ final class Seating {
   }
 
   boolean hasUnequalMembers() {
-    return shapes().containsValue(1);
+    return shapes.containsValue(1);
   }
 
   int size() {
@@ -242,7 +233,7 @@ final class Seating {
         PodInfo pod = waiting.get(i);
         int missing = leaf.minPods() - countIn(leaf);
         // A user's plugin may tell equal pods apart, so they are tried as long as they can still complete the minimum.
-        boolean hopeless = !unfit.isEmpty() && unfit.contains(shapeOf(pod)) && (missing <= 0 || missing > waiting.size() - i);
+        boolean hopeless = unfit.contains(shapeOf(pod)) && (missing <= 0 || missing > waiting.size() - i);
         if (!hopeless && !place(pod, leaf, core, scopeOf(pod, domain))) {
           unfit.add(shapeOf(pod));
           first = first == null ? obstacle : first;

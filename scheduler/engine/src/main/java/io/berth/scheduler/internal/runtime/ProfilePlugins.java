@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -54,7 +53,6 @@ public final class ProfilePlugins {
   private final List<PodGroupPostFilterPlugin> podGroupPostFilter;
   private final Map<String, Plugin> byName;
   private final Map<String, Integer> weights;
-  private final Map<Class<?>, List<?>> byType = new ConcurrentHashMap<>();
 
   private ProfilePlugins(Profile profile, Map<String, Plugin> byName) {
     this.byName = byName;
@@ -184,9 +182,8 @@ public final class ProfilePlugins {
   }
 
   /** Returns the plugins of this type, in the profile's order. */
-  @SuppressWarnings("unchecked") // each list holds instances of its key
   public <T extends Plugin> List<T> of(Class<T> type) {
-    return (List<T>) byType.computeIfAbsent(type, unused -> byName.values().stream().filter(type::isInstance).toList());
+    return byName.values().stream().filter(type::isInstance).map(type::cast).toList();
   }
 
   static String[] names(List<? extends Plugin> plugins) {
