@@ -203,7 +203,7 @@ class EqualPodsScenarioTest {
   }
 
   @ParameterizedTest
-  @MethodSource("sweptSetups")
+  @EnumSource
   void whenAJobEndsTheFirstIsPlacedAndOnlyTheSecondFails(Setup setup) {
     backlog(setup, MANY).when("one ends", ends("a")).after(SETTLE)
         .then(bound("w0-", setup.gangSize)).then(bound("w", setup.gangSize))
@@ -240,7 +240,7 @@ class EqualPodsScenarioTest {
   }
 
   @ParameterizedTest
-  @MethodSource("sweptSetups")
+  @EnumSource
   void aNewNodeIsFilled(Setup setup) {
     backlog(setup, MANY).when("a node comes", stage -> stage.create(node("large").cpu("8"))).after(SETTLE).then(bound("w", 8))
         .then(onlyOneJobHasFailed(setup)).run();
