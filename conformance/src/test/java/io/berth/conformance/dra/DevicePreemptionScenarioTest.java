@@ -20,9 +20,11 @@ import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
+import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,6 +202,39 @@ class DevicePreemptionScenarioTest {
           assertThat(stage.world().removed()).containsExactly("low");
           assertThat(devices(stage, "d")).hasSize(1);
           assertThat(stage.pod("thief")).isPending();
+        })
+        .run();
+  }
+
+  /** The earlier scheduler has allocated the only device of node n to "low", nominated "high" there, and crashed. */
+  private Scenario crashedInTheBindingOf(PodFixture low) {
+    return withNodes(node("n").cpu("4"))
+        .with(slice("n", "d1")).with(claims("a", "b", "c"))
+        .when("the claim controller starts", controller::start)
+        .when("no scheduler runs", Stage::crashScheduler)
+        .arrives(low.uid("low").nominatedNodeName("n"), user("thief", 0, "c"), user("high", 100, "b").nominatedNodeName("n"))
+        .when("the claim was written", stage -> DevicePreemptions.allocate(stage, "a", "n/d1", "low"))
+        .when("a scheduler starts", Stage::startScheduler)
+        .after(SETTLED);
+  }
+
+  @Test
+  void aNewSchedulerTakesTheDeviceOfAVictimThatWasBeingBound() {
+    crashedInTheBindingOf(user("low", 0, "a"))
+        .then(stage -> {
+          assertThat(stage.pod("high")).isOn("n").evictsNobody();
+          assertThat(stage.pod("low")).isPending();
+          assertThat(stage.pod("thief")).isPending();
+        })
+        .run();
+  }
+
+  @Test
+  void aNewSchedulerLeavesItsDeviceToAPodOfEqualPriorityThatWasBeingBound() {
+    crashedInTheBindingOf(user("low", 100, "a"))
+        .then(stage -> {
+          assertThat(stage.pod("low")).isOn("n");
+          assertThat(stage.pod("high")).isPending();
         })
         .run();
   }

@@ -29,7 +29,7 @@ public final class NominationFeature {
     devices.claims().addListener(victims);
     devices.claims().addListener(releases);
     measure(holds, handle.metrics());
-    NominationLifecycle lifecycle = new NominationLifecycle(handle, devices, holds, victims, simulator, wakeUps);
+    NominationLifecycle lifecycle = new NominationLifecycle(handle, devices, holds, victims, simulator, releases, wakeUps);
     return new ClaimPreemption(devices, lifecycle, simulator, releases, wakeUps);
   }
 

@@ -13,13 +13,17 @@ import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.VictimRank;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,18 +50,21 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   private final Holds holds;
   private final VictimClaims victimClaims;
   private final DeviceSimulator simulator;
+  private final PendingReleases releases;
   private final WakeUps wakeUps;
   /** Holds between the pod's assumption and the end of Reserve, by pod UID. Empty between two tasks. */
   private final Map<String, ClaimNomination> reserving = new LinkedHashMap<>();
   private @Nullable CycleState preparedCycle;
 
   NominationLifecycle(
-      Handle handle, DeviceState devices, Holds holds, VictimClaims victimClaims, DeviceSimulator simulator, WakeUps wakeUps) {
+      Handle handle, DeviceState devices, Holds holds, VictimClaims victimClaims, DeviceSimulator simulator, PendingReleases releases,
+      WakeUps wakeUps) {
     this.handle = handle;
     this.devices = devices;
     this.holds = holds;
     this.victimClaims = victimClaims;
     this.simulator = simulator;
+    this.releases = releases;
     this.wakeUps = wakeUps;
   }
 
@@ -70,10 +77,41 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   @Override
   public @Nullable ClaimNomination prepareNomination(CycleState cycle, PodInfo pod, String nodeName, List<PodInfo> victims) {
     preparedCycle = cycle;
-    Prepared prepared = computeHold(cycle.find(Simulation.KEY), pod, handle.snapshot().node(nodeName), victims);
+    Simulation start = cycle.find(Simulation.KEY);
+    NodeInfo node = handle.snapshot().node(nodeName);
+    List<PodInfo> unbound = start != null && node != null && isResumed(pod) ? unboundVictims(start, pod, node, victims) : List.of();
+    List<PodInfo> leaving = Stream.concat(victims.stream(), unbound.stream()).toList();
+    Prepared prepared = computeHold(start, pod, node, leaving);
     List<ClaimInfo> own = devices.release().namedBy(pod).toList();
-    recordClaims(victims, nodeName, pod.uid(), claim -> !own.contains(claim), prepared.released);
+    recordClaims(leaving, nodeName, pod.uid(), claim -> !own.contains(claim), prepared.released);
+    for (PodInfo victim : unbound) {
+      devices.release().heldBy(victim).forEach(claim -> releases.scheduleIfSettling(victim, nodeName, claim.uid(), true));
+    }
     return prepared.hold;
+  }
+
+  private boolean isResumed(PodInfo pod) {
+    Reservation reservation = handle.room().reservationOf(pod);
+    return reservation != null && reservation.request().isResumed();
+  }
+
+  /**
+   * Returns the pods whose binding an earlier scheduler has left unfinished, as far as a resumed preemptor needs their devices. Such a victim
+   * is evicted in memory, so the cluster shows only a pending pod with a nomination and an allocated claim.
+   */
+  private List<PodInfo> unboundVictims(Simulation start, PodInfo pod, NodeInfo node, List<PodInfo> victims) {
+    VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
+    List<PodInfo> candidates = handle.nominator().nominatedPodsForNode(node.name()).stream().map(other -> other.withNodeName(node.name()))
+        .filter(other -> !devices.release().heldBy(other).isEmpty() && rules.rankOf(other).priority() < rules.rankOf(pod).priority())
+        .filter(other -> !pod.neverPreempts() && rules.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)
+        .sorted(Comparator.comparing(rules::rankOf, VictimRank.MOST_IMPORTANT_FIRST.reversed())).toList();
+    for (int count = 0; count <= candidates.size(); count++) {
+      List<PodInfo> taken = candidates.subList(0, count);
+      if (Holds.hasDevices(computeHold(start, pod, node, Stream.concat(victims.stream(), taken.stream()).toList()).hold)) {
+        return taken;
+      }
+    }
+    return List.of();
   }
 
   /** A hold, and the UIDs of the victims' claims whose devices it counts as free. */
