@@ -1,5 +1,6 @@
 package io.berth.framework.disruption.internal;
 
+import io.berth.framework.Code;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.PreemptionEligibility;
@@ -42,6 +43,9 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>the victim of a reclaim or plan terminates on its node</td><td>a preemption that is kept until the room is free</td></tr>
  *   <tr><td>any other</td><td>a preemption, which its cycles end</td></tr>
  * </table>
+ *
+ * <p>A preemption is also kept if it waits for evicted pods, on any nodes, and its next cycle would end it. At a queue's limit, for example,
+ * the replacement of the first victim would otherwise take the room in the queue while the second victim terminates.
  *
  * <p>A plan is not continued: its remaining victims stay, and no room is held for replacements that do not exist yet.
  */
@@ -100,7 +104,8 @@ public final class Takeover {
   private void resumeJob(List<Nominee> job) {
     List<PodInfo> leaving = job.stream().flatMap(nominee -> nominee.leaving().stream()).distinct().toList();
     List<PodInfo> placed = job.stream().map(nominee -> nominee.pod.withNodeName(nominee.node.name())).toList();
-    boolean fits = StartCheck.wouldStartAfterLeaving(handle, placed, leaving, pod -> {}).isSuccess();
+    List<PodInfo> awaited = new ArrayList<>(leaving);
+    boolean fits = StartCheck.wouldStartAfterLeaving(handle, placed, leaving, awaited::add).isSuccess();
     List<PodInfo> preempted = job.stream().flatMap(this::preemptedFor).distinct().toList();
     List<Nominee> rest = fits && preempted.isEmpty() ? notResumedByPlugins(job, leaving) : job;
     if (rest.isEmpty()) {
@@ -113,9 +118,15 @@ public final class Takeover {
     RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().allOrNothing(rest.size() > 1);
     rest.forEach(nominee -> request.place(nominee.pod, nominee.node.name()));
     victims.forEach(victim -> request.evict(victim, ""));
-    leaving.forEach(request::await);
-    boolean kept = fits && !victims.isEmpty() && (preempted.isEmpty() || rest.size() > 1);
+    boolean evictedByService = !victims.isEmpty() && (preempted.isEmpty() || rest.size() > 1);
+    boolean kept = fits && (evictedByService || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
+    (kept ? awaited : leaving).stream().distinct().forEach(request::await);
     room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Owner.SERVICE : Owner.POD);
+  }
+
+  /** Preemption clears the nomination of a pod whose node is unresolvable, as every node is at a queue's limit. */
+  private boolean wouldLoseNomination(List<PodInfo> placed) {
+    return StartCheck.wouldStart(handle, placed, List.of()).code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
   }
 
   /** Returns the preempted pods on the nominee's node that it could have chosen. */

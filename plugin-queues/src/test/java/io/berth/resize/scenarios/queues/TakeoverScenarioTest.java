@@ -4,6 +4,7 @@ import static io.berth.resize.scenarios.queues.SharedCluster.SETTLE;
 import static io.berth.resize.scenarios.queues.SharedCluster.cluster;
 import static io.berth.resize.scenarios.queues.SharedCluster.evicted;
 import static io.berth.resize.scenarios.queues.SharedCluster.in;
+import static io.berth.resize.scenarios.queues.SharedCluster.placed;
 import static io.berth.resize.scenarios.queues.SharedCluster.queue;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.pod;
@@ -12,13 +13,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
+import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +50,25 @@ class TakeoverScenarioTest {
         .then(holds("resumed preemption for default/high on n0, victim default/low"))
         .arrives(in("a", "other", 1)).then(stage -> assertThat(stage.pod("other")).isPending())
         .after(SETTLE).then(evicted("low")).then(stage -> assertThat(stage.pod("high")).isOn("n0")).run();
+  }
+
+  /** At the restart one victim is gone, and its replacement fits under the limit. The preemptors can use only node n0. */
+  @ParameterizedTest
+  @CsvSource({"1, n0, false", "1, n0, true", "1, n1, false", "1, n1, true", "2, n0, false", "2, n0, true", "2, n1, false", "2, n1, true"})
+  void aPreemptionAtALimitKeepsItsRoomInTheQueue(int members, String nodeOfVictims, boolean reclaim) {
+    slowly(cluster(FairShare.factory(Map.of("reclaim", reclaim)), 4, 2))
+        .using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true))).using(KaiPodGroups.NAME, KaiPodGroups.factory())
+        .with(queue("a", "", 2).withLimit("gpu", 2), KaiPodGroup.of("default", "high", "a").withMinMember(members))
+        .running(in("a", "quick", 1).terminationGracePeriodSeconds(1).on(nodeOfVictims),
+            in("a", "slow", 1).on(nodeOfVictims))
+        .when("n1 is cordoned", stage -> stage.changeNode("n1", node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
+        .arrives(IntStream.range(0, members)
+            .mapToObj(i -> in("a", "high" + i, 2 / members).priority(9).annotation(KaiPodGroup.ANNOTATION, "high"))
+            .toArray(PodFixture[]::new))
+        .after(SETTLE).then(evicted("quick", "slow"))
+        .arrives(in("a", "replacement", 1))
+        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler())
+        .after(TERMINATION).then(evicted("quick", "slow")).then(placed("high", members)).then(holds()).run();
   }
 
   /** The victims are gone after 30 s of outage, so that nothing but the nomination is left of the reclaim. */
