@@ -3,6 +3,9 @@ package io.berth.conformance.histories;
 import io.berth.conformance.histories.NaiveGang.Disruption;
 import io.berth.conformance.histories.NaiveGang.Member;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
@@ -26,6 +29,8 @@ final class GangEvictionChecks implements WorldObserver {
   private final List<Unit> units = new ArrayList<>();
   /** The members that this scheduler has named as victims, and may count as leaving. */
   private final Set<String> named = new HashSet<>();
+  /** The named members whose eviction failed or was called off. They stay until another request names them. */
+  private final Set<String> spared = new HashSet<>();
 
   /** Victims that must leave together, with the world's counters at the time of their request. */
   private record Unit(Room room, List<Pod> pods, int removedBefore, long requestsHit) {}
@@ -38,6 +43,15 @@ final class GangEvictionChecks implements WorldObserver {
   public void schedulerStarted(World world, Scheduler scheduler) {
     units.clear();
     named.clear();
+    spared.clear();
+    scheduler.room().addListener(new RoomListener() {
+      @Override
+      public void spared(Reservation reservation, RoomRequest.Victim victim, boolean failed) {
+        if (scheduler.equals(world.scheduler())) {
+          spared.add(victim.pod().uid());
+        }
+      }
+    });
   }
 
   void requested(World world, Room room) {
@@ -47,6 +61,7 @@ final class GangEvictionChecks implements WorldObserver {
           .forEach(gang -> checkWinners(world, room, gang));
     }
     room.victims().forEach(victim -> named.add(victim.uid()));
+    room.victims().forEach(victim -> spared.remove(victim.uid()));
   }
 
   boolean wasNamed(String uid) {
@@ -70,13 +85,14 @@ final class GangEvictionChecks implements WorldObserver {
   }
 
   private void checkVictims(World world, Room room, NaiveGang gang) {
-    List<Member> lost = gang.running().stream().filter(member -> room.evicts(member.uid()) && !named.contains(member.uid())).toList();
+    List<Member> lost = gang.running().stream().filter(member -> room.evicts(member.uid()))
+        .filter(member -> !named.contains(member.uid()) || spared.contains(member.uid())).toList();
     if (lost.isEmpty()) {
       return;
     }
     Predicate<Member> stays = member -> member.isPlaced() && !room.evicts(member.uid());
     Predicate<Member> surelyStays =
-        stays.and(member -> run.held().stream().noneMatch(promise -> promise.room.evicts(member.uid())));
+        stays.and(member -> spared.contains(member.uid()) || run.held().stream().noneMatch(promise -> promise.room.evicts(member.uid())));
     boolean whole = gang.running().stream().filter(stays).allMatch(member -> named.contains(member.uid()));
     boolean keepsMinimum = gang.hasMinimum(surelyStays);
     boolean moves = room.request().victims().stream().anyMatch(victim -> victim.cause() == EvictionCause.PLAN_MOVE

@@ -19,6 +19,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.resize.kai.KaiPodGroup;
+import io.berth.scenario.Scenario;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
 import io.berth.simulator.faults.WriteFault;
@@ -200,6 +201,29 @@ class GangPreemptionScenarioTest {
         .arrives(pod("high").label("kai.scheduler/queue", "q").priority(10).cpu("2"))
         .arrives(pod("g-new").annotation(KaiPodGroup.ANNOTATION, "g").cpu("1")).after(GONE).then(evicted("g-0", "g-1"))
         .then(bound("g", 0)).run();
+  }
+
+  @Test
+  void aMemberWhoseDeletionFailedCountsForTheMinimumAndIsNotDeletedLater() {
+    afterAFailedDeletionOfASurplusMember().when("the first preemptor leaves", stage -> stage.delete("first")).after(GONE)
+        .then(bound("second", 1)).then(bound("g", 2)).run();
+  }
+
+  @Test
+  void aMemberWhoseDeletionFailedTakesItsGangAlongOnceTheSurplusIsGone() {
+    afterAFailedDeletionOfASurplusMember().after(GONE).then(bound("first", 1)).then(bound("second", 1)).then(bound("g", 0)).run();
+  }
+
+  /** A gang has one member above its minimum. A preemptor fails to delete one member, and a second preemptor needs another. */
+  private static Scenario afterAFailedDeletionOfASurplusMember() {
+    return kai(node("n0").zone("z0").cpu("1"), node("n1").zone("z1").cpu("1"), node("n2").cpu("1")).with(kaiGroup("g", 2))
+        .running(kaiMembers("g", 3, (pod, i) -> pod.on("n" + i)))
+        .when("two deletions fail", stage -> stage.world().faults().arm(WriteFault.failing().on(Verb.DELETE).atMost(2)))
+        .arrives(preemptorIn("z0", "first")).arrives(preemptorIn("z1", "second"));
+  }
+
+  private static PodFixture preemptorIn(String zone, String name) {
+    return pod(name).label("kai.scheduler/queue", "q").priority(10).cpu("1").nodeSelector("topology.kubernetes.io/zone", zone);
   }
 
   @Test
