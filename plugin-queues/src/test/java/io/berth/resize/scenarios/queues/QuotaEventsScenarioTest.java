@@ -73,12 +73,14 @@ final class QuotaEventsScenarioTest {
 
   private static Scenario withTerminatingPodOnN0(boolean unreachable) {
     return cluster(2, 2).with(A.withLimit("gpu", 2)).running(in("a", "old", 2).terminationGracePeriodSeconds(60).on("n0"))
-        .when("the kubelet falls silent", stage -> {
-          stage.world().kubelets().disconnect("n0");
-          stage.changeNode("n0",
-              node -> node.editOrNewSpec().addNewTaint("NoSchedule", unreachable ? UNREACHABLE : "other", null, null).endSpec());
-          stage.cluster().delete(requireNonNull(stage.cluster().get(ResourceKind.PODS, "default", "old")));
-        }).arrives(in("a", "new", 2));
+        .when("the kubelet falls silent", stage -> silenceN0AndDeleteItsPod(stage, unreachable ? UNREACHABLE : "other"))
+        .arrives(in("a", "new", 2));
+  }
+
+  private static void silenceN0AndDeleteItsPod(Stage stage, String taint) {
+    stage.world().kubelets().disconnect("n0");
+    stage.changeNode("n0", node -> node.editOrNewSpec().addNewTaint("NoSchedule", taint, null, null).endSpec());
+    stage.cluster().delete(requireNonNull(stage.cluster().get(ResourceKind.PODS, "default", "old")));
   }
 
   @Test
@@ -109,6 +111,17 @@ final class QuotaEventsScenarioTest {
         .then(stage -> assertThat(stage.pod("third")).isHeldBecause("OverLimit")).run();
   }
 
+  @ParameterizedTest(name = "grace period {0} s, node returns: {1}")
+  @CsvSource({"30, true", "300, false"})
+  void noRunningPodIsReclaimedBecauseOfItsQueuesPodOnALostNode(int grace, boolean returns) {
+    cluster(2, 2).with(A, B).running(in("a", "old", 2).terminationGracePeriodSeconds(grace).on("n0"))
+        .when("the node is lost", stage -> silenceN0AndDeleteItsPod(stage, UNREACHABLE))
+        .arrives(in("a", "new", 2)).after(SETTLE).arrives(in("b", "waiting", 2)).after(Duration.ofMinutes(3))
+        .when("the node may return", stage -> stage.changeNode("n0",
+            node -> node.editSpec().removeMatchingFromTaints(taint -> returns).endSpec()))
+        .after(Duration.ofMinutes(4)).then(evicted()).then(placed("new", 1)).run();
+  }
+
   @Test
   void aPodPreemptsAndReclaimsInOneRequestAndTakesNoMoreThanItNeeds() {
     cluster(4, 1).with(queue("a", "", 4), queue("b", "", 1)).running(in("a", "low", 1).on("n0"), in("a", "aside", 1).priority(1).on("n1"))
@@ -117,6 +130,16 @@ final class QuotaEventsScenarioTest {
         .then(stage -> assertThat(stage.cluster().events()).anySatisfy(event -> assertThat(event.note())
             .isEqualTo("Preempted for pod default/urgent of queue a on node n0 because it has a lower priority in queue a")))
         .run();
+  }
+
+  @Test
+  void whenTwoWinnersNoLongerFitTheirLimitOneStartsAndTheLimitKeepsTheOtherOut() {
+    cluster(2, 2).profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true))))
+        .kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(A.withLimit("gpu", 2))
+        .running(many("a", 2, pod -> pod.on("n0").terminationGracePeriodSeconds(60)))
+        .arrives(in("a", "urgent0", 1).priority(9), in("a", "urgent1", 1).priority(9)).after(SETTLE).then(evicted("a0", "a1"))
+        .when("the limit is lowered", stage -> stage.update(A.withLimit("gpu", 1)))
+        .after(Duration.ofMinutes(3)).then(placed("urgent", 1)).then(evicted("a0", "a1")).run();
   }
 
   @ParameterizedTest

@@ -32,12 +32,17 @@ import java.util.stream.Stream;
  *
  * <p>For example, a node is lost at 12:00, and its pod with a grace period of 30 s is deleted at 12:05:00. The deletion timestamp is
  * 12:05:30, and the queue has the room back at 12:06:00.
+ *
+ * <p>Such a pod counts only against bounds, and never as {@link PlannedUsage}. Otherwise a queue at its quota would seem to borrow, and lose
+ * the pod's replacement to a reclaim.
  */
 public final class LostPods {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Ticker ticker;
   private final Set<String> unreachable = new HashSet<>();
+  /** By UID, also after their nodes have returned. */
+  private final Set<String> lostPods = new HashSet<>();
   private final Usage<Ending> terminating;
   private Consumer<String> onNoteChange = queue -> {};
   private Set<String> writtenOff = Set.of();
@@ -55,6 +60,10 @@ public final class LostPods {
         ticker.request();
       }
     });
+  }
+
+  boolean contains(PodInfo pod) {
+    return lostPods.contains(pod.uid());
   }
 
   boolean isWrittenOff(PodInfo pod) {
@@ -99,6 +108,7 @@ public final class LostPods {
         .collect(Collectors.partitioningBy(pod -> chargedUntil(pod).isAfter(now)));
     List<PodInfo> charged = requireNonNull(byCharge.get(true));
     charged.forEach(pod -> ticker.requestAt(chargedUntil(pod)));
+    remember(byCharge.values().stream().flatMap(List::stream).toList());
 
     Map<String, String> oldNotes = notesByQueue;
     notesByQueue = notes(charged);
@@ -108,6 +118,15 @@ public final class LostPods {
         .forEach(queues::readAgain);
     Stream.concat(oldNotes.keySet().stream(), notesByQueue.keySet().stream()).distinct()
         .filter(queue -> !note(queue).equals(oldNotes.get(queue))).forEach(onNoteChange);
+  }
+
+  private void remember(List<PodInfo> pods) {
+    lostPods.removeIf(uid -> terminating.charge(uid) == null);
+    for (PodInfo pod : pods) {
+      if (lostPods.add(pod.uid())) {
+        queues.planned().podChanged(pod.key());
+      }
+    }
   }
 
   private Map<String, String> notes(List<PodInfo> charged) {

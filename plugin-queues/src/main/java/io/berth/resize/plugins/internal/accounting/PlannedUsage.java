@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class PlannedUsage {
   private final QueueAccounting accounting;
   private final RoomTracker room;
   private final JobRoomInQueues jobs;
+  private final Predicate<PodInfo> isLost;
   /** By key, oldest first. */
   private final Map<String, RoomRequest.Placement> winners = new LinkedHashMap<>();
   /** By UID. Empty outside of a search. */
@@ -45,10 +47,11 @@ public final class PlannedUsage {
 
   private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, boolean reservesClaims) {}
 
-  PlannedUsage(Handle handle, QueueAccounting accounting, JobRoomInQueues jobs) {
+  PlannedUsage(Handle handle, QueueAccounting accounting, JobRoomInQueues jobs, Predicate<PodInfo> isLost) {
     this.handle = handle;
     this.accounting = accounting;
     this.jobs = jobs;
+    this.isLost = isLost;
     room = RoomTracker.of(handle);
     room.onVictimChange(pod -> podChanged(pod.key()));
   }
@@ -182,7 +185,7 @@ public final class PlannedUsage {
 
   private @Nullable Correction correction(QueuePod pod) {
     PodInfo latest = handle.pod(pod.key());
-    boolean leaves = latest != null && isLeaving(latest);
+    boolean leaves = latest != null && (isLeaving(latest) || isLost.test(latest));
     boolean withdrawn = latest != null && (latest.terminating() ? leaves : !pod.placed() && !latest.schedulingGates().isEmpty());
     String reservedNode = pod.placed() || withdrawn || !isReserved(pod) ? null : requireNonNull(winners.get(pod.key())).node();
     if (reservedNode == null && !withdrawn && !leaves) {

@@ -86,7 +86,7 @@ public final class SchedulerQueues implements QueueListener {
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
     jobRoom = new JobRoomInQueues(handle, accounting);
-    planned = new PlannedUsage(handle, accounting, jobRoom);
+    planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod));
     planned.onChange(queue -> version++);
     queues = handle.informer(KaiQueue.KIND);
     lost = new LostPods(handle, this);
