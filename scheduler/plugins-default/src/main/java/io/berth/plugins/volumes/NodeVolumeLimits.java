@@ -8,6 +8,8 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.volumes.ClassInfo;
 import io.berth.framework.internal.volumes.Disk;
@@ -39,6 +41,8 @@ import java.util.stream.Stream;
  */
 final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions, VictimExtensions {
   private static final Status EXCEEDED = Status.unschedulable("node(s) exceed max volume count");
+  private static final PreemptionEligibility DETACHING =
+      PreemptionEligibility.notEligible("not eligible while volumes are being detached from the nominated node.");
   private static final StateKey.Immutable<Demand> KEY = StateKey.ofImmutable("PreFilterNodeVolumeLimits");
 
   /**
@@ -197,10 +201,27 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions, Vi
     return causes;
   }
 
-  /** As upstream, a single pod does not wait for the attachments of its victims. A gang does, because this plugin has the interface. */
+  /**
+   * As upstream, a single pod does not wait for the attachments of its victims, which its search has counted. A gang does, because this
+   * plugin has the interface. So does a pod beside a winner that was placed in a trial, and so counts on their end: that winner would
+   * otherwise cost the pod its nomination. The time limit of the winner's request ends the wait.
+   */
   @Override
   public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
-    return PreemptionEligibility.ELIGIBLE;
+    NodeInfo node = mayAttach(pod.pod()) ? handle.snapshot().node(nominatedNodeName) : null;
+    return node != null && hasWinnerOfATrial(node, pod) && isDetaching(node) ? DETACHING : PreemptionEligibility.ELIGIBLE;
+  }
+
+  private boolean hasWinnerOfATrial(NodeInfo node, PodInfo except) {
+    return handle.room().placementsOn(node.name()).stream().map(RoomRequest.Placement::pod)
+        .filter(winner -> !winner.uid().equals(except.uid()) && mayAttach(winner.pod()))
+        .flatMap(winner -> Stream.ofNullable(handle.room().reservationOf(winner))).anyMatch(Reservation::expires);
+  }
+
+  private boolean isDetaching(NodeInfo node) {
+    Set<Disk> used = new HashSet<>();
+    node.pods().forEach(pod -> addDisks(pod, used));
+    return storage.attachments(node.name()).stream().flatMap(this::diskOf).anyMatch(disk -> !used.contains(disk));
   }
 
   @Override
