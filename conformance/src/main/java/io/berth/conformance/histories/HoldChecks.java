@@ -52,7 +52,12 @@ final class HoldChecks {
 
   /** A profile without QueueCapacity observes no bound, although its pods are charged to the queue that they name. */
   static boolean passesBounds(World world, PodInfo pod, String lack) {
-    return lack.contains(" of queue ") && !PodStates.isServedBy(world, pod.pod(), QueueCapacity.NAME);
+    return isOfQueue(lack) && !PodStates.isServedBy(world, pod.pod(), QueueCapacity.NAME);
+  }
+
+  /** Room in a queue is the same on every node. */
+  private static boolean isOfQueue(String lack) {
+    return lack.contains(" of queue ");
   }
 
   /**
@@ -107,7 +112,8 @@ final class HoldChecks {
         if (lack == null || lack(promise.room, current, winner.nodeName(), others, withoutPod) != null) {
           continue;
         }
-        if (!excluded || passesBounds(world, pod, lack) || (wins && promise.excuse() != null)) {
+        boolean takesOwnRoom = wins || (isOfQueue(lack) && held.stream().anyMatch(own -> own.room.isFor(pod.uid())));
+        if (!excluded || passesBounds(world, pod, lack) || (takesOwnRoom && promise.excuse() != null)) {
           promise.excuse(Excuse.OUTRANKED);
         } else if (promise.holdsFor(winner) && !(usesDevices && (promise.mayHaveLostDevices() || mayGiveUpDevices(promise, winner)))
             && themes.stream().noneMatch(theme -> theme.mayLoseHold(world, winner))) {

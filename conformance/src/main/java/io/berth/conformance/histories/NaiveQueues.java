@@ -167,11 +167,21 @@ final class NaiveQueues {
 
   /** Returns whether the placed pods of a queue and its descendants are within its quotas. As in KAI, a lower limit caps a quota. */
   boolean isWithinQuota(String queue) {
+    return NaiveShares.RESOURCES.stream().allMatch(resource -> isWithinQuota(queue, resource));
+  }
+
+  private boolean isWithinQuota(String queue, String resource) {
+    KaiQueue.Share share = requireNonNull(queues.get(queue)).share(resource);
+    long used = used(queue, resource, false);
+    return !exceeds(used, share.quota(), resource) && !exceeds(used, share.limit(), resource);
+  }
+
+  /** Returns the same without CPU and memory quotas of 0, which KAI's API cannot tell from unset ones. */
+  boolean isWithinQuotaOfGpuJobs(String queue) {
     KaiQueue.Spec spec = requireNonNull(queues.get(queue));
-    return NaiveShares.RESOURCES.stream().noneMatch(resource -> {
-      long used = used(queue, resource, false);
-      return exceeds(used, spec.share(resource).quota(), resource) || exceeds(used, spec.share(resource).limit(), resource);
-    });
+    return NaiveShares.RESOURCES.stream()
+        .filter(resource -> resource.equals("gpu") || requireNonNullElse(spec.share(resource).quota(), 0.0) != 0)
+        .allMatch(resource -> isWithinQuota(queue, resource));
   }
 
   long used(String queue, String resource, boolean protectedOnly) {

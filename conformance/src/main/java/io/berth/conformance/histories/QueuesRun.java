@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -243,9 +244,10 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     List<String> own = new ArrayList<>(least.path(pod.pod()));
     List<String> other = new ArrayList<>(most.path(job.get(0).pod()));
     own.removeIf(other::remove);
-    return !own.isEmpty() && !other.isEmpty() && least.isWithinQuota(own.get(own.size() - 1))
+    Predicate<String> withinQuota = least.gpus().mayHaveGpus(pod.pod()) ? least::isWithinQuotaOfGpuJobs : least::isWithinQuota;
+    return !own.isEmpty() && !other.isEmpty() && withinQuota.test(own.get(own.size() - 1))
         && (!most.isWithinQuota(other.get(other.size() - 1))
-            || (own.stream().allMatch(least::isWithinQuota) && !other.stream().allMatch(most::isWithinQuota))
+            || (own.stream().allMatch(withinQuota) && !other.stream().allMatch(most::isWithinQuota))
             || most.isChargeUncertain(job.get(0).pod()));
   }
 
