@@ -165,6 +165,13 @@ final class ReclaimScenarioTest {
   }
 
   @Test
+  void aPodGroupAboveItsShareIsNotToldToWaitForAProtection() {
+    cluster(4).with(A.withMinRuntimes(null, "9h"), B, job(3)).running(many("a", 4, "n0"))
+        .arrives(many("b", 3, pod -> pod.annotation(KaiPodGroup.ANNOTATION, "job"))).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("b0")).isPendingBecause("queue b would exceed its fair share of GPU")).run();
+  }
+
+  @Test
   void aPodGroupAsksOnlyIfAllMissingMembersFindRoom() {
     cluster(1).with(queue("a", "", 0), B, job(2)).running(many("a", 1, "n0"))
         .arrives(many("b", 2, pod -> pod.annotation(KaiPodGroup.ANNOTATION, "job"))).after(SETTLE).then(evicted())

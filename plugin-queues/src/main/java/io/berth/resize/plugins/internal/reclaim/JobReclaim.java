@@ -70,6 +70,10 @@ final class JobReclaim {
     return (hasMinMember ? "its PodGroup cannot reach minMember: " : "its gang cannot reach its minimum: ") + reason;
   }
 
+  void preferReason(String reason) {
+    reasons.add(0, reason);
+  }
+
   private List<ReclaimChoice> refuse(String reason) {
     reasons.add(reason);
     return List.of();

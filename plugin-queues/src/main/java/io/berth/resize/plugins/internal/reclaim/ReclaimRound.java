@@ -146,13 +146,23 @@ final class ReclaimRound {
       found = preempting.find(job);
     }
     if (found.isEmpty()) {
-      job.members().forEach(member -> refusals.accept(member.pod(), first.heldByOwnQueue() ? "" : search.refusal(member)));
-      if (!first.heldByOwnQueue() && !search.refusal(first).isEmpty()
-          && entryRefusal(first, job.demand(shared.queues)) == null) {
-        job.members().forEach(shared.owners::add);
-      }
+      refuse(job, search);
     }
     return found;
+  }
+
+  /** If the job as a whole may not ask, that is the reason, whatever has stopped its first members. Otherwise it is a waiting owner. */
+  private void refuse(AskingJob job, JobReclaim search) {
+    Asker first = job.members().get(0);
+    boolean needsReclaim = !first.heldByOwnQueue() && !search.refusal(first).isEmpty();
+    String atEntry = needsReclaim ? entryRefusal(first, job.demand(shared.queues)) : null;
+    if (atEntry != null && job.isComplete()) {
+      search.preferReason(atEntry);
+    }
+    job.members().forEach(member -> refusals.accept(member.pod(), needsReclaim ? search.refusal(member) : ""));
+    if (needsReclaim && atEntry == null) {
+      job.members().forEach(shared.owners::add);
+    }
   }
 
   /**
