@@ -108,6 +108,13 @@ class RunTimesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"berth.io/simulated-runtime", "berth.io/run-time", "berth.io/simulatedRunTime"})
+  void aMisspeltKeyGetsAWarningWithTheRightOne(String key) {
+    assertThat(cluster(job("a", 1, 1, "1m").replace("berth.io/simulated-run-time", key)).run().warnings())
+        .anySatisfy(warning -> assertThat(warning).asString().contains(key, "write berth.io/simulated-run-time"));
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"19", "0s", "-1m", "soon", "2030-01-01T00:00:00Z"})
   void anInvalidRunTimeIsRefusedWithItsPlace(String value) {
     assertThatThrownBy(() -> cluster(job("a", 1, 1, value)).run()).isInstanceOf(InvalidInputException.class)

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The annotation {@value #ANNOTATION}, which ends a pod of a simulation that long after its start. No scheduler reads it. */
@@ -16,6 +17,7 @@ public final class RunTimes {
   public static final String ANNOTATION = "berth.io/simulated-run-time";
 
   private static final String TEMPLATE = "spec.template.metadata.annotations";
+  private static final Pattern SIMILAR = Pattern.compile("(?i)berth\\.io/(sim.*|.*run.?time)");
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   private RunTimes() {}
@@ -36,20 +38,25 @@ public final class RunTimes {
     return TimeText.parse(text, Instant.MAX).filter(time -> time.compareTo(SHORTEST) >= 0).orElse(null);
   }
 
-  /** Reports an invalid value on a pod or a workload's template, and an annotation on the workload itself. */
+  /** Reports an invalid value or a misspelt key on a pod or a workload's template, and an annotation on the workload itself. */
   public static void check(HasMetadata object, @Nullable Origin origin, Problems problems) {
     boolean workload = Workloads.isWorkload(object);
     if (!workload && !(object instanceof Pod)) {
       return;
     }
     String path = workload ? TEMPLATE : "metadata.annotations";
-    Object value = Fields.get(object, path) instanceof Map<?, ?> annotations ? annotations.get(ANNOTATION) : null;
+    Map<?, ?> annotations = Fields.get(object, path) instanceof Map<?, ?> map ? map : Map.of();
+    Object value = annotations.get(ANNOTATION);
     if (value != null && parse(value.toString()) == null) {
       problems.error(new Problem(origin, Workloads.subject(object), path + "[" + ANNOTATION + "]",
           "invalid run time \"" + value + "\"", "write at least a second, like 30s, 19m, 1h30m or 2d"));
     } else if (value == null && object.getMetadata().getAnnotations().containsKey(ANNOTATION)) {
       problems.guess("misplaced run time", new Problem(origin, Workloads.subject(object), "metadata.annotations[" + ANNOTATION + "]",
           "has no effect here", "move it to " + TEMPLATE));
+    } else if (value == null) {
+      annotations.keySet().stream().map(String::valueOf).filter(SIMILAR.asMatchPredicate())
+          .forEach(key -> problems.guess("misspelt run time", new Problem(origin, Workloads.subject(object), path + "[" + key + "]",
+              "is unknown and has no effect", "write " + ANNOTATION)));
     }
   }
 }
