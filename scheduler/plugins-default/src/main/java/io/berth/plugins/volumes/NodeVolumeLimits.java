@@ -147,8 +147,7 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions, Vi
   }
 
   private boolean exceeds(DriverDemand wanted, NodeInfo node, int limit) {
-    Set<Disk> used = new HashSet<>();
-    node.pods().forEach(pod -> addDisks(pod, used));
+    Set<Disk> used = disksOfPods(node);
     long added = wanted.disks.stream().filter(disk -> !used.contains(disk)).count();
     return (added > 0 || keepsFreedDisk(wanted, node)) && attached(wanted.driver, node, used) + added > limit;
   }
@@ -177,6 +176,12 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions, Vi
         .map(disk -> new Disk(attachment.getAttacher(), disk.handle()));
   }
 
+  private Set<Disk> disksOfPods(NodeInfo node) {
+    Set<Disk> disks = new HashSet<>();
+    node.pods().forEach(pod -> addDisks(pod, disks));
+    return disks;
+  }
+
   private void addDisks(PodInfo pod, Set<Disk> disks) {
     for (Volume volume : PodVolumes.of(pod.pod())) {
       Disk disk = storage.diskOf(pod, volume);
@@ -188,8 +193,7 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions, Vi
 
   @Override
   public List<String> explainRejection(CycleState state, PodInfo pod, NodeInfo node) {
-    Set<Disk> used = new HashSet<>();
-    node.pods().forEach(other -> addDisks(other, used));
+    Set<Disk> used = disksOfPods(node);
     List<String> causes = new ArrayList<>();
     for (DriverDemand wanted : demand(pod).drivers) {
       Integer limit = storage.driversOf(node.name()).limits().get(wanted.driver);
@@ -219,8 +223,7 @@ final class NodeVolumeLimits extends VolumePlugin implements TrialExtensions, Vi
   }
 
   private boolean isDetaching(NodeInfo node) {
-    Set<Disk> used = new HashSet<>();
-    node.pods().forEach(pod -> addDisks(pod, used));
+    Set<Disk> used = disksOfPods(node);
     return storage.attachments(node.name()).stream().flatMap(this::diskOf).anyMatch(disk -> !used.contains(disk));
   }
 
