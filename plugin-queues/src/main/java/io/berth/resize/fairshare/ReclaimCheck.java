@@ -2,6 +2,7 @@ package io.berth.resize.fairshare;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.resize.fairshare.internal.ShareExcess;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions for one job to reclaim from other queues. A reclaim is allowed if there is no {@link #entryRefusal}, each victim
+ * The conditions for one job to reclaim from other queues. A reclaim is allowed if there is no {@link #excess}, each victim
  * {@linkplain #mayTakeFrom may be taken} when its turn comes, and the result {@link #isBalanced}. Immutable; usage is read on demand.
  *
  * @hidden not API
@@ -87,20 +88,31 @@ public final class ReclaimCheck {
     return new ReclaimCheck(job, priorityWithinQuota, saturationMultiplier, more);
   }
 
-  /** Returns why the job may not reclaim at all, or {@code null}. */
+  /** Returns the {@link #excess} in words, or {@code null}. */
   public @Nullable String entryRefusal() {
-    QueueResource over = allocated(job.queue).plus(job.demand).excess(job.queue.fairShare());
-    return over == null ? quotaRefusal() : "queue " + job.queue.name() + " would exceed its fair share of " + over;
+    ShareExcess excess = excess();
+    return excess == null ? null : excess.toString();
   }
 
-  private @Nullable String quotaRefusal() {
+  /** Returns why the job may not reclaim at all, or {@code null}. */
+  public @Nullable ShareExcess excess() {
+    ShareExcess ofShare = excessIn(job.queue, allocated(job.queue), job.queue.fairShare(), false);
+    return ofShare == null ? nonPreemptibleExcess() : ofShare;
+  }
+
+  private @Nullable ShareExcess nonPreemptibleExcess() {
     for (QueueShare level : job.preemptible ? List.<QueueShare>of() : job.queue.path()) {
-      QueueResource over = ShareAmounts.of(job.usage.apply(level.name()).allocatedNonPreemptible()).plus(job.demand).excess(level.quota());
-      if (over != null) {
-        return "non-preemptible pods would exceed the " + over + " quota of queue " + level.name();
+      ShareExcess excess = excessIn(level, ShareAmounts.of(job.usage.apply(level.name()).allocatedNonPreemptible()), level.quota(), true);
+      if (excess != null) {
+        return excess;
       }
     }
     return null;
+  }
+
+  private @Nullable ShareExcess excessIn(QueueShare queue, ShareAmounts used, ShareAmounts bound, boolean nonPreemptible) {
+    QueueResource over = used.plus(job.demand).excess(bound);
+    return over == null ? null : new ShareExcess(queue.name(), over, used.get(over), job.demand.get(over), bound.get(over), nonPreemptible);
   }
 
   /** Returns whether the next victim may come from this leaf queue. */
@@ -178,7 +190,7 @@ public final class ReclaimCheck {
         }
       }
     }
-    return quotaRefusal() == null;
+    return nonPreemptibleExcess() == null;
   }
 
   private boolean overtakes(QueueShare taker, QueueShare giver, QueueResource resource) {

@@ -8,6 +8,7 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
@@ -30,11 +31,9 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
   /** The plugin's name in a profile. */
   public static final String NAME = "Backfill";
 
-  private final Turns turns;
-
   private Backfill(Handle handle, BackfillArgs args) {
-    turns = handle.shared(Turns.class, () -> new Turns(handle, args));
-    turns.addProfile(handle.profileName(), args);
+    handle.shared(Turns.class, () -> new Turns(handle, args)).addProfile(handle.profileName(), args);
+    Refusals.of(handle).enableFor(handle.profileName());
   }
 
   /** Returns the plugin's factory with default arguments. */
@@ -58,20 +57,15 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
     return NAME;
   }
 
-  /** Tells a pod where room is held for it. */
+  /** Does nothing: a turn begins outside of cycles, and the engine publishes it. */
   @Override
   public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
-    return CompletableFuture.completedStage(answer(pod));
+    return CompletableFuture.completedStage(PostFilterResult.unschedulable());
   }
 
-  /** Tells a gang where room is held for it. */
+  /** Does nothing, as {@link #postFilter}. */
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
-    return answer(members.get(0));
-  }
-
-  private PostFilterResult answer(PodInfo pod) {
-    String note = turns.noteFor(pod);
-    return note.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("backfill: " + note);
+    return PostFilterResult.unschedulable();
   }
 }

@@ -1,7 +1,5 @@
 package io.berth.resize.plugins;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.framework.Cancellation;
 import io.berth.framework.Code;
 import io.berth.framework.CycleState;
@@ -33,6 +31,7 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
@@ -43,6 +42,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.OptionalQueues;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.reclaim.FairShareArgs;
 import io.berth.resize.plugins.internal.reclaim.SharedFairShare;
 import io.berth.resize.queues.QueueAccounting;
@@ -210,7 +210,7 @@ public final class FairShare
     return Status.SUCCESS;
   }
 
-  /** Enters the pod for the next round of reclaims, and reports the last round's answer. */
+  /** Enters the pod for the next round of reclaims. The engine publishes the answer. */
   @Override
   public CompletionStage<PostFilterResult> postFilter(CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
     Reclaim reclaim = handle.planning().isInTrial() ? null : shared.reclaims.of(pod);
@@ -221,7 +221,7 @@ public final class FairShare
     return CompletableFuture.completedStage(new PostFilterResult(status, NominatingInfo.override(reclaim.node())));
   }
 
-  /** Enters all members for the next round of reclaims, and reports the last round's answer. */
+  /** Enters all members for the next round of reclaims. The engine publishes the answer. */
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
     boolean hasRoom = !handle.planning().isInTrial() && members.stream().anyMatch(member -> shared.reclaims.of(member) != null);
@@ -230,12 +230,12 @@ public final class FairShare
 
   /** PostFilter runs in a trial only for a fit check, which cannot wait for the next round. */
   private PostFilterResult ask(List<PodInfo> pods) {
-    List<String> refusals = handle.planning().isInTrial()
-        ? List.of(shared.args.reclaim() ? shared.serveAtOnce(pods) : "")
-        : pods.stream().filter(this::mayAsk).map(pod -> requireNonNullElse(shared.backlog.add(pod), "")).filter(text -> !text.isEmpty())
-            .toList();
-    String refusal = refusals.isEmpty() ? "" : refusals.get(0);
-    return refusal.isEmpty() ? PostFilterResult.unschedulable() : PostFilterResult.unschedulable("reclaim: " + refusal);
+    if (!handle.planning().isInTrial()) {
+      pods.stream().filter(this::mayAsk).forEach(shared.backlog::add);
+      return PostFilterResult.unschedulable();
+    }
+    Refusal refusal = shared.args.reclaim() ? shared.serveAtOnce(pods) : Refusal.NOT_NEEDED;
+    return refusal.isNeeded() ? PostFilterResult.unschedulable("reclaim: " + refusal.clause()) : PostFilterResult.unschedulable();
   }
 
   /** Does nothing: a reclaim ends when the watch shows the binding. */
@@ -249,7 +249,7 @@ public final class FairShare
     }
     shared.backlog.triesToPreempt(preemptor);
     boolean waits = !handle.planning().isInTrial()
-        && (shared.reclaims.of(preemptor) != null || (!shared.backlog.awaitsRoom(preemptor) && shared.backlog.add(preemptor) == null));
+        && (shared.reclaims.of(preemptor) != null || (!shared.backlog.awaitsRoom(preemptor) && !shared.backlog.add(preemptor)));
     return waits && !preemptor.isSystemCritical() ? RECLAIM_FIRST : PreemptionEligibility.ELIGIBLE;
   }
 
@@ -310,7 +310,7 @@ public final class FairShare
       if (end == null) {
         return PreemptionEligibility.ELIGIBLE;
       }
-      shared.limits.remedies().startOverAt(preemptor, end, "preemptMinRuntime");
+      shared.limits.remedies().refuseForNow(preemptor, PreemptionRefusals.minRuntime(end));
       return TOO_YOUNG;
     };
   }

@@ -37,6 +37,7 @@ import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.gpus.GpuNames;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -47,10 +48,10 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.OptionalQueues;
-import io.berth.resize.plugins.internal.backfill.TurnNotice;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.HeldPods;
 import io.berth.resize.plugins.internal.limits.Limits;
+import io.berth.resize.plugins.internal.reasons.TurnNotice;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.JobRules;
@@ -132,6 +133,7 @@ public final class QueueCapacity
     queues = SchedulerQueues.of(handle);
     limits = Limits.of(handle);
     OptionalQueues.of(handle).use(queues, limits);
+    Refusals.of(handle).enableFor(handle.profileName());
     queues.addProfile(handle.profileName(), args.rules);
     if (args.preemptAtLimit) {
       limits.preemption().enableFor(handle);

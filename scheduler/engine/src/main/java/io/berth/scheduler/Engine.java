@@ -298,6 +298,7 @@ final class Engine {
         parts.preBindPods(),
         parts.preBindTimeout(),
         parts.holds(),
+        parts.refusals(),
         parts.room(),
         new GroupEvents(parts.podGroups(), parts.cluster(), parts.timers()),
         parts.thread(),

@@ -8,6 +8,7 @@ import io.berth.framework.NodeChanges;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.EffectiveRequests;
@@ -62,6 +63,7 @@ record EngineParts(
     PreBindPods preBindPods,
     Duration preBindTimeout,
     Holds holds,
+    Refusals refusals,
     Guards guards,
     Health health,
     Lifecycle lifecycle,
@@ -88,7 +90,11 @@ record EngineParts(
         name -> requireNonNullElse(roomHandles.get(name), roomHandles.values().iterator().next()), uid -> cache.pod(uid) != null);
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     nominator.pinBy(room::pinnedNode);
-    pods.afterChange(room::podChanged);
+    var refusals = new Refusals(pods::needsRoom);
+    pods.afterChange(pod -> {
+      room.podChanged(pod);
+      refusals.podChanged(pod);
+    });
     var lifecycle = new Lifecycle(thread);
     SchedulingObserver observer = builder.observer;
     thread.onException(thrown -> observer.pluginThrew(lifecycle.thrower(thrown), thrown));
@@ -106,7 +112,8 @@ record EngineParts(
         pods,
         new UsageFeed(cache, pods),
         new Stores(),
-        new HashMap<>(Map.of(RoomTracker.class, new ProfileHandle.Shared(room, List.of()))),
+        new HashMap<>(Map.of(RoomTracker.class, new ProfileHandle.Shared(room, List.of()),
+            Refusals.class, new ProfileHandle.Shared(refusals, List.of()))),
         nodeChanges,
         nominator,
         room,
@@ -115,6 +122,7 @@ record EngineParts(
         new PreBindPods(),
         builder.preBindTimeout,
         new Holds(timers, thread, builder.observer),
+        refusals,
         new Guards(builder.strict, thread.confinement()),
         new Health(),
         lifecycle,

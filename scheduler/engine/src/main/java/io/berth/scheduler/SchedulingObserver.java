@@ -42,6 +42,9 @@ public interface SchedulingObserver {
    */
   default void attemptFailed(PodInfo pod, boolean unschedulable, String message) {}
 
+  /** Called when a waiting pod gets a new message outside of its cycle. Only profiles with queues, backfill or plans do that. */
+  default void reasonChanged(PodInfo pod, String message) {}
+
   /**
    * Called when a plugin, or a task that it has posted, throws an exception or fails a stage with one. The scheduler goes on. A status
    * that a plugin returns is no exception, even if it is an error.

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster as one scheduler sees it; what it hears and does is told to the story and to the observers. */
 final class ObservedCluster extends ForwardingCluster {
-  private static final String NO_NODE_FITS = "0/";
 
   private final SchedulerProcess process;
   private final World world;
@@ -127,8 +126,8 @@ final class ObservedCluster extends ForwardingCluster {
   public void event(PodInfo regarding, @Nullable PodInfo related, EventNote note) {
     if (note.reason().equals("FailedScheduling")) {
       world.story().tell("scheduler does not place " + regarding.name() + ": " + note.note());
-      if (note.note().startsWith(NO_NODE_FITS)) {
-        world.observe(observer -> observer.unfit(world, regarding, process.known));
+      if (!regarding.nodeName().isEmpty()) { // the attempts of resizes are not observed
+        world.attemptFailed(regarding, note.note(), process.known);
       }
     }
     cluster.event(regarding, related, note);

@@ -466,11 +466,19 @@ public final class World implements AutoCloseable {
     kubelets.stop();
   }
 
+  /** Notifies the observers if no node fits a single pod. Upstream's text for that may follow the sentence of a deciding cause. */
+  void attemptFailed(PodInfo pod, String message, KnownCluster known) {
+    if (message.startsWith("0/") || message.contains(". 0/")) {
+      observe(observer -> observer.unfit(this, pod, known));
+    }
+  }
+
   private final class Attempts implements SchedulingObserver {
     @Override
     public void attemptFailed(PodInfo pod, boolean unschedulable, String message) {
       if (process != null) {
         process.retries.attemptFailed(pod, message);
+        World.this.attemptFailed(pod, message, process.known);
       }
     }
 

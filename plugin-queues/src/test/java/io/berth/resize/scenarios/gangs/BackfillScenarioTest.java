@@ -16,8 +16,16 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.framework.CycleState;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Profile;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.Usage;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiQueue;
@@ -88,6 +96,39 @@ class BackfillScenarioTest {
 
   private static Consumer<Stage> ends(String... pods) {
     return stage -> Stream.of(pods).forEach(stage::delete);
+  }
+
+  /** A user's plugin that lets two licensed pods run in the whole cluster. */
+  private record Licences(Usage<String> usage) implements PreFilterPlugin {
+    @Override
+    public String name() {
+      return "Licences";
+    }
+
+    @Override
+    public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+      boolean lacks = pod.labels().containsKey("licence") && usage.charges("cad").stream().filter(Charge::allocated).count() >= 2;
+      return lacks ? PreFilterDecision.reject(Status.unschedulable("no free licence")) : PreFilterDecision.SKIP;
+    }
+  }
+
+  /** Two idle nodes are held for a gang that needs both licences, which two small pods have. */
+  private static Scenario awaitingLicences() {
+    return cluster(nodes(4, 4, 3)).using("Licences", handle -> new Licences(handle.usage(pod -> pod.labels().get("licence"))))
+        .with(group("g", 2)).running(job("s0", 1).label("licence", "cad").on("n2"), job("s1", 1).label("licence", "cad").on("n2"))
+        .arrives(members("g", 2, (pod, i) -> pod.cpu("4").label("licence", "cad"))).after(DUE)
+        .arrives(job("other", 4)).when("one licence is free", ends("s0")).after(Duration.ofHours(1))
+        .then(waits("other", "had their room held for gang default/g"));
+  }
+
+  @Test
+  void roomStaysHeldWhileTheJobWaitsForTheLicenceOfAPodThatEnds() {
+    awaitingLicences().when("both are free", ends("s1")).after(GONE).then(runs("g-0")).then(runs("g-1")).run();
+  }
+
+  @Test
+  void theTurnEndsWhenALaterPodTakesTheLicence() {
+    awaitingLicences().arrives(job("s2", 1).label("licence", "cad")).after(GONE).then(runs("s2")).then(runs("other")).run();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Code;
 import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
@@ -12,6 +13,9 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.DecisionLog;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.Backfill;
@@ -19,6 +23,8 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.limits.QuotaStanding;
 import io.berth.resize.plugins.internal.limits.WaitingJob;
+import io.berth.resize.plugins.internal.reasons.TurnNotice;
+import io.berth.resize.plugins.internal.reasons.TurnRefusals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,6 +48,10 @@ import org.slf4j.event.Level;
  * The hold of the job whose turn it is. Each review chooses its room anew. It makes progress when a pod ends that it has awaited from the
  * beginning, or when it awaits fewer pods than ever. While its known start is no later than the first one, the end of any awaited pod counts.
  * Pods that fill in or pass the hold cannot prolong it for ever in any of these ways.
+ *
+ * <p>A hold covers nodes, devices and queues, but not what a plugin counts across nodes. For example, a gang waits for the licence of a pod
+ * that will end. If a later pod on another node takes that licence, the job is <em>overtaken</em>, and its turn ends. Otherwise its nodes
+ * would stand idle for as long as such pods keep coming.
  */
 final class Turn {
   private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
@@ -61,7 +71,11 @@ final class Turn {
   private final Map<String, PodInfo> awaited = new LinkedHashMap<>();
   /** The lanes whose jobs were found to compete with this one. */
   final Set<WaitingOrder.Lane> rivals = new HashSet<>();
+  /** The pods that were placed during the turn and are still there, by UID. */
+  private final Map<String, PodInfo> placedSince = new LinkedHashMap<>();
   private Set<String> members = Set.of();
+  /** The pods whose refusals show this turn. */
+  private List<PodInfo> notified = List.of();
   private Choice choice;
   private QuotaStanding reviewedStanding = QuotaStanding.WITHOUT_QUEUE;
   private QuotaStanding standing = QuotaStanding.WITHOUT_QUEUE;
@@ -136,7 +150,10 @@ final class Turn {
   /** Holds the room without a line in the log, and returns the task that releases it. */
   Runnable suppose(WaitingJob job) {
     put(job, choice);
-    return () -> HeldRoom.of(handle).end(requireNonNull(entry), "the question is answered");
+    return () -> {
+      HeldRoom.of(handle).end(requireNonNull(entry), "the question is answered");
+      withdrawNotice();
+    };
   }
 
   JobHold hold() {
@@ -180,9 +197,10 @@ final class Turn {
     });
   }
 
-  /** Returns whether a placed pod is on a held node, or has taken one of the job's queues above its quota. */
+  /** Returns whether a placed pod is on a held node, may have overtaken the job, or has taken one of its queues above its quota. */
   boolean isAffectedBy(PodInfo pod) {
-    return !requireNonNull(entry).arrivingOn(pod.nodeName()).isEmpty() || !standing().equals(reviewedStanding);
+    return !requireNonNull(entry).arrivingOn(pod.nodeName()).isEmpty() || hasAwaitedPodEnded()
+        || !standing().equals(reviewedStanding);
   }
 
   /** The trials of other jobs do not change whether this one borrows. */
@@ -193,8 +211,14 @@ final class Turn {
     return standing;
   }
 
+  /** Must be called when a pod has got a node. */
+  void placed(PodInfo pod) {
+    placedSince.put(pod.uid(), pod);
+  }
+
   /** Must be called when a pod has left its node. */
   void left(PodInfo pod) {
+    placedSince.remove(pod.uid());
     boolean wasAwaited = awaited.remove(pod.uid()) != null;
     if (wasAwaited) {
       lastEndAt = handle.timers().now();
@@ -232,7 +256,10 @@ final class Turn {
       departed.clear();
     }
     var search = new SoonestRoom(handle, ends, queues, job, departed);
-    SoonestRoom.Room held = confirmHeldNodes(job, search);
+    SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
+    if (held == null && isOvertaken(job, search)) {
+      return "a later pod on another node has taken what it waited for";
+    }
     Choice best = queues.leavesOthersTheirShares(job) ? best(search, held) : null;
     if (best != null) {
       put(job, best);
@@ -258,13 +285,28 @@ final class Turn {
     return verdict.isSuccess() || QueueCapacity.NAME.equals(verdict.plugin());
   }
 
-  private SoonestRoom.@Nullable Room confirmHeldNodes(WaitingJob job, SoonestRoom search) {
+  private boolean hasAwaitedPodEnded() {
+    return lastEndAt.isAfter(began);
+  }
+
+  /** Returns whether only later pods on other nodes keep the job from its held nodes, and are not certain to end before its start. */
+  private boolean isOvertaken(WaitingJob job, SoonestRoom search) {
+    Set<String> nodes = Set.copyOf(nodes());
+    List<PodInfo> later = placedSince.values().stream().filter(pod -> !nodes.contains(pod.nodeName())).toList();
+    Instant start = requireNonNullElse(hold().start(), Instant.MIN);
+    List<PodInfo> goneInTime = later.stream().filter(pod -> requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start)).toList();
+    return hasAwaitedPodEnded() && goneInTime.size() < later.size()
+        && confirmHeldNodes(job, search, later) != null && confirmHeldNodes(job, search, goneInTime) == null;
+  }
+
+  private SoonestRoom.@Nullable Room confirmHeldNodes(WaitingJob job, SoonestRoom search, List<PodInfo> alsoGone) {
     SoonestRoom.Room held = choice.nodes;
     List<PodInfo> remaining = held.vacating().stream().filter(pod -> awaited.containsKey(pod.uid())).flatMap(this::latest)
         .toList();
     boolean outdated = !uids(job.pods()).containsAll(uids(held.placed())) || job.core().size() > held.placed().size()
         || remaining.stream().anyMatch(pod -> ends.of(pod) == null);
-    return outdated ? null : search.confirm(held.placed().stream().flatMap(this::latest).toList(), remaining);
+    List<PodInfo> gone = Stream.concat(remaining.stream(), alsoGone.stream()).toList();
+    return outdated ? null : search.confirm(held.placed().stream().flatMap(this::latest).toList(), gone);
   }
 
   /** The held nodes stay while they will do, unless others are better. Otherwise room that has been kept for hours could be lost. */
@@ -313,9 +355,24 @@ final class Turn {
     var later = new JobRoom(Backfill.NAME, hold, next.nodes.vacating(), next.nodes.devices(), inQueues, accessTo(hold, job));
     entry = later;
     HeldRoom.of(handle).put(earlier, later);
-    if (!sameNotice || pods.isEmpty()) {
-      handle.activator().activate(job.pods()); // the cycle starts the job, or renews its condition
+    withdrawNotice();
+    notified = job.pods();
+    Refusal ownTurn = TurnRefusals.ownTurn(hold);
+    notified.forEach(pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, ownTurn));
+    if (earlier == null || pods.isEmpty()) {
+      handle.activator().activate(job.pods()); // the cycle starts the job, or parts it from the equal pods that it has followed
+    } else if (!sameNotice) {
+      handle.activator().activate(job.pods().stream().filter(this::isBlocked).toList()); // PreEnqueue repeats the notice
     }
+  }
+
+  private boolean isBlocked(PodInfo pod) {
+    PodWait wait = handle.podWait(pod.uid());
+    return wait != null && wait.isHeld();
+  }
+
+  private void withdrawNotice() {
+    notified.forEach(pod -> Refusals.of(handle).withdraw(pod, Remedy.BACKFILL));
   }
 
   private boolean isHeld(Choice other) {
@@ -372,6 +429,7 @@ final class Turn {
     JobRoom last = requireNonNull(entry);
     parts.laterPods.takeOver(last.view());
     HeldRoom.of(handle).end(last, reason);
+    withdrawNotice();
     if (announced) {
       queues.tellHeldPods(last);
     }

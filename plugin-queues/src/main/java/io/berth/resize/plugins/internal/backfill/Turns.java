@@ -10,6 +10,9 @@ import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.usage.Charge;
@@ -17,6 +20,8 @@ import io.berth.framework.usage.Usage;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.limits.WaitingJob;
+import io.berth.resize.plugins.internal.reasons.TurnNotice;
+import io.berth.resize.plugins.internal.reasons.TurnRefusals;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +32,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -139,6 +143,9 @@ public final class Turns implements HeldRoom.TurnGiver {
       waiting.remove(pod);
     }
     reviewIfMember(pod);
+    if (after != null && after.allocated() && (before == null || !before.allocated())) {
+      turns.forEach(turn -> turn.placed(pod));
+    }
     if (after != null && after.allocated() && turns.stream().anyMatch(turn -> turn.isAffectedBy(pod))) {
       clusterChanged();
     }
@@ -321,7 +328,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
     Turn next = Turn.of(job, parts);
     if (next == null) {
-      waiting.passOver(job);
+      passOver(job, queues.leavesOthersTheirShares(job) ? TurnRefusals.NO_ROOM_COMES_FREE : Refusal.NOT_NEEDED);
       return true;
     }
     if (firstBlocked != null && next.isWantedBy(firstBlocked)) {
@@ -369,10 +376,17 @@ public final class Turns implements HeldRoom.TurnGiver {
         holders.put(turn, requireNonNull(job));
       } else {
         end(turn, reason);
-        Optional.ofNullable(job).ifPresent(waiting::passOver);
+        if (job != null) {
+          passOver(job, TurnRefusals.lostTurn(reason));
+        }
       }
     }
     return holders;
+  }
+
+  private void passOver(WaitingJob job, Refusal refusal) {
+    waiting.passOver(job);
+    job.pods().forEach(pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, refusal));
   }
 
   private void end(Turn turn, String reason) {
@@ -388,11 +402,5 @@ public final class Turns implements HeldRoom.TurnGiver {
       }
     }
     return null;
-  }
-
-  /** Returns where room is held for the pod's job, or the empty string. */
-  public String noteFor(PodInfo pod) {
-    Turn turn = turnOf(pod);
-    return turn == null ? "" : TurnNotice.of(turn.hold()).toString();
   }
 }

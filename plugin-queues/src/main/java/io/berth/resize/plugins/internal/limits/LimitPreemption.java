@@ -142,6 +142,7 @@ public final class LimitPreemption implements QueueListener {
     if (refused.contains(shape) || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return;
     }
+    remedies.searchBegins(pod);
     LimitSearch.Result found = remedies.searchInQueue(job, pod);
     if (found == null || remedies.ownerAgainst(found) != null
         || !remedies.open(found, "Preempted by " + job.name() + " at a limit of queue " + queue)) {

@@ -9,6 +9,7 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.GroupObjects;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.queues.PodJob;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +38,7 @@ public final class PreemptionDelays {
     if (!end.isAfter(handle.timers().now())) {
       return PreemptionEligibility.ELIGIBLE;
     }
-    remedies.startOverAt(pod, end, GroupObjects.DELAY_FIELD);
+    remedies.refuseForNow(pod, PreemptionRefusals.delayed(GroupObjects.DELAY_FIELD, end));
     return new PreemptionEligibility.NotEligible("the job's preemption delay lasts until " + end, QueueCapacity.NAME);
   }
 

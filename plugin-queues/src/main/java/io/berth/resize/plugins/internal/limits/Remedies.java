@@ -17,6 +17,9 @@ import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.QueueCapacity;
@@ -29,10 +32,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -52,8 +54,10 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Batch checks;
+  private final Refusals refusals;
   // By the key of a pod.
-  private final Map<String, String> refusals = new LinkedHashMap<>();
+  /** The pods whose check is due, or has met an objection. */
+  private final Set<String> uncleared = new LinkedHashSet<>();
   private final Set<String> cleared = new HashSet<>();
   private final Map<String, Alarm> alarms = new HashMap<>();
   private @Nullable Reclaiming reclaiming;
@@ -74,14 +78,15 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     boolean mayObjectTo(PodInfo winner);
 
     /** As {@link RemedyOrder.Earlier#objectionTo}. */
-    @Nullable String objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims);
+    @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims);
   }
 
   Remedies(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
+    this.refusals = Refusals.of(handle);
     checks = new Batch(handle, Duration.ZERO, keys -> {
-      Map<Object, Optional<String>> objectionsByShape = new HashMap<>();
+      Map<Object, Optional<Refusal>> objectionsByShape = new HashMap<>();
       keys.forEach(key -> check(key, objectionsByShape));
     });
     RemedyOrder.of(handle).putBeforePlans(this);
@@ -99,18 +104,43 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   public void ownersChanged() {
-    refusals.keySet().forEach(checks::add);
+    uncleared.forEach(checks::add);
   }
 
   /** Answers a preemption in the pod's cycle. A reclaim that has yet to answer refuses it by itself. */
   public PreemptionEligibility mayPreempt(PodInfo pod) {
     if (!hasVictims(pod) || awaitsReclaim(pod) || cleared.remove(pod.key()) || WaitingJob.of(pod, handle) == null
         || (!mayFitWithoutLeavingPods(pod) && !mayOwnerObject(pod))) {
-      refusals.remove(pod.key());
+      uncleared.remove(pod.key());
+      refusals.withdraw(pod, Remedy.PREEMPTION_CHECK);
+      if (!awaitsReclaim(pod)) {
+        searchBegins(pod);
+      }
       return PreemptionEligibility.ELIGIBLE;
     }
+    Refusal objection = refusals.answer(pod, Remedy.PREEMPTION_CHECK);
+    if (objection == null) {
+      refusals.ask(pod, Remedy.PREEMPTION_CHECK);
+    }
+    checkLater(pod);
+    return new PreemptionEligibility.NotEligible((objection == null ? CHECK_FIRST : objection.clause()) + ".", QueueCapacity.NAME);
+  }
+
+  private void checkLater(PodInfo pod) {
+    uncleared.add(pod.key());
     checks.add(pod.key());
-    return new PreemptionEligibility.NotEligible(refusals.computeIfAbsent(pod.key(), key -> CHECK_FIRST) + ".", QueueCapacity.NAME);
+  }
+
+  /** Drops the last refusal of a preemption. The search that follows states it again if it still holds. */
+  void searchBegins(PodInfo pod) {
+    if (refusals.answer(pod, Remedy.PREEMPTION) != null) {
+      membersOfJob(pod).forEach(member -> refusals.withdraw(member, Remedy.PREEMPTION));
+    }
+  }
+
+  private List<PodInfo> membersOfJob(PodInfo pod) {
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    return gang == null || !pod.nodeName().isEmpty() ? List.of(pod) : gang.pending();
   }
 
   private boolean hasVictims(PodInfo pod) {
@@ -138,11 +168,15 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
         .anyMatch(node -> PlannedUsage.mayFit(pod, node, queues.planned().requestedOn(node, pod)));
   }
 
-  private void check(String key, Map<Object, Optional<String>> objectionsByShape) {
-    String before = refusals.remove(key);
-    PodInfo pod = before == null ? null : handle.pod(key);
-    WaitingJob job = pod == null || !handle.planning().isRunning() ? null : WaitingJob.of(pod, handle);
-    if (pod == null || job == null) {
+  private void check(String key, Map<Object, Optional<Refusal>> objectionsByShape) {
+    PodInfo pod = uncleared.remove(key) ? handle.pod(key) : null;
+    if (pod == null) {
+      return;
+    }
+    boolean isFirstAnswer = refusals.isAsked(pod, Remedy.PREEMPTION_CHECK);
+    refusals.withdraw(pod, Remedy.PREEMPTION_CHECK);
+    WaitingJob job = handle.planning().isRunning() ? WaitingJob.of(pod, handle) : null;
+    if (job == null) {
       return;
     }
     List<PodInfo> placed = job.gang() != null || mayFitWithoutLeavingPods(pod) ? placeInRoomComingFree(job) : List.of();
@@ -150,14 +184,15 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       handle.activate(pod);
       return;
     }
-    String objection = !mayOwnerObject(pod) ? null : objectionsByShape
+    Refusal objection = !mayOwnerObject(pod) ? null : objectionsByShape
         .computeIfAbsent(job.shape(queues), shape -> Optional.ofNullable(searchInQueue(job, pod)).map(this::ownerAgainst)).orElse(null);
     if (objection == null) {
       cleared.add(key);
     } else {
-      refusals.put(key, objection);
+      uncleared.add(key);
+      refusals.record(pod, Remedy.PREEMPTION_CHECK, objection);
     }
-    if (!Objects.equals(objection, before)) {
+    if (isFirstAnswer || objection == null) {
       handle.activate(pod);
     }
   }
@@ -178,7 +213,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return gang == null ? search.find() : search.findFor(gang, job.core());
   }
 
-  @Nullable String ownerAgainst(LimitSearch.Result found) {
+  @Nullable Refusal ownerAgainst(LimitSearch.Result found) {
     return owners == null ? null : owners.objectionTo(found.placed(), found.placed(), found.victims());
   }
 
@@ -195,11 +230,17 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return opened;
   }
 
-  /** Retries the pod, from the first remedy on, when a rule stops keeping it from evicting. */
-  public void startOverAt(PodInfo pod, Instant time, String rule) {
-    TimedRefusals.of(handle).report(pod, time, rule);
+  /** Records a refusal with a known end, unless another ends sooner. The pod is retried then, from the first remedy on. */
+  public void refuseForNow(PodInfo pod, Refusal refusal) {
+    Instant time = requireNonNull(refusal.until());
+    Refusal known = refusals.answer(pod, Remedy.PREEMPTION);
+    if (known == null || Refusal.DECIDING_FIRST.compare(refusal, known) < 0) {
+      membersOfJob(pod).forEach(member -> refusals.record(member, Remedy.PREEMPTION, refusal));
+    }
+    TimedRefusals.of(handle).reportProtection(time);
     alarms.computeIfAbsent(pod.key(), key -> new Alarm(handle, () -> {
       alarms.remove(key);
+      searchBegins(pod);
       startOver(pod);
       handle.activate(pod);
     })).ringBy(time);
@@ -216,7 +257,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   @Override
   public boolean haveYetToRefuse(PodInfo pod) {
     PodWait wait = handle.podWait(pod.uid());
-    boolean preemptsNext = CHECK_FIRST.equals(refusals.get(pod.key())) || (wait != null && wait.stage() == PodWait.Stage.ACTIVE);
+    boolean preemptsNext = refusals.isAsked(pod, Remedy.PREEMPTION_CHECK) || (wait != null && wait.stage() == PodWait.Stage.ACTIVE);
     return queues.counted(pod) != null && (awaitsReclaim(pod) || (preemptsNext && hasVictims(pod)));
   }
 
@@ -226,10 +267,11 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     WaitingJob waiting = queues.counted(first) == null || !handle.planning().isRunning() ? null : WaitingJob.of(first, handle);
     if (waiting == null || placeInRoomComingFree(waiting).isEmpty()
         || !queues.nodeTrial(trial -> waiting.search(trial, node -> 0)).isEmpty()) {
-      return owners == null ? null : owners.objectionTo(job, arriving, victims);
+      Refusal objection = owners == null ? null : owners.objectionTo(job, arriving, victims);
+      return objection == null ? null : objection.clause();
     }
-    refusals.put(first.key(), CHECK_FIRST);
-    checks.add(first.key()); // holds that room, so that no other job counts on it
+    refusals.ask(first, Remedy.PREEMPTION_CHECK);
+    checkLater(first); // holds that room, so that no other job counts on it
     leavingSoon(handle).forEach(pod -> TimedRefusals.of(handle).reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
     return "room for it is already coming free";
   }
@@ -239,7 +281,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     QueuePod counted = queues.accounting().pod(key);
     PodInfo pod = handle.pod(key);
     if (counted == null || pod == null || (counted.placed() && !pod.resizeDeferred())) {
-      refusals.remove(key);
+      uncleared.remove(key);
       cleared.remove(key);
       Optional.ofNullable(alarms.remove(key)).ifPresent(Alarm::cancel);
     }

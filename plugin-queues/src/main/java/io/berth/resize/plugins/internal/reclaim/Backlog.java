@@ -6,6 +6,9 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.PeriodicRetries;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import io.berth.framework.podgroup.PodGroupState;
@@ -28,7 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The pods that may want a reclaim, because no node or no ancestor queue has room, and the last answer that each has got. */
+/** The pods that may want a reclaim, because no node or no ancestor queue has room. Their answers are in the {@link Refusals}. */
 public final class Backlog implements Remedies.Reclaiming {
   private static final Duration BETWEEN_PERIODIC_ROUNDS = Duration.ofMinutes(5);
 
@@ -36,6 +39,7 @@ public final class Backlog implements Remedies.Reclaiming {
   private final SchedulerQueues queues;
   private final Handle handle;
   private final Followers followers;
+  private final Refusals refusals;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
   /** The pods that have had their turn since the last complete round. */
   private final Set<String> served = new HashSet<>();
@@ -47,7 +51,6 @@ public final class Backlog implements Remedies.Reclaiming {
   private static final class Entry {
     final PodInfo pod;
     final Instant since;
-    @Nullable String refusal;
     boolean refusedWhileHeld;
     boolean askedAgain;
     boolean triedToPreempt;
@@ -63,6 +66,7 @@ public final class Backlog implements Remedies.Reclaiming {
     this.queues = queues;
     this.handle = handle;
     this.followers = Followers.of(handle);
+    this.refusals = Refusals.of(handle);
   }
 
   boolean isEmpty() {
@@ -70,20 +74,31 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   /**
-   * Adds a pod that found no node. Returns why it could not reclaim, which may be empty, or {@code null} if it has yet to ask. A refusal
+   * Adds a pod that found no node. Returns whether a round has answered it. A refusal
    * under a queue's bound expires when the pod is released. A pod that was told that it needs no reclaim may have lost its room to another,
    * and asks again. It does so only once, because a round does not see every obstacle.
    */
-  public @Nullable String add(PodInfo pod) {
+  public boolean add(PodInfo pod) {
     Entry entry = entry(pod);
-    if (entry.refusedWhileHeld && !shared.limits.held().contains(pod)) {
-      entry.refusal = null;
-    } else if ("".equals(entry.refusal) && !entry.refusedWhileHeld && !entry.askedAgain) {
-      entry.refusal = null;
+    Refusal answer = answerTo(pod);
+    if (answer == null || (entry.refusedWhileHeld && !shared.limits.held().contains(pod))) {
+      ask(pod);
+    } else if (!answer.isNeeded() && !entry.refusedWhileHeld && !entry.askedAgain) {
+      ask(pod);
       entry.askedAgain = true;
     }
     requestRoundFor(pod);
-    return entry.refusal;
+    return answerTo(pod) != null;
+  }
+
+  private void ask(PodInfo pod) {
+    if (shared.args.reclaim()) {
+      refusals.ask(pod, Remedy.RECLAIM);
+    }
+  }
+
+  private @Nullable Refusal answerTo(PodInfo pod) {
+    return refusals.answer(pod, Remedy.RECLAIM);
   }
 
   /** Records that a plugin wants the pod to preempt in its queue. Only then may a reclaim preempt for it, or for its gang. */
@@ -103,14 +118,13 @@ public final class Backlog implements Remedies.Reclaiming {
 
   @Override
   public void askAgain(PodInfo pod) {
-    entry(pod).refusal = null;
+    ask(entry(pod).pod);
     shared.ticker.request();
   }
 
   @Override
   public boolean hasYetToRefuse(PodInfo pod) {
-    Entry entry = byUid.get(pod.uid());
-    return shared.profiles.containsKey(pod.schedulerName()) && (entry == null || entry.refusal == null);
+    return shared.profiles.containsKey(pod.schedulerName()) && answerTo(pod) == null;
   }
 
   /** Adds the pod if its cycle leaves it pending, even if another plugin ends PostFilter early. */
@@ -178,13 +192,14 @@ public final class Backlog implements Remedies.Reclaiming {
   private void answerAsItsLeader(Entry entry) {
     PodInfo leader = followers.leaderOf(entry.pod);
     Entry first = leader == null || !served.contains(leader.uid()) ? null : byUid.get(leader.uid());
-    if (first == null || first.refusal == null) {
+    Refusal answer = first == null ? null : answerTo(first.pod);
+    if (first == null || answer == null) {
       return;
     }
-    if (entry.refusal == null) {
-      refuse(entry.pod, first.refusal);
+    if (answerTo(entry.pod) == null) {
+      refuse(entry.pod, answer);
     } else {
-      entry.refusal = first.refusal;
+      refusals.record(entry.pod, Remedy.RECLAIM, answer);
       entry.askedAgain = first.askedAgain;
     }
   }
@@ -212,8 +227,9 @@ public final class Backlog implements Remedies.Reclaiming {
       QueuePod counted = queues.counted(entry.pod);
       if (counted == null || (hasNothingToAsk(counted, entry.pod) && !queues.planned().isReserved(counted))) {
         byUid.remove(entry.pod.uid());
+        refusals.withdraw(entry.pod, Remedy.RECLAIM);
       } else if (shared.args.reclaim() && mayAsk(counted) && !awaitsRoom(entry.pod) && !served.contains(counted.uid())) {
-        asker(counted).ifPresentOrElse(askers::add, () -> refuse(entry.pod, ""));
+        asker(counted).ifPresentOrElse(askers::add, () -> refuse(entry.pod, Refusal.NOT_NEEDED));
       }
     }
     askers.sort(Comparator.comparingInt((Asker asker) -> queues.priority(asker.pod())).reversed()
@@ -265,26 +281,29 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   /**
-   * A new answer costs one cycle, in which the pod may preempt within its queue and its condition gets the reason. For a follower only the
-   * first answer does; after that, its leader's cycle is enough.
+   * Records a round's answer. The first costs one cycle, in which the pod may preempt within its queue. A later one does only if the pod
+   * has begun or ceased to need a reclaim. For a follower, its leader's cycle is enough then.
    */
-  private void refuse(PodInfo pod, String reason) {
+  private void refuse(PodInfo pod, Refusal refusal) {
     served.add(pod.uid());
     Entry entry = entry(pod);
     entry.refusedWhileHeld = shared.limits.held().contains(pod);
-    if (entry.refusal != null && followers.leaderOf(pod) != null) {
-      entry.refusal = reason;
-    } else if (!reason.equals(entry.refusal)) {
-      entry.refusal = reason;
-      if (!reason.isEmpty()) {
-        entry.askedAgain = false;
-        shared.observers.forEach(observer -> observer.refused(pod, reason));
-      }
-      if (entry.refusedWhileHeld) {
-        shared.limits.preemption().held(pod);
-      } else {
-        handle.activate(pod);
-      }
+    Refusal before = answerTo(pod);
+    refusals.record(pod, Remedy.RECLAIM, refusal);
+    if (refusal.hasSameCause(before) || (before != null && followers.leaderOf(pod) != null)) {
+      return;
+    }
+    if (refusal.isNeeded()) {
+      entry.askedAgain = false;
+      shared.observers.forEach(observer -> observer.refused(pod, refusal.clause()));
+    }
+    if (before != null && before.isNeeded() == refusal.isNeeded()) {
+      return;
+    }
+    if (entry.refusedWhileHeld) {
+      shared.limits.preemption().held(pod);
+    } else {
+      handle.activate(pod);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.berth.resize.plugins.internal.reclaim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.Placement;
 import io.berth.framework.podgroup.PodGroupFit;
@@ -10,6 +11,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.limits.Limits;
+import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +40,7 @@ final class JobReclaim {
   private final int comparedPlacements;
   private final ReclaimRound round;
   private final AskingJob job;
-  private final List<String> reasons = new ArrayList<>();
+  private final List<Refusal> reasons = new ArrayList<>();
 
   JobReclaim(SharedFairShare shared, ReclaimRound round, AskingJob job) {
     this.queues = shared.queues;
@@ -55,26 +57,20 @@ final class JobReclaim {
     }
     PodGroupState gang = job.gang();
     if (!job.isComplete()) {
-      return refuse("too few of its pods wait");
+      return refuse(ReclaimRefusals.TOO_FEW_MEMBERS);
     }
-    return gang == null ? plan(member -> null) : round.mayGain(job.core().get(0)) && fitsAlready(gang) ? refuse("") : findFor(gang);
-  }
-
-  /** Returns why {@link #find} found nothing; empty if the job needs no reclaim. */
-  String refusal(Asker member) {
-    String reason = reasons.get(0);
-    if (reason.isEmpty() || job.isSingle()) {
-      return reason;
+    if (gang == null) {
+      return plan(member -> null);
     }
-    boolean hasMinMember = queues.accounting().minMember(member.counted()) > 1;
-    return (hasMinMember ? "its PodGroup cannot reach minMember: " : "its gang cannot reach its minimum: ") + reason;
+    return round.mayGain(job.core().get(0)) && fitsAlready(gang) ? refuse(Refusal.NOT_NEEDED) : findFor(gang);
   }
 
-  void preferReason(String reason) {
-    reasons.add(0, reason);
+  /** Returns why {@link #find} found nothing: the first refusal that ends by time alone, or else the one that it met first. */
+  Refusal refusal() {
+    return reasons.stream().filter(reason -> reason.kind().isTimed()).min(Refusal.DECIDING_FIRST).orElse(reasons.get(0));
   }
 
-  private List<ReclaimChoice> refuse(String reason) {
+  private List<ReclaimChoice> refuse(Refusal reason) {
     reasons.add(reason);
     return List.of();
   }
@@ -92,7 +88,7 @@ final class JobReclaim {
         Optional.of(confirmed(gang, plan(member -> placement.nodes()))).filter(option -> !option.isEmpty()).ifPresent(options::add);
       }
     }
-    reasons.add("it has no placement");
+    reasons.add(ReclaimRefusals.NO_PLACEMENT);
     return options.stream().min(Comparator.comparing(this::lostWork).thenComparingLong(option -> victims(option).count()))
         .orElseGet(() -> gang.root().tree().skip(1).anyMatch(PodGroupInfo::hasTopology) ? onChosenNodes(gang) : List.of());
   }
@@ -103,7 +99,7 @@ final class JobReclaim {
 
   private List<ReclaimChoice> onChosenNodes(PodGroupState gang) {
     ReclaimCheck check = round.check(job.core().get(0), job.demand(queues));
-    List<PodInfo> possible = check.entryRefusal() != null ? List.of() : round.candidates().queues().stream().filter(check::mayTakeFrom)
+    List<PodInfo> possible = check.excess() != null ? List.of() : round.candidates().queues().stream().filter(check::mayTakeFrom)
         .flatMap(queue -> round.candidates().of(queue).stream()).map(Candidate::pod).toList();
     Map<String, Long> victimsByNode = possible.stream().collect(Collectors.groupingBy(PodInfo::nodeName, Collectors.counting()));
     round.spend(possible.size() / 10);
@@ -124,7 +120,7 @@ final class JobReclaim {
     Map<String, String> found = nodesByUid(
         searchWithout(gang, Stream.concat(queues.planned().leaving().stream(), victims(planned)), node -> nodes.contains(node) ? 0 : 1));
     return found.size() < planned.size()
-        ? refuse("the allowed evictions do not make room for all of them")
+        ? refuse(ReclaimRefusals.NOT_FOR_ALL_MEMBERS)
         : planned.stream().map(it -> new ReclaimChoice(it.pod(), it.queue(), requireNonNull(found.get(it.pod().uid())), it.victims()))
             .toList();
   }

@@ -75,7 +75,7 @@ final class NodeReclaim {
   /** Returns allowed victims of which none can be spared, or {@code null}. The pods are given in the order of preference. */
   @Nullable VictimSet find(List<Candidate> preferred) {
     candidates = preferred;
-    return none.check().entryRefusal() == null && hasRoomWithout(preferred.stream()) ? extend(none) : null;
+    return none.check().excess() == null && hasRoomWithout(preferred.stream()) ? extend(none) : null;
   }
 
   /**

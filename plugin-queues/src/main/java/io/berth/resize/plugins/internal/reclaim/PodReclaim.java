@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Code;
 import io.berth.framework.Status;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueRank;
@@ -11,6 +12,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
@@ -252,15 +254,13 @@ final class PodReclaim {
     return new NodeReclaim(queues, round, asker, rules, node(name));
   }
 
-  /** Returns why {@link #find} found nothing; empty if the pod needs no reclaim. */
-  String refusal() {
+  /** Returns why {@link #find} found nothing. */
+  Refusal refusal() {
     if (fitsAlready) {
-      return "";
+      return Refusal.NOT_NEEDED;
     }
-    if (donors.isEmpty()) {
-      return "no other queue has preemptible pods above its share";
-    }
-    return "the allowed evictions make room on no node"
-        + (rules.obstacles().isEmpty() ? "" : " (" + String.join("; ", rules.obstacles()) + ")");
+    return donors.isEmpty()
+        ? ReclaimRefusals.NO_GIVER
+        : ReclaimRefusals.noRoom(asker.queue().name(), round.demandOfJob(asker), rules.obstacles());
   }
 }

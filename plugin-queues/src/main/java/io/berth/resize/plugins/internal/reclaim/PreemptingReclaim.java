@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.reclaim;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.limits.LimitSearch;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,15 +48,28 @@ final class PreemptingReclaim {
     refusedShapes.clear();
   }
 
-  /** Returns a reclaim for each missing member, of which the first has the preempted pods too; or none. A job has its lowest priority. */
-  List<ReclaimChoice> find(AskingJob job) {
+  /**
+   * Returns a reclaim for each missing member, of which the first has the preempted pods too; or none. A job has its lowest priority.
+   *
+   * @param onRefusal is called if the job cannot reclaim even without all lower priorities of its queue
+   */
+  List<ReclaimChoice> find(AskingJob job, Consumer<Refusal> onRefusal) {
     Asker lowest = job.isComplete() ? Collections.min(job.core(), Comparator.comparingInt(asker -> queues.priority(asker.pod()))) : null;
     if (lowest == null || !mayPreempt(job, lowest) || (job.isSingle() && !refusedShapes.add(round.shapeOf(lowest)))) {
       return List.of();
     }
     LimitSearch own = ownVictims(job, lowest);
-    List<ReclaimChoice> first = own == null || own.mostVictims().isEmpty() ? List.of() : reclaimWithout(own.mostVictims(), job);
-    if (own == null || JobReclaim.victims(first).findAny().isEmpty()) {
+    List<PodInfo> most = own == null ? List.of() : own.mostVictims();
+    if (own == null || most.isEmpty()) {
+      return List.of();
+    }
+    round.spend(most.size() / 10);
+    var search = new JobReclaim(shared, round, job);
+    List<ReclaimChoice> first = round.without(most, search::find);
+    if (first.isEmpty()) {
+      onRefusal.accept(search.refusal());
+    }
+    if (JobReclaim.victims(first).findAny().isEmpty()) {
       return List.of();
     }
     Set<String> nodes = first.stream().map(ReclaimChoice::node).collect(Collectors.toSet());
@@ -83,7 +98,7 @@ final class PreemptingReclaim {
     List<QueuePod> lower = queues.placed().below(lowest.queue().name(), queues.priority(lowest.pod())).toList();
     round.spend(lower.size() / 10);
     QueueAmounts growth = lower.stream().map(pod -> accounting.demand(pod, pod.node())).reduce(job.demand(queues), QueueAmounts::minus);
-    if (round.check(lowest, growth).entryRefusal() != null) {
+    if (round.check(lowest, growth).excess() != null) {
       return null;
     }
     VictimRules rules = lowest.handle().room().victimRules(EvictionCause.PREEMPTION, lowest.pod());

@@ -10,6 +10,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.internal.Followers;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -17,8 +18,10 @@ import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.ShareExcess;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.limits.PodShape;
+import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.queues.QueueAmounts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,7 +49,7 @@ final class ReclaimRound {
 
   private final SharedFairShare shared;
   private final Handle handle;
-  private final BiConsumer<PodInfo, String> refusals;
+  private final BiConsumer<PodInfo, Refusal> refusals;
   private final PreemptingReclaim preempting;
   /** The reclaims of the earlier members of a group, during its dry run. */
   private final List<ReclaimChoice> assumed = new ArrayList<>();
@@ -54,7 +57,7 @@ final class ReclaimRound {
   private int missingMembers = 1;
   private @Nullable Snapshot snapshot;
   private @Nullable Candidates candidates;
-  private Map<Object, String> refusalsByShape = new HashMap<>();
+  private Map<Object, Refusal> refusalsByShape = new HashMap<>();
   private Function<Asker, @Nullable List<String>> allowedNodes = asker -> null;
   private Set<String> spared = Set.of();
   /** The winner that a trial has started, if the round only looks ahead. */
@@ -79,7 +82,7 @@ final class ReclaimRound {
   /** A leaf's pods, ranked when the round had made a number of reclaims. */
   private record Turn(Deque<Asker> askers, List<QueueRank> ranks, int reclaims) {}
 
-  ReclaimRound(SharedFairShare shared, Handle handle, BiConsumer<PodInfo, String> refusals) {
+  ReclaimRound(SharedFairShare shared, Handle handle, BiConsumer<PodInfo, Refusal> refusals) {
     this.shared = shared;
     this.handle = handle;
     this.refusals = refusals;
@@ -142,25 +145,32 @@ final class ReclaimRound {
     Asker first = job.members().get(0);
     var search = new JobReclaim(shared, this, job);
     List<ReclaimChoice> found = first.heldByOwnQueue() ? List.of() : search.find();
-    if (found.isEmpty() && (first.heldByOwnQueue() || !search.refusal(first).isEmpty())) {
-      found = preempting.find(job);
+    if (!found.isEmpty()) {
+      return found;
+    }
+    Refusal alone = first.heldByOwnQueue() ? Refusal.NOT_NEEDED : search.refusal();
+    List<Refusal> withPreemption = new ArrayList<>();
+    if (first.heldByOwnQueue() || alone.isNeeded()) {
+      found = preempting.find(job, withPreemption::add);
     }
     if (found.isEmpty()) {
-      refuse(job, search);
+      refuse(job, alone, withPreemption);
     }
     return found;
   }
 
-  /** If the job as a whole may not ask, that is the reason, whatever has stopped its first members. Otherwise it is a waiting owner. */
-  private void refuse(AskingJob job, JobReclaim search) {
+  /**
+   * If the job as a whole may not ask, that is the reason, whatever has stopped its first members. Otherwise it is a waiting owner. A known
+   * time at which it can reclaim together with a preemption says more than either.
+   */
+  private void refuse(AskingJob job, Refusal alone, List<Refusal> withPreemption) {
     Asker first = job.members().get(0);
-    boolean needsReclaim = !first.heldByOwnQueue() && !search.refusal(first).isEmpty();
-    String atEntry = needsReclaim ? entryRefusal(first, job.demand(shared.queues)) : null;
-    if (atEntry != null && job.isComplete()) {
-      search.preferReason(atEntry);
-    }
-    job.members().forEach(member -> refusals.accept(member.pod(), needsReclaim ? search.refusal(member) : ""));
-    if (needsReclaim && atEntry == null) {
+    Refusal atEntry = alone.isNeeded() ? entryRefusal(first, job.demand(shared.queues)) : null;
+    Refusal refusal = withPreemption.stream().filter(other -> other.kind().isTimed()).findFirst()
+        .orElse(atEntry != null && job.isComplete() ? atEntry : alone);
+    Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(first.counted()) > 1);
+    job.members().forEach(member -> refusals.accept(member.pod(), ofJob));
+    if (alone.isNeeded() && atEntry == null) {
       job.members().forEach(shared.owners::add);
     }
   }
@@ -172,7 +182,7 @@ final class ReclaimRound {
    * @param sparedUids the pods that must not be victims
    */
   List<ReclaimChoice> dryRun(AskingJob job, Function<Asker, @Nullable List<String>> nodes, Set<String> sparedUids,
-      Consumer<String> onRefusal) {
+      Consumer<Refusal> onRefusal) {
     PlannedUsage planned = shared.queues.planned();
     allowedNodes = nodes;
     spared = sparedUids;
@@ -224,7 +234,7 @@ final class ReclaimRound {
 
   /** A refusal under an assumption says nothing about other pods, and the reverse. */
   private List<ReclaimChoice> withOwnRefusals(Supplier<List<ReclaimChoice>> search) {
-    Map<Object, String> outer = refusalsByShape;
+    Map<Object, Refusal> outer = refusalsByShape;
     refusalsByShape = new HashMap<>();
     try {
       return search.get();
@@ -241,13 +251,13 @@ final class ReclaimRound {
   private void open(List<ReclaimChoice> together, Handle profile) {
     List<PodInfo> victims = JobReclaim.victims(together).toList();
     Set<String> overBudget = victims.stream().filter(newBudgetTest()).map(PodInfo::uid).collect(Collectors.toSet());
-    Status status = shared.reclaims.open(together, overBudget, profile);
-    if (status.isSuccess()) {
+    Refusal refusal = shared.reclaims.open(together, overBudget, profile);
+    if (refusal == null) {
       reclaims += together.size();
       refusalsByShape.clear();
       preempting.forgetRefusals();
     } else {
-      together.forEach(reclaim -> refusals.accept(reclaim.pod(), status.message()));
+      together.forEach(reclaim -> refusals.accept(reclaim.pod(), refusal));
     }
   }
 
@@ -264,8 +274,8 @@ final class ReclaimRound {
   }
 
   /** Returns a reclaim, or passes on why there is none. Equal pods share a refusal until the next reclaim. */
-  @Nullable ReclaimChoice search(Asker asker, Consumer<String> onRefusal) {
-    String refusal = entryRefusal(asker, asker.demand(shared.queues, ""));
+  @Nullable ReclaimChoice search(Asker asker, Consumer<Refusal> onRefusal) {
+    Refusal refusal = entryRefusal(asker, asker.demand(shared.queues, ""));
     if (refusal != null) {
       onRefusal.accept(refusal);
       return null;
@@ -295,17 +305,24 @@ final class ReclaimRound {
         asker.isResize() ? pod.uid() : PodShape.of(requireNonNullElse(leader, pod).pod()));
   }
 
-  private @Nullable String entryRefusal(Asker asker, QueueAmounts demand) {
+  private @Nullable Refusal entryRefusal(Asker asker, QueueAmounts demand) {
     if (asker.pod().neverPreempts()) {
-      return "the pod's preemptionPolicy is Never";
+      return ReclaimRefusals.NEVER_PREEMPTS;
     }
     if (asker.isResize() && shared.queues.planned().isLeaving(asker.pod())) {
-      return "the pod is being evicted";
+      return ReclaimRefusals.BEING_EVICTED;
     }
     if (asker.rules().mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
-      return not.reason();
+      return ReclaimRefusals.of(not);
     }
-    return check(asker, demand).entryRefusal();
+    ShareExcess excess = check(asker, demand).excess();
+    return excess == null ? null : ReclaimRefusals.of(excess);
+  }
+
+  /** Returns what the pod, or the core of its gang, adds to its queues. */
+  QueueAmounts demandOfJob(Asker asker) {
+    QueueAmounts ofGang = asker.isResize() ? null : shared.limits.gangs().demand(asker.pod());
+    return ofGang == null ? asker.demand(shared.queues, "") : ofGang;
   }
 
   /** Returns whether any pod is leaving or may be taken for this one. Otherwise a search ends without a trial. */

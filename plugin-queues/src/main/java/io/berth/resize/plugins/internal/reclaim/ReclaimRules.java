@@ -14,13 +14,14 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.plugins.internal.reasons.Obstacle;
 import io.berth.resize.queues.QueueInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ final class ReclaimRules {
   private final Asker asker;
   private final RunningJobs jobs;
   private final VictimRules rules;
-  private final Set<String> obstacles = new TreeSet<>();
+  private final Set<Obstacle> obstacles = new LinkedHashSet<>();
 
   ReclaimRules(SharedFairShare shared, ReclaimRound round, Asker asker) {
     this.shared = shared;
@@ -48,7 +49,7 @@ final class ReclaimRules {
   }
 
   /** Returns the protections that have stood in the way so far. */
-  Set<String> obstacles() {
+  Set<Obstacle> obstacles() {
     return obstacles;
   }
 
@@ -60,7 +61,7 @@ final class ReclaimRules {
 
   private boolean losesLittle(Candidate pod) {
     if (!pod.losesLittle()) {
-      obstacles.add("jobs have done too much work to be evicted for a pod above its quota");
+      obstacles.add(Obstacle.TOO_MUCH_WORK);
     }
     return pod.losesLittle();
   }
@@ -100,7 +101,7 @@ final class ReclaimRules {
       return false;
     }
     if (!check.keepsShareWithout(queue, ShareAmounts.of(VictimSet.charges(pods.stream())))) {
-      obstacles.add("the other queue would fall below its share");
+      obstacles.add(Obstacle.GIVER_BELOW_SHARE);
       return false;
     }
     return true;
@@ -108,7 +109,7 @@ final class ReclaimRules {
 
   private @Nullable VictimSet withinBudgets(VictimSet victims) {
     if (shared.args.respectBudgets() && victims.stream().map(Candidate::pod).anyMatch(round.newBudgetTest())) {
-      obstacles.add("disruption budgets allow no more evictions");
+      obstacles.add(Obstacle.BUDGET);
       return null;
     }
     return victims;
@@ -139,9 +140,9 @@ final class ReclaimRules {
       return end != null && end.isAfter(asker.handle().timers().now().plus(SOON));
     }
     if (end != null) {
-      obstacles.add(isEarned ? "jobs are protected after an earlier eviction" : "jobs have not reached their reclaimMinRuntime");
+      obstacles.add(isEarned ? Obstacle.earnedProtection(end) : Obstacle.minRuntime(end));
       shared.ticker.requestAt(end);
-      TimedRefusals.of(asker.handle()).report(asker.pod(), end, isEarned ? "reclaimPolicy" : "reclaimMinRuntime");
+      TimedRefusals.of(asker.handle()).reportProtection(end);
     }
     return end != null;
   }
@@ -158,24 +159,24 @@ final class ReclaimRules {
   }
 
   private boolean isEvictable(PodInfo pod) {
-    String obstacle = obstacle(pod);
+    Obstacle obstacle = obstacle(pod);
     if (obstacle != null) {
       obstacles.add(obstacle);
     }
     return obstacle == null;
   }
 
-  private @Nullable String obstacle(PodInfo pod) {
+  private @Nullable Obstacle obstacle(PodInfo pod) {
     NodeInfo node = round.snapshot().node(pod.nodeName());
     if (node == null || round.candidates().get(pod) == null) {
-      return "a PodGroup cannot be evicted as a whole";
+      return Obstacle.PART_OF_GROUP;
     }
     if (shared.replaced.isProtected(pod)) {
-      return "pods were already reclaimed once";
+      return Obstacle.RECLAIMED_BEFORE;
     }
     if (pod.resizeDeferred() && shared.reclaims.of(pod) != null) { // its victims would have gone for nothing
-      return "pods are reclaiming room for their resize";
+      return Obstacle.RESIZING;
     }
-    return rules.mayEvict(pod, node) instanceof PreemptionEligibility.NotEligible not ? not.reason() : null;
+    return rules.mayEvict(pod, node) instanceof PreemptionEligibility.NotEligible not ? Obstacle.of(not) : null;
   }
 }

@@ -14,6 +14,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
@@ -21,6 +22,7 @@ import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
 import java.util.ArrayList;
@@ -60,11 +62,11 @@ public final class Reclaims {
   }
 
   /**
-   * Opens one request for a pod, or for the members of a group.
+   * Opens one request for a pod, or for the members of a group. Returns why it was not opened, or {@code null}.
    *
    * @param overBudget the UIDs of the victims that a disruption budget protects
    */
-  Status open(List<ReclaimChoice> reclaims, Set<String> overBudget, Handle handle) {
+  @Nullable Refusal open(List<ReclaimChoice> reclaims, Set<String> overBudget, Handle handle) {
     RoomRequest.Builder request =
         RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits())
             .respectBudgets(shared.args.respectBudgets()).allOrNothing(reclaims.size() > 1);
@@ -79,24 +81,24 @@ public final class Reclaims {
     List<PodInfo> job = JobReclaim.placed(reclaims);
     List<PodInfo> victims = JobReclaim.victims(reclaims).toList();
     Status verdict = StartCheck.wouldStartAfterLeaving(handle, job, victims, request::await);
-    String objection = verdict.isSuccess()
+    Refusal objection = verdict.isSuccess()
         ? shared.owners.objectionTo(job, job, victims)
-        : "the job would not start after the evictions: " + verdict.message();
+        : ReclaimRefusals.wouldNotStart(verdict);
     if (objection != null) {
-      return Status.unschedulable(objection);
+      return objection;
     }
     RoomService.Opening opening = handle.room().open(request.build(), new Reporter(reclaims, handle));
     if (opening instanceof RoomService.Opening.Refused refused) {
       Optional.ofNullable(refused.retryAt()).ifPresent(time -> {
         shared.ticker.requestAt(time);
-        TimedRefusals.of(handle).report(reclaims.get(0).pod(), time, "maxEvictionsPerMinute");
+        TimedRefusals.of(handle).reportProtection(time);
       });
-      return refused.status();
+      return ReclaimRefusals.of(refused);
     }
     if (!overBudget.isEmpty()) {
       handle.metrics().preemptionPdbViolations(false, overBudget.size());
     }
-    return Status.SUCCESS;
+    return null;
   }
 
   /** Holds the room that an earlier scheduler has reclaimed for a pod or a gang, if all of it is still within the share of its queue. */
@@ -104,7 +106,7 @@ public final class Reclaims {
     Membership member = queues.job(nominees.get(0).pod()).membership();
     QueueShare share = shared.shares.byName().get(member.queue());
     ShareAmounts demand = ShareAmounts.of(queues.demandOf(nominees.stream().map(it -> it.pod().withNodeName(it.node())).toList()));
-    if (share == null || ReclaimCheck.of(share, demand, member.preemptible(), queues.planned()::of).entryRefusal() != null) {
+    if (share == null || ReclaimCheck.of(share, demand, member.preemptible(), queues.planned()::of).excess() != null) {
       return;
     }
     List<ReclaimChoice> reclaims =
@@ -144,7 +146,7 @@ public final class Reclaims {
       QueuePod counted = queues.counted(progress.reclaim.pod());
       RoomRequest request = progress.reservation.request();
       if (request.victims().isEmpty() && !request.isResumed() && share != null && counted != null && !counted.placed()
-          && ReclaimCheck.of(share, ShareAmounts.ZERO, true, queues.planned()::of).entryRefusal() != null) {
+          && ReclaimCheck.of(share, ShareAmounts.ZERO, true, queues.planned()::of).excess() != null) {
         progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");
       }
     }

@@ -13,6 +13,7 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ReclaimablePods;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.usage.Charge;
@@ -284,17 +285,17 @@ public final class SharedFairShare implements QueueListener {
     }
   }
 
-  /** Divides, runs a round for these pending pods alone, and returns its first refusal or the empty string. */
-  public String serveAtOnce(List<PodInfo> pods) {
+  /** Divides, runs a round for these pending pods alone, and returns its first refusal, if it has one. */
+  public Refusal serveAtOnce(List<PodInfo> pods) {
     divide(handle.timers().now());
-    List<String> refusals = new ArrayList<>();
+    List<Refusal> refusals = new ArrayList<>();
     List<Asker> askers = pods.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod)))
         .flatMap(counted -> backlog.askerInItsQueue(counted).stream()).toList();
     runRound(askers, (pod, reason) -> refusals.add(reason), ReclaimRound.Mode.RECLAIM);
-    return refusals.isEmpty() ? "" : refusals.get(0);
+    return refusals.isEmpty() ? Refusal.NOT_NEEDED : refusals.get(0);
   }
 
-  ReclaimRound.End runRound(List<Asker> askers, BiConsumer<PodInfo, String> refusals, ReclaimRound.Mode mode) {
+  ReclaimRound.End runRound(List<Asker> askers, BiConsumer<PodInfo, Refusal> refusals, ReclaimRound.Mode mode) {
     inRound = true;
     try {
       return new ReclaimRound(this, handle, refusals).run(askers, mode);

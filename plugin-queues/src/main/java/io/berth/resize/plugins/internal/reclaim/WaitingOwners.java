@@ -2,8 +2,10 @@ package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.limits.Remedies;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.queues.Membership;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -48,12 +50,12 @@ final class WaitingOwners implements Remedies.Owners {
   }
 
   @Override
-  public @Nullable String objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims) {
+  public @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims) {
     return victims.isEmpty() || !mayObjectTo(winners.get(0)) ? null : handle.planning().<Optional<PodInfo>>trial(trial -> {
       Stream.concat(victims.stream(), shared.queues.planned().leaving().stream()).forEach(trial::remove);
       arriving.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
       return trial instanceof StartCheck.EngineTrial engine ? engine.host(() -> firstToReclaim(winners)) : Optional.empty();
-    }).map(owner -> "pod " + owner.key() + " of another queue waits, and would reclaim the room at once").orElse(null);
+    }).map(owner -> PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue())).orElse(null);
   }
 
   private Optional<PodInfo> firstToReclaim(List<PodInfo> winners) {

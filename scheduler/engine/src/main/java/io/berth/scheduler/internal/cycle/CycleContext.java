@@ -4,6 +4,7 @@ import io.berth.framework.NodeChanges;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.scheduler.SchedulingObserver;
 import io.berth.scheduler.internal.cache.SchedulerCache;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param preBindPods pods in the PreBind phase
  * @param preBindTimeout the time limit of that phase; zero for none
  * @param holds records why pods are held
+ * @param refusals records why remedies do not help
  * @param room the reservations
  * @param groupEvents repeats the reasons of members on their groups
  * @param thread the scheduler's own
@@ -51,6 +53,7 @@ public record CycleContext(
     PreBindPods preBindPods,
     Duration preBindTimeout,
     Holds holds,
+    Refusals refusals,
     RoomTracker room,
     GroupEvents groupEvents,
     SchedulingThread thread,

@@ -20,21 +20,24 @@ import org.slf4j.event.Level;
  */
 final class FailureHandler {
   private static final Logger LOG = LoggerFactory.getLogger(FailureHandler.class);
-  private static final String UNSCHEDULABLE = "Unschedulable";
+  static final String UNSCHEDULABLE = "Unschedulable";
   private static final String SCHEDULER_ERROR = "SchedulerError";
 
   private final CycleContext context;
   private final PodStatusWriter statuses;
+  final WaitReporter waits;
   private boolean closed;
 
   FailureHandler(CycleContext context, PodStatusWriter statuses) {
     this.context = context;
     this.statuses = statuses;
+    this.waits = new WaitReporter(context, statuses);
   }
 
   /** From now on attempts that end late are no longer told to anybody. */
   void close() {
     closed = true;
+    waits.close();
   }
 
   void failed(Attempt attempt, CycleFailure failure, NominatingInfo decided) {
@@ -72,8 +75,13 @@ final class FailureHandler {
     NominatingInfo nominating = pinned == null ? decided : NominatingInfo.override(pinned);
     nominate(attempt, latest, nominating);
     context.room().attemptFailed(latest);
-    context.observer().attemptFailed(latest, failure.unschedulable(), failure.message());
-    tell(attempt, latest, failure, nominating, held);
+    if (!held && failure.unschedulable() && context.refusals().isEnabledFor(latest)) {
+      context.observer().attemptFailed(latest, true, waits.failed(latest, failure, whyNoNodeIsNeeded(attempt, latest), nominating));
+    } else {
+      waits.forget(latest.uid());
+      context.observer().attemptFailed(latest, failure.unschedulable(), failure.message());
+      tell(attempt, latest, failure, nominating, held);
+    }
   }
 
   /** Returns a member that its group's cycle has left for a later turn. That is no failure, so nothing is reported. */
@@ -109,9 +117,13 @@ final class FailureHandler {
       statuses.notScheduled(pod, SCHEDULER_ERROR, failure.message(), nominating);
     } else {
       String needless = whyNoNodeIsNeeded(attempt, pod);
-      String message = needless == null ? failure.message() : failure.message() + (failure.message().endsWith(".") ? " " : ". ") + needless;
+      String message = withRemark(failure.message(), needless);
       statuses.notScheduled(pod, needless == null ? UNSCHEDULABLE : PodStatusWriter.HELD, message, nominating);
     }
+  }
+
+  static String withRemark(String message, @Nullable String remark) {
+    return remark == null ? message : message + (message.endsWith(".") ? " " : ". ") + remark;
   }
 
   private static @Nullable String whyNoNodeIsNeeded(Attempt attempt, PodInfo pod) {

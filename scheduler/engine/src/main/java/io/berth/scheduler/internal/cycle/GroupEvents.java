@@ -7,7 +7,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
-import java.time.Duration;
+import io.berth.scheduler.internal.holds.Holds;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,8 +15,6 @@ import java.util.Map;
 /** Repeats on a pod's group why the pod waits, since tenants look at their PodGroup or job first. Members with one reason cause one event. */
 public final class GroupEvents {
   private static final int REMEMBERED = 10_000;
-  /** The API server keeps an event for an hour by default. */
-  private static final Duration REPEAT = Duration.ofMinutes(30);
 
   private final PodGroupIndex index;
   private final EventRecorder recorder;
@@ -39,7 +37,7 @@ public final class GroupEvents {
     ObjectRef<?> object = index.isElastic(pod) || (group != null && group.hasMinimum()) ? null : index.objectOf(pod);
     Sent last = object == null ? null : sent.get(object);
     Instant now = timers.now();
-    if (object == null || (last != null && last.message.equals(message) && now.isBefore(last.time.plus(REPEAT)))) {
+    if (object == null || (last != null && last.message.equals(message) && now.isBefore(last.time.plus(Holds.EVENT_RENEWAL)))) {
       return;
     }
     sent.remove(object);

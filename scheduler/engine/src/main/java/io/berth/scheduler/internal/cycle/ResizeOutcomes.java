@@ -1,5 +1,6 @@
 package io.berth.scheduler.internal.cycle;
 
+import io.berth.framework.NominatingInfo;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
@@ -18,10 +19,12 @@ final class ResizeOutcomes {
   private static final Logger LOG = LoggerFactory.getLogger(ResizeOutcomes.class);
 
   private final CycleContext context;
+  private final WaitReporter waits;
   private final BooleanSupplier closed;
 
-  ResizeOutcomes(CycleContext context, BooleanSupplier closed) {
+  ResizeOutcomes(CycleContext context, WaitReporter waits, BooleanSupplier closed) {
     this.context = context;
+    this.waits = waits;
     this.closed = closed;
   }
 
@@ -46,7 +49,12 @@ final class ResizeOutcomes {
       LOG.atLevel(failure.unschedulable() ? Level.DEBUG : Level.ERROR)
           .setCause(failure.cause())
           .log("the resize of pod {} stays deferred: {}", latest.key(), failure.message());
-      context.cluster().event(latest, null, EventNote.warning("FailedScheduling", "Scheduling", failure.message(), latest.schedulerName()));
+      if (failure.unschedulable() && context.refusals().isEnabledFor(latest)) {
+        waits.failed(latest, failure, null, NominatingInfo.NOOP);
+      } else {
+        EventNote note = EventNote.warning("FailedScheduling", "Scheduling", failure.message(), latest.schedulerName());
+        context.cluster().event(latest, null, note);
+      }
     }
   }
 }

@@ -72,7 +72,7 @@ public final class SchedulingCycle {
     this.statuses = new PodStatusWriter(new PodPatches(context.cluster(), context.thread()), context.timers());
     this.failures = new FailureHandler(context, statuses);
     this.bindings = new BindingCycles(context, failures, statuses);
-    this.resizes = new ResizeOutcomes(context, bindings::isClosed);
+    this.resizes = new ResizeOutcomes(context, failures.waits, bindings::isClosed);
   }
 
   /** Whether a cycle is under way, so that none may begin. */
@@ -326,6 +326,7 @@ public final class SchedulingCycle {
   /** The pod is gone or has a node: what its cycle waits for is no longer wanted. */
   public void podGone(PodInfo pod) {
     statuses.forget(pod.uid());
+    failures.waits.forget(pod.uid());
     Occupation occupied = occupation;
     if (occupied != null && occupied.attempt.uid().equals(pod.uid())) {
       occupied.cancellation.cancel("pod " + pod.key() + " is gone or has a node");

@@ -58,6 +58,12 @@ public final class PodStore {
     return known != null && known.nodeName().isEmpty();
   }
 
+  /** Returns whether the cluster has the pod with this UID, without a node or with a deferred resize. */
+  public boolean needsRoom(PodInfo pod) {
+    PodInfo known = pods.get(pod.key());
+    return known != null && known.uid().equals(pod.uid()) && (known.nodeName().isEmpty() || known.resizeDeferred());
+  }
+
   /** All of them, in no order. */
   public Collection<PodInfo> all() {
     return Collections.unmodifiableCollection(pods.values());

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The record of which plugins hold which pods, why, and since when. Every view and report reads it. Owned by the scheduler's thread. */
 public final class Holds {
+  /** The time after which the event of a waiting pod is sent again. The API server keeps an event for an hour by default. */
+  public static final Duration EVENT_RENEWAL = Duration.ofMinutes(30);
   /**
    * The delay of the first report, and the least time between two. A report updates the pod, which may run PreEnqueue again: without
    * the interval a reason that differs on every call would be written in a tight loop.

@@ -1,14 +1,17 @@
 package io.berth.whatif.internal.engine;
 
 import static java.time.temporal.ChronoUnit.SECONDS;
+import static java.util.Objects.requireNonNull;
 
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
-import io.berth.framework.internal.TimedRefusals;
-import io.berth.framework.internal.TimedRefusals.Refusal;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.QueueCapacity;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,9 +28,11 @@ final class AwaitedRefusals implements SimulationFeature {
   private final Assembly assembly;
   private final Loops loops;
   /** The refusal that ends first, by the pod's key. The plugin reports the later ones again when it retries the pod. */
-  private final Map<String, Refusal> byPod = new HashMap<>();
-  private final TreeSet<Refusal> byEnd = new TreeSet<>(Comparator.comparing(Refusal::until).thenComparing(each -> each.pod().key()));
+  private final Map<String, Timed> byPod = new HashMap<>();
+  private final TreeSet<Timed> byEnd = new TreeSet<>(Comparator.comparing(Timed::until).thenComparing(each -> each.pod().key()));
   private boolean enabled;
+
+  private record Timed(PodInfo pod, Instant until, String rule) {}
 
   AwaitedRefusals(Assembly assembly, Loops loops) {
     this.assembly = assembly;
@@ -43,14 +48,20 @@ final class AwaitedRefusals implements SimulationFeature {
     Profile.Builder builder = profile.toBuilder();
     profile.plugins().stream().filter(plugin -> plugin.name().equals(QueueCapacity.NAME))
         .forEach(plugin -> builder.replace(QueueCapacity.NAME, handle -> {
-          TimedRefusals.of(handle).onRefusal(this::add);
+          Refusals.of(handle).addListener(this::changed);
           return plugin.factory().create(handle);
         }));
     return builder.build();
   }
 
-  private void add(Refusal refusal) {
-    Refusal known = byPod.get(refusal.pod().key());
+  private void changed(PodInfo pod, @Nullable Refusal refusal) {
+    if (refusal != null && refusal.kind().isTimed()) {
+      add(new Timed(pod, requireNonNull(refusal.until()), refusal.subject()));
+    }
+  }
+
+  private void add(Timed refusal) {
+    Timed known = byPod.get(refusal.pod().key());
     if (!enabled || (known != null && isInForce(known) && !refusal.until().isBefore(known.until()))) {
       return;
     }
@@ -61,14 +72,14 @@ final class AwaitedRefusals implements SimulationFeature {
     byEnd.add(refusal);
   }
 
-  private boolean isInForce(Refusal refusal) {
+  private boolean isInForce(Timed refusal) {
     return refusal.until().isAfter(assembly.time().now());
   }
 
   /** Returns the refusal of a waiting pod that ends first, or {@code null}. */
-  private @Nullable Refusal first() {
+  private @Nullable Timed first() {
     while (!byEnd.isEmpty()) {
-      Refusal first = byEnd.first();
+      Timed first = byEnd.first();
       if (isInForce(first) && assembly.scheduler().queue().waitOf(first.pod().key()).isPresent()) {
         return first;
       }
@@ -80,13 +91,13 @@ final class AwaitedRefusals implements SimulationFeature {
 
   @Override
   public boolean isAwaited() {
-    Refusal first = first();
+    Timed first = first();
     return first != null && !loops.isActive() && !first.until().isAfter(assembly.time().now().plus(LONGEST_WAIT));
   }
 
   /** Warns of the first refusal that the run has not waited for. */
   void warn(Problems problems) {
-    Refusal first = first();
+    Timed first = first();
     if (first != null) {
       String what = "may start later: " + first.rule() + " keeps it from evicting pods until " + first.until().truncatedTo(SECONDS);
       problems.guess("timed refusals", new Problem(null, "Pod " + first.pod().key(), "", what, "a run with --until lets more time pass"));

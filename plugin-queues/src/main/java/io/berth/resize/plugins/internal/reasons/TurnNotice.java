@@ -1,4 +1,4 @@
-package io.berth.resize.plugins.internal.backfill;
+package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The part of a turn that the job's pods show in their conditions. */
+/**
+ * The part of a turn that the job's pods show in their conditions. A new leader and a fit check read it back, so its words are a stored
+ * format: {@code room is held for this job on node[s] NAME[, NAME]...[ and N more][; it can start by TIME]}.
+ */
 public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   private static final int NAMED_NODES = 8;
   /** A new leader recognises the job whose turn it was by these words in its condition. */
@@ -22,12 +25,12 @@ public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   }
 
   /** Returns whether the pod's condition says that it is its job's turn. */
-  static boolean isShownBy(PodInfo pod) {
+  public static boolean isShownBy(PodInfo pod) {
     return reasonOf(pod).contains(HELD_ON);
   }
 
   /** Returns whether the pod's condition names these nodes, and not a longer list or name that begins alike. */
-  boolean hasNodesShownBy(PodInfo pod) {
+  public boolean hasNodesShownBy(PodInfo pod) {
     return Pattern
         .compile(Pattern.quote(new TurnNotice(nodes, Optional.empty()).toString()) + "(?![\\w-]|\\.\\w| and \\d|, [\\w.-]+(,|;|$))")
         .matcher(reasonOf(pod)).find();

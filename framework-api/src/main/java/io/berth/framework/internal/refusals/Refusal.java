@@ -1,0 +1,48 @@
+package io.berth.framework.internal.refusals;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why one remedy does not start a job now. Decisions may read the kind, the subject and the end. The texts are only printed.
+ *
+ * @param subject the queue, setting, plugin or nodes that the kind is about; may be empty
+ * @param until the known end
+ * @param sentence the cause with its figures and a way out, which opens the message if this refusal decides. It names no job of another
+ *     namespace
+ * @param clause the short form that follows upstream's text, as in {@code reclaim: <clause>}; may be empty
+ */
+public record Refusal(RefusalKind kind, String subject, @Nullable Instant until, String sentence, String clause) {
+  /** The answer of a remedy that has nothing to do for the job. */
+  public static final Refusal NOT_NEEDED = new Refusal(RefusalKind.NOT_NEEDED, "", null, "", "");
+  /** Orders by kind, and then by the earliest end. */
+  public static final Comparator<Refusal> DECIDING_FIRST =
+      Comparator.comparing(Refusal::kind).thenComparing(refusal -> requireNonNullElse(refusal.until, Instant.MAX));
+
+  /** Returns a refusal without an end and a clause. */
+  public static Refusal of(RefusalKind kind, String subject, String sentence) {
+    return new Refusal(kind, subject, null, sentence, "");
+  }
+
+  public Refusal endingAt(@Nullable Instant time) {
+    return new Refusal(kind, subject, time, sentence, clause);
+  }
+
+  public Refusal withClause(String text) {
+    return new Refusal(kind, subject, until, sentence, text);
+  }
+
+  /** Returns whether the job needs the remedy, which is so for all answers except {@link #NOT_NEEDED}. */
+  public boolean isNeeded() {
+    return kind != RefusalKind.NOT_NEEDED;
+  }
+
+  /** Returns whether the two differ at most in their texts. */
+  public boolean hasSameCause(@Nullable Refusal other) {
+    return other != null && kind == other.kind && subject.equals(other.subject) && Objects.equals(until, other.until);
+  }
+}

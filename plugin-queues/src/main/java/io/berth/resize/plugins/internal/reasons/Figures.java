@@ -1,0 +1,54 @@
+package io.berth.resize.plugins.internal.reasons;
+
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.stream.Stream;
+
+/** Amounts and times as sentences have them. */
+final class Figures {
+  private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
+
+  private Figures() {}
+
+  /** Returns text such as {@code 8 GPUs}, {@code 0.5 CPUs} or {@code 16 GiB of memory}. */
+  static String amount(QueueResource resource, BigDecimal amount) {
+    String number = number(resource, amount);
+    return resource == QueueResource.MEMORY ? number + " of memory" : number + " " + resource + (number.equals("1") ? "" : "s");
+  }
+
+  /** Returns the amount of the scarcest resource that a job requests. */
+  static String amount(QueueAmounts demand) {
+    return amount(scarcest(demand), demand.get(scarcest(demand)));
+  }
+
+  static QueueResource scarcest(QueueAmounts demand) {
+    return Stream.of(QueueResource.GPU, QueueResource.CPU).filter(resource -> demand.get(resource).signum() > 0).findFirst()
+        .orElse(QueueResource.MEMORY);
+  }
+
+  /** Returns an amount without the name of its resource. */
+  static String number(QueueResource resource, BigDecimal amount) {
+    return switch (resource) {
+      case GPU -> plain(amount);
+      case CPU -> plain(amount.movePointLeft(3));
+      case MEMORY -> plain(amount.divide(GIB, MathContext.DECIMAL64)) + " GiB";
+    };
+  }
+
+  private static String plain(BigDecimal number) {
+    return number.setScale(3, RoundingMode.HALF_UP).stripTrailingZeros().toPlainString();
+  }
+
+  static String count(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  static String time(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

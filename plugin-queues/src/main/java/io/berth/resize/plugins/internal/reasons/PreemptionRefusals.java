@@ -1,0 +1,29 @@
+package io.berth.resize.plugins.internal.reasons;
+
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.model.PodInfo;
+import java.time.Instant;
+
+/** The refusals of a preemption within a queue, and those that apply to every eviction. */
+public final class PreemptionRefusals {
+  private PreemptionRefusals() {}
+
+  public static Refusal minRuntime(Instant until) {
+    return Refusal.of(RefusalKind.VICTIMS_PROTECTED, "preemptMinRuntime",
+        "The job can preempt from " + Figures.time(until) + ", when the minimum run time of a job with a lower priority ends.")
+        .endingAt(until);
+  }
+
+  public static Refusal delayed(String setting, Instant until) {
+    return Refusal.of(RefusalKind.EVICTIONS_DELAYED, setting,
+        "The job can evict other pods from " + Figures.time(until) + ", when its own " + setting + " ends.").endingAt(until);
+  }
+
+  /** Returns the refusal to evict for a job whose room this waiting pod would reclaim. */
+  public static Refusal ownerWaits(PodInfo owner, String queue) {
+    return Refusal.of(RefusalKind.OWNER_WAITS, queue, "No pod is evicted for the job, because it would borrow room that queue " + queue
+        + " waits for; wait for pods to end, or raise the quota.")
+        .withClause("pod " + owner.key() + " of another queue waits, and would reclaim the room at once");
+  }
+}

@@ -1,0 +1,109 @@
+package io.berth.resize.plugins.internal.reasons;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.Status;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.resize.fairshare.internal.ShareExcess;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The refusals of a reclaim. */
+public final class ReclaimRefusals {
+  public static final Refusal NEVER_PREEMPTS = Refusal.of(RefusalKind.EVICTION_REFUSED, "preemptionPolicy",
+      "The job evicts no pod, because its preemptionPolicy is Never; wait for pods to end, or use another priority class.")
+      .withClause("the pod's preemptionPolicy is Never");
+  public static final Refusal BEING_EVICTED = noVictims("the pod is being evicted");
+  public static final Refusal NO_GIVER = noVictims("no other queue has preemptible pods above its share");
+  public static final Refusal TOO_FEW_MEMBERS = noVictims("too few of its pods wait");
+  public static final Refusal NO_PLACEMENT = noVictims("it has no placement");
+  public static final Refusal NOT_FOR_ALL_MEMBERS = noVictims("the allowed evictions do not make room for all of them");
+
+  private static final String NO_ROOM = "the allowed evictions make room on no node";
+  private static final Comparator<Obstacle> DECIDING_FIRST = Comparator.comparing(Obstacle::kind)
+      .thenComparing(obstacle -> requireNonNullElse(obstacle.until(), Instant.MAX)).thenComparing(Obstacle::subject);
+
+  private ReclaimRefusals() {}
+
+  private static Refusal noVictims(String clause) {
+    return Refusal.of(RefusalKind.NO_VICTIMS, "", "The job cannot reclaim room, because " + clause + "; wait for pods to end.")
+        .withClause(clause);
+  }
+
+  public static Refusal of(ShareExcess excess) {
+    QueueResource resource = excess.resource();
+    String use = "Queue " + excess.queue() + " uses " + Figures.amount(resource, excess.used());
+    String more = ", and " + Figures.number(resource, excess.demand()) + " more would exceed its ";
+    String bound = Figures.number(resource, excess.bound());
+    Refusal refusal = excess.nonPreemptible()
+        ? Refusal.of(RefusalKind.QUEUE_LIMIT, excess.queue(),
+            use + " for non-preemptible pods" + more + "quota of " + bound + "; make the job preemptible, or raise the quota.")
+        : Refusal.of(RefusalKind.ABOVE_SHARE, excess.queue(),
+            use + more + "fair share of " + bound + ", so the job cannot reclaim; wait for pods to end, or raise the quota.");
+    return refusal.withClause(excess.toString());
+  }
+
+  /** Returns the refusal of a search that has found too few victims. The deciding obstacle gives the kind, the subject and the end. */
+  public static Refusal noRoom(String queue, QueueAmounts demand, Collection<Obstacle> obstacles) {
+    if (obstacles.isEmpty()) {
+      return noVictims(NO_ROOM);
+    }
+    Obstacle first = Collections.min(obstacles, DECIDING_FIRST);
+    String all = obstacles.stream().map(Obstacle::clause).distinct().sorted().collect(Collectors.joining("; ", " (", ")"));
+    String sentence = "Queue " + queue + " " + predicate(first, demand.isZero() ? "room" : Figures.amount(demand));
+    return new Refusal(first.kind(), first.subject(), first.until(), sentence, NO_ROOM + all);
+  }
+
+  private static String predicate(Obstacle obstacle, String amount) {
+    return switch (obstacle.kind()) {
+      case VICTIMS_PROTECTED -> "can reclaim its " + amount + " from " + Figures.time(requireNonNull(obstacle.until()))
+          + ", when a borrower's "
+          + (obstacle.subject().equals(Obstacle.POLICY) ? "protection after an earlier eviction" : "minimum run time") + " ends.";
+      case DISRUPTION_BUDGET -> "cannot reclaim its " + amount
+          + ", because the borrowers' disruption budgets allow no eviction; ask an administrator to relax them.";
+      case ONLY_A_LOAN ->
+          "would get " + amount + " only as a loan, and " + obstacle.clause() + "; wait for pods to end, or raise the quota.";
+      default -> "cannot reclaim its " + amount + ", because " + obstacle.clause() + "; wait for those pods to end.";
+    };
+  }
+
+  /** Returns a member's refusal as that of its whole group. */
+  public static Refusal ofGroup(Refusal refusal, boolean hasMinMember) {
+    String group = hasMinMember ? "its PodGroup cannot reach minMember: " : "its gang cannot reach its minimum: ";
+    return refusal.withClause(group + refusal.clause());
+  }
+
+  /** Returns the refusal of a plugin's rule for preemptors. */
+  public static Refusal of(PreemptionEligibility.NotEligible answer) {
+    return refused(answer.plugin(), answer.reason());
+  }
+
+  public static Refusal wouldNotStart(Status verdict) {
+    return refused(verdict.plugin(), "the job would not start after the evictions: " + verdict.message());
+  }
+
+  /** Returns the refusal of the room service. */
+  public static Refusal of(RoomService.Opening.Refused answer) {
+    Instant end = answer.retryAt();
+    String clause = answer.status().message();
+    return end == null
+        ? refused(answer.status().plugin(), clause)
+        : new Refusal(RefusalKind.EVICTIONS_DELAYED, "maxEvictionsPerMinute", end,
+            "The job can reclaim its room from " + Figures.time(end) + ", when maxEvictionsPerMinute allows further evictions.", clause);
+  }
+
+  private static Refusal refused(@Nullable String plugin, String clause) {
+    String sentence = "No room is reclaimed for the job: " + clause + (clause.endsWith(".") ? "" : ".");
+    return Refusal.of(RefusalKind.EVICTION_REFUSED, requireNonNullElse(plugin, ""), sentence).withClause(clause);
+  }
+}

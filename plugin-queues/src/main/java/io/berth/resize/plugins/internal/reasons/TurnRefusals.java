@@ -1,0 +1,28 @@
+package io.berth.resize.plugins.internal.reasons;
+
+import io.berth.framework.disruption.JobHold;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+
+/** The answers of backfill. */
+public final class TurnRefusals {
+  public static final Refusal NO_ROOM_COMES_FREE = Refusal.of(RefusalKind.PASSED_OVER, "",
+      "The job is passed over, because it needs the room of pods that do not end, such as notebooks or servers;"
+          + " stop one of them, or request less.");
+
+  private TurnRefusals() {}
+
+  /** Returns the answer to the job whose turn it is. */
+  public static Refusal ownTurn(JobHold hold) {
+    TurnNotice notice = TurnNotice.of(hold);
+    String start = notice.start().map(time -> "it can start by " + time + ", when the pods in its way have reached their deadlines.")
+        .orElse("it starts when the pods in its way have ended; not all of them have a deadline.");
+    return new Refusal(RefusalKind.OWN_TURN, String.join(",", notice.nodes()), notice.start().orElse(null),
+        "It is the job's turn, and " + start, notice.toString());
+  }
+
+  /** Returns the answer to a job that has lost its turn, and still waits. */
+  public static Refusal lostTurn(String reason) {
+    return Refusal.of(RefusalKind.PASSED_OVER, "", "The job has lost its turn, because " + reason + "; it is considered again later.");
+  }
+}
