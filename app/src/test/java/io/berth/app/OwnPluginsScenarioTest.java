@@ -211,6 +211,6 @@ final class OwnPluginsScenarioTest {
     Workspace.Result result = files.run(berth, "simulate cluster.yaml");
     assertThat(result.status()).isZero();
     assertThat(result.out()).contains("Ask", "connection refused", "1 pending");
-    assertThat(result.err()).startsWith("warning: the answer may be wrong: a plugin threw java.io.IOException: connection refused");
+    assertThat(result.err()).startsWith("warning: the answer may be wrong: plugin Ask threw java.io.IOException: connection refused");
   }
 }

@@ -1,5 +1,6 @@
 package io.berth.framework;
 
+import io.berth.framework.internal.PluginExceptions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,14 +31,15 @@ public final class NodeChanges {
   /** Filter may say something else about this node. */
   public void changed(String node) {
     for (int i = 0; i < listeners.size(); i++) {
-      listeners.get(i).changed(node);
+      Listener listener = listeners.get(i);
+      PluginExceptions.run("", "a listener of NodeChanges", () -> listener.changed(node));
     }
   }
 
   /** Filter may say something else about every node. */
   public void allChanged() {
     for (int i = 0; i < listeners.size(); i++) {
-      listeners.get(i).allChanged();
+      PluginExceptions.run("", "a listener of NodeChanges", listeners.get(i)::allChanged);
     }
   }
 }

@@ -4,13 +4,9 @@ import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.PluginExceptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The implementation of {@link Handle#every}. Thread-safe. */
 final class PeriodicTask implements Timers.Timer {
-  private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
-
   private final Handle handle;
   private final Duration period;
   private final Runnable task;
@@ -42,13 +38,8 @@ final class PeriodicTask implements Timers.Timer {
     if (cancelled || handle.planning().isClosed()) {
       return;
     }
-    try {
-      if (handle.planning().isRunning() || FitCheckLink.of(handle).isStarted()) {
-        task.run();
-      }
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
-      LOG.error("a periodic task failed; it runs again in {}", period, e);
+    if (handle.planning().isRunning() || FitCheckLink.of(handle).isStarted()) {
+      PluginExceptions.run("", "a periodic task", task);
     }
     scheduleNext();
   }

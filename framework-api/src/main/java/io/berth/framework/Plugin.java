@@ -7,7 +7,8 @@ import java.util.Set;
  * The parent of all extension points. A plugin implements as many of them as it needs.
  *
  * <p>Filter and Score may be called for several nodes at once with the same cycle state; everything else of a cycle is serial, on
- * the scheduler's own thread. A plugin that throws fails the pod at hand, with its name in the message, and never the loop.
+ * the scheduler's own thread. An exception in any callback harms only the pod at hand, and is logged with the plugin's name. An exception
+ * while the scheduler is built or started fails that step, and an {@link Error} ends the scheduler.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

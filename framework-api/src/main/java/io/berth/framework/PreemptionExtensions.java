@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A plugin's rules for who may evict whom. Preemption, resizes, reclaims and plans ask every such plugin of the preemptor's profile, and one
  * refusal decides. A pod that a refusal keeps pending is retried on the events that the plugin registers.
  *
- * <p>Called on the scheduler's thread, once for each search. An exception fails the search. The preemptor is the pod that gets the room;
+ * <p>Called on the scheduler's thread, once for each search. An exception is a refusal. The preemptor is the pod that gets the room;
  * a plan that only empties nodes has none, and asks only {@link #refusalsToMove} and {@link #groupOf}.
  *
  * @see io.berth.framework.disruption.VictimRules

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether a pod may be a victim. Preemption asks only for pods of a lower priority than the preemptor's; a reclaim or a plan's move also asks
  * for others. Called on the scheduler's own thread for each such pod of each node that is tried; must be quick and allocate nothing where
- * it says yes. A rule should let system services preempt ordinary pods. An exception fails the attempt.
+ * it says yes. A rule should let system services preempt ordinary pods. An exception is a refusal.
  *
  * <p>Source: pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go (IsEligiblePodFunc), v1.38.0-rc.0.
  */

@@ -15,6 +15,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
@@ -123,7 +124,7 @@ public final class PreemptionEvaluator {
     DryRun.Found found = dryRun.candidates(state, attempt, statuses);
     Candidate best = found.best();
     if (!observer.equals(PreemptionObserver.NONE)) {
-      observer.considered(latest, found.candidates(), found.rejected(), best);
+      PluginExceptions.run("", "a PreemptionObserver", () -> observer.considered(latest, found.candidates(), found.rejected(), best));
     }
     if (best != null) {
       return actuate(state, latest, best);

@@ -3,7 +3,6 @@ package io.berth.preemption;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.NominatingInfo;
@@ -156,12 +155,12 @@ class EligibilityTest {
     PreemptorEligibility silent = (preemptor, nominatedNode, snapshot) -> null;
     var byPreemptor = new Bench(PreemptionRules.UPSTREAM.andPreemptor(silent).andPreemptor(PreemptorEligibility.ALL))
         .nodes(node("n1").cpu("2")).pods(victim("v", "n1"));
-    assertThatThrownBy(() -> byPreemptor.cycle(preemptor())).hasMessage("a rule for preemptors returned null");
+    assertThat(byPreemptor.cycle(preemptor()).status().message()).contains("DefaultPreemption failed in an eviction rule: it returned null");
 
     VictimEligibility mute = (preemptor, victim, node) -> null;
     var byVictim = new Bench(PreemptionRules.UPSTREAM.andVictim(mute).andVictim(VictimEligibility.ALL))
         .nodes(node("n1").cpu("2")).pods(victim("v", "n1"));
-    assertThatThrownBy(() -> byVictim.cycle(preemptor())).hasMessage("a rule for victims returned null");
+    assertThat(byVictim.cycle(preemptor()).status().message()).contains("DefaultPreemption failed in an eviction rule: it returned null");
     assertThat(byVictim.deleted()).isEmpty();
   }
 

@@ -6,6 +6,7 @@ import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.nomination.ClaimNomination;
 import io.berth.framework.Handle;
 import io.berth.framework.NominationLoss;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ExactQuantity;
 import java.util.List;
@@ -90,7 +91,8 @@ public final class DeviceHolds {
 
   /** Tells the listener of each hold from now on. */
   public void addListener(Listener listener) {
-    preemption.lifecycle().ifPresent(lifecycle -> lifecycle.addListener((before, after, loss) -> tell(listener, before, after, loss)));
+    Listener guarded = PluginExceptions.guarding("", "a listener of DeviceHolds", Listener.class, listener);
+    preemption.lifecycle().ifPresent(lifecycle -> lifecycle.addListener((before, after, loss) -> tell(guarded, before, after, loss)));
   }
 
   private static void tell(

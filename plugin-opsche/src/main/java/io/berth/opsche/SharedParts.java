@@ -2,6 +2,7 @@ package io.berth.opsche;
 
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanObserver;
@@ -40,7 +41,7 @@ record SharedParts(
     Set<String> profiles = new LinkedHashSet<>();
     SnapshotReader reader = new SnapshotReader(handle, profiles::contains, args.movable());
     List<PlanObserver> observers = new CopyOnWriteArrayList<>(List.of(observer));
-    PlanObserver all = event -> observers.forEach(each -> each.changed(event));
+    PlanObserver all = event -> observers.forEach(each -> PluginExceptions.run(Opsche.NAME, "its observer", () -> each.changed(event)));
     Enforcer enforcer = Enforcer.create(handle, args, new Planner(handle, reader, solver), all);
     return new SharedParts(args, profiles, reader, enforcer, Trigger.create(handle, args, reader, enforcer), observers);
   }

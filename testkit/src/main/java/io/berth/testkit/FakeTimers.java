@@ -62,7 +62,7 @@ public final class FakeTimers implements Timers, Executor {
   public void run() {
     beforeStep.run();
     while (!tasks.isEmpty()) {
-      PluginExceptions.reportingTo(onException, tasks.remove());
+      PluginExceptions.reportingTo(failure -> onException.accept(failure.exception()), tasks.remove());
     }
     afterStep.run();
   }

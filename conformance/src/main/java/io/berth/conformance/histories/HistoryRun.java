@@ -70,6 +70,7 @@ final class HistoryRun {
     World world = new World(settings(history, themes).withProfile(build(profiles.apply(PodSpec.OURS), themes)));
     themes.stream().flatMap(theme -> theme.moreProfiles(profiles).stream()).forEach(more -> world.addProfile(build(more, themes)));
     self.set(world);
+    world.observe(ScriptedFailure.NO_OTHER);
     world.observe(naive);
     world.observe(waiting);
     world.observe(retries);

@@ -5,7 +5,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener for requests for room. Called on the scheduler's thread, also inside scheduling cycles; it must not throw. Only the
+ * A listener for requests for room. Called on the scheduler's thread, also inside scheduling cycles; an exception is logged. Only the
  * listener that was passed to {@link RoomService#open} may change its reservation.
  */
 public interface RoomListener {

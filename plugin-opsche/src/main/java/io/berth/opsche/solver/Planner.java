@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
 /**
  * The loop that produces a valid plan: solve, validate against a fresh snapshot, and solve again with what the Filter plugins or the
@@ -169,7 +171,7 @@ public final class Planner {
         if (cancellation.isCancelled()) {
           end(Kind.CANCELLED, String.valueOf(cancellation.reason()));
         } else if (failure != null) {
-          end(Kind.FAILED, "the solver failed: " + message(failure));
+          solverFailed(failure);
         } else {
           try {
             validate(problem, plan);
@@ -178,6 +180,15 @@ public final class Planner {
           }
         }
       }, handle.schedulingExecutor());
+    }
+
+    /** A {@link SolverException} explains itself. Any other exception is a bug, which needs its stack. Failed runs back off. */
+    private void solverFailed(Throwable failure) {
+      Throwable cause = failure instanceof CompletionException ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
+      if (!(cause instanceof SolverException || cause instanceof CancellationException)) {
+        LoggerFactory.getLogger(Planner.class).error("the solver of plugin {} failed", SnapshotReader.PLUGIN, cause);
+      }
+      end(Kind.FAILED, "the solver failed: " + (cause instanceof SolverException ? cause.getMessage() : cause.toString()));
     }
 
     private CompletionStage<Plan> callSolver(Problem problem) {
@@ -248,10 +259,5 @@ public final class Planner {
     private void end(Kind kind, String reason) {
       result.complete(new Result(kind, Plan.EMPTY, reason, rounds));
     }
-  }
-
-  private static String message(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
-    return cause instanceof SolverException ? String.valueOf(cause.getMessage()) : cause.toString();
   }
 }

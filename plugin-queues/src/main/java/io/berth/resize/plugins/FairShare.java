@@ -30,6 +30,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
@@ -125,7 +126,7 @@ public final class FairShare
 
   /** Adds an observer for all profiles, unless it is there already, and returns this plugin. Call it before the scheduler starts. */
   public FairShare observedBy(FairShareObserver observer) {
-    shared.observers.add(observer);
+    shared.observers.add(PluginExceptions.guarding(NAME, "its observer", FairShareObserver.class, observer));
     return this;
   }
 

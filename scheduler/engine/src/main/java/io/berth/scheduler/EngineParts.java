@@ -8,6 +8,7 @@ import io.berth.framework.NodeChanges;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
@@ -19,6 +20,7 @@ import io.berth.scheduler.internal.events.Stores;
 import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.planning.UsageFeed;
 import io.berth.scheduler.internal.queue.Nominator;
+import io.berth.scheduler.internal.runtime.FailureLog;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.RoomFilter;
 import io.berth.scheduler.internal.runtime.RunnerServices;
@@ -33,6 +35,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The parts of an engine that need no plugins.
@@ -96,14 +99,16 @@ record EngineParts(
       refusals.podChanged(pod);
     });
     var lifecycle = new Lifecycle(thread);
-    SchedulingObserver observer = builder.observer;
-    thread.onException(thrown -> observer.pluginThrew(lifecycle.thrower(thrown), thrown));
+    thread.onException(new FailureLog(timers, lifecycle::thrower, builder.observer, LoggerFactory.getLogger(Scheduler.class)::error));
+    SchedulingObserver observer = builder.observer.equals(SchedulingObserver.NONE)
+        ? SchedulingObserver.NONE
+        : PluginExceptions.guarding("", "the SchedulingObserver", SchedulingObserver.class, builder.observer);
     return new EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,
         builder.requests(),
         metrics,
-        builder.observer,
+        observer,
         timers,
         thread,
         work,
@@ -121,7 +126,7 @@ record EngineParts(
         new WaitingPods(timers, thread),
         new PreBindPods(),
         builder.preBindTimeout,
-        new Holds(timers, thread, builder.observer),
+        new Holds(timers, thread, observer),
         refusals,
         new Guards(builder.strict, thread.confinement()),
         new Health(),

@@ -14,16 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The start and the end of a scheduler and its plugins. As the plugins' executor, it holds their tasks until the start and drops them
  * after the end. Thread-safe.
  */
 final class Lifecycle implements Executor {
-  private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
-
   private final Executor thread;
   private final List<Plugin> plugins = new ArrayList<>();
   private final Queue<Runnable> held = new ArrayDeque<>(); // guarded by this
@@ -104,8 +100,8 @@ final class Lifecycle implements Executor {
         if (plugin instanceof LifecycleExtensions extensions) {
           extensions.start();
         }
-      } catch (RuntimeException e) {
-        PluginExceptions.report(e);
+      } catch (Exception e) {
+        PluginExceptions.report(plugin.name(), "start", e);
         health.startFailed(plugin.name(), e);
         return;
       }
@@ -149,8 +145,7 @@ final class Lifecycle implements Executor {
         try {
           closeable.close();
         } catch (Exception e) {
-          PluginExceptions.report(e);
-          LOG.error("plugin {} failed to close", plugins.get(i).name(), e);
+          PluginExceptions.report(plugins.get(i).name(), "close", e);
         }
       }
     }

@@ -23,6 +23,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.guard.HandleGuard;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
@@ -36,6 +37,7 @@ import io.berth.scheduler.internal.planning.PlanningService;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,6 +62,8 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private final EngineParts parts;
   private final HandleGuard guard;
   private final PodNominator nominator;
+  private final PluginCallbacks callbacks;
+  private final Timers timers;
   private final List<WatchScope<?>> asked = new ArrayList<>();
   private Set<WatchScope<?>> watched = Set.of();
   private @Nullable ProfileRunner runner;
@@ -78,6 +82,8 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
     this.parts = parts;
     this.guard = parts.guards().of("plugin " + pluginName);
     this.nominator = guard.guard(parts.nominator());
+    this.callbacks = new PluginCallbacks(pluginName, parts.thread());
+    this.timers = callbacks.guard(parts.guards().timers(parts.timers()));
   }
 
   void complete(ProfileRunner profileRunner, SchedulingQueue schedulingQueue, PlanningService planningService, PodWaits podWaits) {
@@ -142,7 +148,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
       LOG.warn("plugin {} has called Handle.usage {} times. Each call opens books that are updated for as long as the scheduler runs: "
           + "call it in the plugin's constructor and keep the result in a field", pluginName, usageCalls);
     }
-    return guard.guard(parts.usage().add(new UsageBooks<K>(key, amount)));
+    return guard.guard(parts.usage().add(pluginName, new UsageBooks<K>(key, amount)));
   }
 
   @Override
@@ -274,7 +280,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
     } else if (!watched.contains(scope)) {
       guard.lateLister(scope.kind());
     }
-    return guard.guard(parts.stores().informer(scope));
+    return guard.guard(callbacks.guard(parts.stores().informer(scope)));
   }
 
   void watchWith(Watches open) {
@@ -284,7 +290,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   @Override
   public <T extends HasMetadata> ClusterEvents.Watch watch(WatchScope<T> scope, EventSink<T> sink) {
     guard.checkThread("Handle.watch");
-    return there(watches, "a connection to the cluster").openExtra(scope, sink);
+    return there(watches, "a connection to the cluster").openExtra(scope, callbacks.guard(sink));
   }
 
   @Override
@@ -313,17 +319,22 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Timers timers() {
-    return parts.guards().timers(parts.timers());
+    return timers;
   }
 
   @Override
   public Executor schedulingExecutor() {
-    return parts.lifecycle();
+    return callbacks.guard(parts.lifecycle());
+  }
+
+  @Override
+  public Timers.Timer every(Duration period, Runnable task) {
+    return Handle.super.every(period, () -> PluginExceptions.run(pluginName, "a periodic task", task));
   }
 
   @Override
   public Executor workExecutor() {
-    return parts.guards().workExecutor(parts.workExecutor());
+    return callbacks.guard(parts.guards().workExecutor(parts.workExecutor()));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.RequestRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -166,7 +167,8 @@ public final class SchedulerBuilder {
 
   EffectiveRequests requests() {
     if (effectiveRequests != null) {
-      return effectiveRequests;
+      EffectiveRequests upstream = RequestRule.UPSTREAM.requests(featureGates);
+      return upstream.getClass().isInstance(effectiveRequests) ? effectiveRequests : new GuardedRequests(effectiveRequests, upstream);
     }
     return Profile.requestRule(profiles.values()).requests(featureGates);
   }

@@ -111,7 +111,7 @@ class BrokenPluginsScenarioTest {
                 .build());
     harness.given(node("n1").cpu("4").obj(), pod("bad").cpu("9").priority(10).obj(), pod("good").cpu("1").obj());
 
-    assertThat(harness.cluster.conditionMessage("bad")).isEqualTo("0/1 nodes are available: 1 Insufficient cpu. it returned null");
+    assertThat(harness.cluster.conditionMessage("bad")).isEqualTo("0/1 nodes are available: 1 Insufficient cpu. running PostFilter plugin \"X\": it returned null");
     assertThat(harness.nodeOf("good")).isEqualTo("n1");
   }
 

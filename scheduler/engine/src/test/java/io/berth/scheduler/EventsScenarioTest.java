@@ -286,7 +286,7 @@ class EventsScenarioTest {
   }
 
   @Test
-  void aListenerThatThrowsStopsItsProfileAndNoOther() {
+  void aListenerThatThrowsFailsTheCycleOfItsProfileAndNoOther() {
     SchedulerHarness harness =
         new SchedulerHarness(
             withCpu().enable("L", handle -> new Listening(new ArrayList<>(), true)).build(),

@@ -161,8 +161,8 @@ class PostFilterScenarioTest {
             })).build());
     harness.given(node("n1").cpu("1").obj(), pod("p").cpu("2").obj(), pod("q").cpu("2").obj());
 
-    assertThat(harness.cluster.conditionMessage("p")).isEqualTo("0/1 nodes are available: 1 Insufficient cpu. oops");
-    assertThat(harness.cluster.conditionMessage("q")).isEqualTo("0/1 nodes are available: 1 Insufficient cpu. late oops");
+    assertThat(harness.cluster.conditionMessage("p")).isEqualTo("0/1 nodes are available: 1 Insufficient cpu. running PostFilter plugin \"A\": oops");
+    assertThat(harness.cluster.conditionMessage("q")).isEqualTo("0/1 nodes are available: 1 Insufficient cpu. running PostFilter plugin \"A\": late oops");
     assertThat(harness.waiting("p").rejectedBy()).containsExactly("Cpu");
   }
 

@@ -8,6 +8,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.internal.BorrowedWatch;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.RemoteWatch;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.DryRunScheduler;
@@ -34,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,9 @@ public final class FitCheck implements AutoCloseable {
   /** Enough for a chain of owners, each of a new kind. */
   private static final int MAX_REPEATS = 5;
   private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(2);
+  private static final Set<String> DECISIVE_CALLBACKS =
+      Set.of(PluginExceptions.EVENT_HANDLER, PluginExceptions.EVICTION_RULE, PluginExceptions.TRIAL_STEP,
+          PluginExceptions.SNAPSHOT_LISTENER);
 
   private final Scheduler scheduler;
   private final DryRunScheduler dryRun;
@@ -147,7 +152,7 @@ public final class FitCheck implements AutoCloseable {
     try {
       checkpoint.run();
       long watchesBefore = dryRun.lateWatches();
-      FitAnswer found = Evaluation.answer(context, question, checkpoint);
+      FitAnswer found = answerOrFail(question, checkpoint);
       dryRun.lateScopes().stream().filter(scope -> scope.name() == null).forEach(watches::add);
       repeated = repeatsLeft > 0 && (dryRun.lateWatches() != watchesBefore || dryRun.isListingLateKind());
       if (repeated) {
@@ -162,6 +167,20 @@ public final class FitCheck implements AutoCloseable {
         answer.completeExceptionally(new FitCheckException("the question has ended in an Error; see the log, and build a new check", null));
       }
     }
+  }
+
+  /** A scheduler goes on after a plugin has missed a supposed object or failed to judge a victim, but the answer would be a guess. */
+  private FitAnswer answerOrFail(FitQuestion question, Runnable checkpoint) {
+    List<PluginExceptions.Failure> failures = new ArrayList<>();
+    var answer = new AtomicReference<FitAnswer>();
+    PluginExceptions.reportingTo(PluginExceptions.listener().andThen(failures::add),
+        () -> answer.set(Evaluation.answer(context, question, checkpoint)));
+    for (PluginExceptions.Failure failure : failures) {
+      if (DECISIVE_CALLBACKS.contains(failure.callback())) {
+        throw new PluginFailedException(failure.status());
+      }
+    }
+    return requireNonNull(answer.get());
   }
 
   /** Returns an exception with the caller's stack. */

@@ -487,6 +487,7 @@ public final class World implements AutoCloseable {
       if (pluginFaults != null) {
         pluginFaults.pluginThrew(World.this, plugin, exception);
       }
+      observers.forEach(observer -> observer.pluginThrew(World.this, plugin, exception));
     }
   }
 }

@@ -45,4 +45,7 @@ public interface WorldObserver {
 
   /** Nothing happens any more; see {@link World#rest}. */
   default void atRest(World world) {}
+
+  /** Called when the scheduler has caught an exception of a plugin. The plugin's name is empty if it is unknown. */
+  default void pluginThrew(World world, String plugin, Throwable exception) {}
 }

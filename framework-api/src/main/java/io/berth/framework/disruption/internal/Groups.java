@@ -3,6 +3,7 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Groups {
   private final List<PreemptionExtensions> plugins;
   private final Map<String, VictimGroup> byMember = new HashMap<>();
+  private final Map<String, PluginExceptions.Failure> failures = new HashMap<>();
 
   Groups(List<PreemptionExtensions> plugins) {
     this.plugins = plugins;
@@ -24,12 +26,21 @@ final class Groups {
   /** Returns the group of the first plugin that lists the pod as a member, or {@code null}. */
   @Nullable VictimGroup of(PodInfo pod) {
     for (int i = 0; i < plugins.size() && !byMember.containsKey(pod.uid()); i++) {
-      VictimGroup group = plugins.get(i).groupOf(pod);
-      if (group != null) {
-        group.members().forEach(member -> byMember.putIfAbsent(member.uid(), group));
+      try {
+        VictimGroup group = plugins.get(i).groupOf(pod);
+        if (group != null) {
+          group.members().forEach(member -> byMember.putIfAbsent(member.uid(), group));
+        }
+      } catch (Exception e) {
+        failures.put(pod.uid(), PluginExceptions.report(plugins.get(i).name(), PluginExceptions.EVICTION_RULE, e));
       }
     }
     return byMember.get(pod.uid());
+  }
+
+  /** Returns the failure of a plugin that {@link #of} has asked about the pod, or {@code null}. */
+  PluginExceptions.@Nullable Failure failureFor(PodInfo pod) {
+    return failures.get(pod.uid());
   }
 
   /** Splits victims into the units that leave together: all victims of a group that falls below its minimum, and single pods. */

@@ -8,6 +8,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import java.time.Duration;
@@ -176,7 +177,7 @@ final class OpenReservation implements Reservation {
 
   void notify(Consumer<RoomListener> call) {
     room.notify(call);
-    call.accept(listener);
+    PluginExceptions.run(request.plugin(), "a RoomListener", () -> call.accept(listener));
   }
 
   @Override

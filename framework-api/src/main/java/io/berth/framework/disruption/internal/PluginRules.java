@@ -1,5 +1,6 @@
 package io.berth.framework.disruption.internal;
 
+import static io.berth.framework.internal.PluginExceptions.EVICTION_RULE;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -10,6 +11,8 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.internal.BuiltInPlugins;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -19,7 +22,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The victim rules of one decision: those of the profile's plugins, then those of the service. */
+/**
+ * The victim rules of one decision: those of the profile's plugins, then those of the service.
+ *
+ * <p>A rule that fails is a refusal that names its plugin. That includes ranks and groups: if {@code groupOf} throws for a pod, its eviction
+ * might break a gang, so the pod stays and the search goes on with other victims.
+ */
 final class PluginRules implements VictimRules {
   private static final PreemptionEligibility HAS_ROOM = PreemptionEligibility.notEligible("not eligible while room is held for the pod.");
   private static final PreemptionEligibility ARRIVING = PreemptionEligibility.notEligible("pods are being bound to room held for them");
@@ -32,6 +40,9 @@ final class PluginRules implements VictimRules {
   private final EvictionCause cause;
   private final PodInfo preemptor;
   private final List<Rule> rules = new ArrayList<>(0);
+  /** The custom plugins. Their ranks and groups are read for each victim, only to see whether that fails. */
+  private final List<PreemptionExtensions> probed;
+  private final Groups probedGroups;
   private final Groups groups;
   private final SignatureCheck signatures;
   private final Set<String> refusedBy = new TreeSet<>();
@@ -45,23 +56,38 @@ final class PluginRules implements VictimRules {
     this.caller = caller;
     this.cause = cause;
     this.preemptor = preemptor;
+    this.probed = plugins.stream().filter(BuiltInPlugins::isCustom).toList();
+    this.probedGroups = new Groups(probed);
     this.groups = new Groups(plugins);
     this.signatures = SignatureCheck.of(room.handle());
     for (PreemptionExtensions plugin : plugins) {
-      VictimEligibility victims = requireNonNull(plugin.victimsOf(preemptor, cause), () -> plugin.name() + ".victimsOf returned null");
+      VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin),
+          failure -> (pod, victim, node) -> refusal(failure));
       if (victims != VictimEligibility.ALL) {
-        rules.add(new Rule(plugin, victims.forCause(cause)));
+        rules.add(new Rule(plugin, victims));
       }
     }
+  }
+
+  private VictimEligibility victimsOf(PreemptionExtensions plugin) {
+    return requireNonNull(plugin.victimsOf(preemptor, cause), "victimsOf returned null").forCause(cause);
+  }
+
+  static PreemptionEligibility.NotEligible refusal(PluginExceptions.Failure failure) {
+    return new PreemptionEligibility.NotEligible(failure.message(), failure.plugin());
   }
 
   @Override
   public PreemptionEligibility mayPreempt() {
     for (PreemptionExtensions plugin : plugins) {
-      PreemptionEligibility answer = requireNonNull(plugin.mayPreempt(preemptor, cause), "a rule for preemptors returned null");
+      PreemptionEligibility answer =
+          PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.mayPreempt(preemptor, cause), PluginRules::refusal);
       if (answer instanceof PreemptionEligibility.NotEligible not) {
         return noted(plugin, not);
       }
+    }
+    if (probeRank(preemptor) instanceof PreemptionEligibility.NotEligible not) {
+      return not;
     }
     if (room.isManaged(preemptor)) {
       return HAS_ROOM;
@@ -88,14 +114,12 @@ final class PluginRules implements VictimRules {
   @Override
   public PreemptionEligibility mayEvict(PodInfo victim, NodeInfo node) {
     for (Rule rule : rules) {
-      PreemptionEligibility answer =
-          requireNonNull(rule.victims.eligibleAsVictim(preemptor, victim, node), "a rule for victims returned null");
-      if (cause == EvictionCause.PREEMPTION) {
-        signatures.answered(rule.plugin.name(), rule.victims, preemptor, victim, node, answer);
-      }
-      if (answer instanceof PreemptionEligibility.NotEligible not) {
+      if (ask(rule, victim, node) instanceof PreemptionEligibility.NotEligible not) {
         return noted(rule.plugin, not);
       }
+    }
+    if (!probed.isEmpty() && probeGroupAndRank(victim) instanceof PreemptionEligibility.NotEligible not) {
+      return not;
     }
     OpenReservation.Slot arriving = room.slotOf(victim);
     if (arriving != null && arriving.reservation.isExclusive() && !arriving.isResize() && !preemptor.isSystemCritical()) {
@@ -103,6 +127,39 @@ final class PluginRules implements VictimRules {
       return ARRIVING;
     }
     return cause.isPreemption() ? PreemptionEligibility.ELIGIBLE : room.brake.mayEvict(victim);
+  }
+
+  private PreemptionEligibility ask(Rule rule, PodInfo victim, NodeInfo node) {
+    try {
+      PreemptionEligibility answer = requireNonNull(rule.victims.eligibleAsVictim(preemptor, victim, node), "it returned null");
+      if (cause == EvictionCause.PREEMPTION) {
+        signatures.answered(rule.plugin.name(), rule.victims, preemptor, victim, node, answer);
+      }
+      return answer;
+    } catch (Exception e) {
+      return refusal(PluginExceptions.report(rule.plugin.name(), EVICTION_RULE, e));
+    }
+  }
+
+  private PreemptionEligibility probeGroupAndRank(PodInfo victim) {
+    probedGroups.of(victim);
+    PluginExceptions.Failure failure = probedGroups.failureFor(victim);
+    if (failure == null) {
+      return probeRank(victim);
+    }
+    refusedBy.add(failure.plugin());
+    return refusal(failure);
+  }
+
+  private PreemptionEligibility probeRank(PodInfo pod) {
+    for (PreemptionExtensions plugin : probed) {
+      try {
+        plugin.rankOf(pod);
+      } catch (Exception e) {
+        return noted(plugin, refusal(PluginExceptions.report(plugin.name(), EVICTION_RULE, e)));
+      }
+    }
+    return PreemptionEligibility.ELIGIBLE;
   }
 
   private PreemptionEligibility noted(PreemptionExtensions plugin, PreemptionEligibility.NotEligible refusal) {
@@ -120,7 +177,7 @@ final class PluginRules implements VictimRules {
   @Override
   public VictimRank rankOf(PodInfo pod) {
     for (PreemptionExtensions plugin : plugins) {
-      VictimRank rank = plugin.rankOf(pod);
+      VictimRank rank = PluginExceptions.getOrNull(plugin.name(), "rankOf", () -> plugin.rankOf(pod));
       if (rank != null) {
         return rank;
       }
@@ -137,7 +194,7 @@ final class PluginRules implements VictimRules {
   public @Nullable Object signature() {
     List<Object> parts = new ArrayList<>(rules.size());
     for (Rule rule : rules) {
-      Object part = rule.victims.victimSignature(preemptor);
+      Object part = PluginExceptions.getOrNull(rule.plugin.name(), "victimSignature", () -> rule.victims.victimSignature(preemptor));
       if (part == null || signatures.isOn()) {
         return null;
       }

@@ -23,6 +23,7 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.Followers;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -143,8 +144,13 @@ public final class RoomTracker implements RoomService {
   public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
     List<PreemptionExtensions> plugins = pluginsOf(pod);
     List<PreemptionEligibility.NotEligible> refusals = new ArrayList<>();
-    plugins.forEach(plugin -> refusals.addAll(plugin.refusalsToMove(pod, node)));
-    VictimGroup group = new Groups(plugins).of(pod);
+    for (PreemptionExtensions plugin : plugins) {
+      refusals.addAll(PluginExceptions.get(plugin.name(), PluginExceptions.EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
+          failure -> List.of(PluginRules.refusal(failure))));
+    }
+    var groups = new Groups(plugins);
+    VictimGroup group = groups.of(pod);
+    Optional.ofNullable(groups.failureFor(pod)).map(PluginRules::refusal).ifPresent(refusals::add);
     if (group != null && !group.isElastic(pod)) {
       refusals.add(new PreemptionEligibility.NotEligible(VictimRules.NEEDED_FOR_MINIMUM));
     }
@@ -357,7 +363,7 @@ public final class RoomTracker implements RoomService {
   }
 
   void notify(Consumer<RoomListener> call) {
-    listeners.forEach(call);
+    listeners.forEach(listener -> PluginExceptions.run("", "a RoomListener", () -> call.accept(listener)));
   }
 
   /** Retries and forgets the pods that a hold has kept out. It takes a later task, since the scheduling queue may be changing. */

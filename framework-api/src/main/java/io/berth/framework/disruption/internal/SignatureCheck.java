@@ -5,6 +5,7 @@ import io.berth.framework.NodeChanges;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.HashMap;
@@ -46,7 +47,8 @@ public final class SignatureCheck implements NodeChanges.Listener {
   }
 
   void answered(String plugin, VictimEligibility rule, PodInfo preemptor, PodInfo victim, NodeInfo node, PreemptionEligibility answer) {
-    Object signature = mismatches == null ? null : rule.victimSignature(preemptor);
+    Object signature =
+        mismatches == null ? null : PluginExceptions.getOrNull(plugin, "victimSignature", () -> rule.victimSignature(preemptor));
     if (mismatches == null || signature == null) {
       return;
     }

@@ -25,8 +25,6 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds, before the first cycle, the holds of an earlier scheduler from the nominations and the terminating pods that it has left.
@@ -50,7 +48,6 @@ import org.slf4j.LoggerFactory;
  * <p>A plan is not continued: its remaining victims stay, and no room is held for replacements that do not exist yet.
  */
 public final class Takeover {
-  private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
   private static final String NAME = "RoomService";
 
   private final RoomTracker room;
@@ -84,12 +81,7 @@ public final class Takeover {
     if (handle.nominator().isEmpty()) {
       return;
     }
-    try {
-      byGang(nominees(pods)).forEach(this::resumeJob);
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
-      LOG.error("a plugin failed while the holds of nominated pods were rebuilt; the remaining pods keep only their nominations", e);
-    }
+    byGang(nominees(pods)).forEach(this::resumeJob);
   }
 
   private Collection<List<Nominee>> byGang(List<Nominee> nominees) {
@@ -142,7 +134,8 @@ public final class Takeover {
     List<Nominee> rest = new ArrayList<>(job);
     for (PreemptionExtensions plugin : room.pluginsOf(job.get(0).pod)) {
       if (!rest.isEmpty()) {
-        plugin.resumeRequest(rest.stream().map(Nominee::placement).toList(), leaving);
+        List<RoomRequest.Placement> nominees = rest.stream().map(Nominee::placement).toList();
+        PluginExceptions.run(plugin.name(), "resumeRequest", () -> plugin.resumeRequest(nominees, leaving));
         rest.removeIf(nominee -> room.reservationOf(nominee.pod) != null);
       }
     }

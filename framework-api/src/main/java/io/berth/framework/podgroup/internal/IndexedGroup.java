@@ -29,7 +29,6 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** One pod group with its members, counted by leaf. Owned by the scheduler's thread. */
 public final class IndexedGroup implements PodGroupState {
@@ -399,13 +398,7 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Returns {@link PodGroupSource#stalenessGracePeriodOf}. If the source fails, the gang is not evicted. */
   String stalenessGracePeriodOf(PodInfo member) {
-    try {
-      return requireNonNull(source.stalenessGracePeriodOf(member), "it returned null");
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
-      LoggerFactory.getLogger(IndexedGroup.class).error("plugin {} failed to name the grace period of {}", source.name(), root, e);
-      return "-1s";
-    }
+    return PluginExceptions.get(source.name(), "stalenessGracePeriodOf", () -> source.stalenessGracePeriodOf(member), failure -> "-1s");
   }
 
   /** Returns the members that fitted together in the last failed cycle, with their nodes. */
@@ -427,7 +420,7 @@ public final class IndexedGroup implements PodGroupState {
       evicted = false;
       lostFrom.clear();
     }
-    notifySource(() -> source.membersChanged(this));
+    PluginExceptions.run(source.name(), "membersChanged", () -> source.membersChanged(this));
     if (hasBoundMinimum()) {
       lastFit = List.of();
       root.tree().filter(node -> node.hasMinimum(this::boundIn) && reportedBound.add(node.toString()))
@@ -436,16 +429,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   private void report(PodGroupInfo node, Status status) {
-    notifySource(() -> source.statusChanged(node, status));
-  }
-
-  private void notifySource(Runnable call) {
-    try {
-      call.run();
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
-      LoggerFactory.getLogger(IndexedGroup.class).error("plugin {} failed on a change of {}", source.name(), root, e);
-    }
+    PluginExceptions.run(source.name(), "statusChanged", () -> source.statusChanged(node, status));
   }
 
   /** Runs the action while the gate refuses all members for this reason. They stay gated until they are checked again. */

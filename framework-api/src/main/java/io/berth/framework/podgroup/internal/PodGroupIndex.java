@@ -43,7 +43,6 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The members of all pod groups. A change only marks pods; they are resolved before the next read or in a task of their own, when the
@@ -180,14 +179,10 @@ public final class PodGroupIndex implements PodGroups {
   private @Nullable ObjectRef<?> objectOf(Member member) {
     PodInfo pod = member.pod;
     List<PodGroupSource> sources = member.group == null ? sourcesOf(pod) : List.of(member.group.source);
-    try {
-      return sources.stream().filter(source -> source.groupKeyOf(pod) != null).map(source -> source.objectOf(pod)).filter(Objects::nonNull)
-          .findFirst().orElse(null);
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
-      LoggerFactory.getLogger(PodGroupIndex.class).debug("a source failed to name the group of pod {}", pod.key(), e);
-      return null;
-    }
+    return sources.stream()
+        .<@Nullable ObjectRef<?>>map(source -> PluginExceptions.getOrNull(source.name(), "objectOf",
+            () -> source.groupKeyOf(pod) == null ? null : source.objectOf(pod)))
+        .filter(Objects::nonNull).findFirst().orElse(null);
   }
 
   Searcher searcher() {
@@ -227,8 +222,7 @@ public final class PodGroupIndex implements PodGroups {
     if (hasSources() && sourcesByProfile.values().stream().flatMap(List::stream).noneMatch(known -> known.name().equals(source))
         && unknownSources.add(source)) {
       var mistake = new IllegalArgumentException("podGroups().changed names " + source + ", but no enabled PodGroupSource has this name");
-      PluginExceptions.report(mistake);
-      LoggerFactory.getLogger(PodGroupIndex.class).error("a change of a pod group is lost", mistake);
+      PluginExceptions.report("", "the report of a changed pod group", mistake);
     }
     byLink.getOrDefault(new Member.Link(source, link), Set.of()).forEach(this::mark);
   }
@@ -417,7 +411,7 @@ public final class PodGroupIndex implements PodGroups {
         if (link != null) {
           links.add(new Member.Link(source.name(), link));
         }
-      } catch (RuntimeException e) { // resolve() meets the exception again, and holds the pod
+      } catch (Exception e) { // resolve() meets the exception again, and holds the pod
         links.add(new Member.Link(source.name(), ""));
       }
     }
@@ -467,8 +461,8 @@ public final class PodGroupIndex implements PodGroups {
   private static PodGroupSource.Resolution ask(PodGroupSource source, PodInfo pod) {
     try {
       return source.groupKeyOf(pod) == null ? PodGroupSource.Resolution.NONE : requireNonNull(source.resolve(pod), "it returned null");
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
+    } catch (Exception e) {
+      PluginExceptions.report(source.name(), "groupKeyOf or resolve", e);
       return new PodGroupSource.Resolution.Blocked("plugin " + source.name() + " failed: " + Status.error(e).message());
     }
   }

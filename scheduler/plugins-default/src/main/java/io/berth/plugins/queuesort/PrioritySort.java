@@ -6,6 +6,7 @@ import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ public final class PrioritySort implements QueueSortPlugin, FailureSigner {
       rankers = handle == null ? new PreemptionExtensions[0] : handle.runner().preemptionExtensions().toArray(PreemptionExtensions[]::new);
     }
     for (PreemptionExtensions plugin : rankers) {
-      VictimRank rank = plugin.rankOf(pod);
+      VictimRank rank = PluginExceptions.getOrNull(plugin.name(), "rankOf", () -> plugin.rankOf(pod));
       if (rank != null) {
         return rank.priority();
       }

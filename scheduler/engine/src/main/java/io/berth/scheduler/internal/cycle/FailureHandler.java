@@ -60,7 +60,8 @@ final class FailureHandler {
     if (failure.unschedulable()) {
       LOG.debug("pod {} does not fit: {}", pod.key(), failure.message());
     } else {
-      DecisionLog.at(Level.ERROR, LOG, context.timers()).setCause(failure.cause())
+      Level level = context.thread().wasReported(failure.cause()) ? Level.DEBUG : Level.ERROR;
+      DecisionLog.at(level, LOG, context.timers()).setCause(failure.cause())
           .log("pod {} could not be scheduled and is retried: {}", pod.key(), failure.message());
     }
     PodInfo latest = context.pods().get(pod.key());
@@ -128,14 +129,9 @@ final class FailureHandler {
 
   private static @Nullable String whyNoNodeIsNeeded(Attempt attempt, PodInfo pod) {
     for (PreEnqueuePlugin plugin : attempt.profile().plugins().preEnqueue()) {
-      try {
-        String answer = plugin.whyNoNodeIsNeeded(pod);
-        if (answer != null) {
-          return answer;
-        }
-      } catch (RuntimeException e) {
-        PluginExceptions.report(e);
-        LOG.error("plugin {} failed to say whether pod {} needs a node", plugin.name(), pod.key(), e);
+      String answer = PluginExceptions.getOrNull(plugin.name(), "whyNoNodeIsNeeded", () -> plugin.whyNoNodeIsNeeded(pod));
+      if (answer != null) {
+        return answer;
       }
     }
     return null;

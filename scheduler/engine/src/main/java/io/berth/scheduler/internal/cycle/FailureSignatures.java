@@ -10,21 +10,17 @@ import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
-import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.scheduler.internal.queue.Rejection;
+import io.berth.scheduler.internal.runtime.ProfileRunner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Computes the signatures by which the scheduling queue lets one failed attempt stand for those of equal pods. */
 final class FailureSignatures {
-  private static final Logger LOG = LoggerFactory.getLogger(FailureSignatures.class);
-
   private final CycleContext context;
   /** By profile and name. Empty for a profile whose failures have no signatures. */
   private final Map<String, Map<String, FailureSigner>> signers = new HashMap<>();
@@ -70,13 +66,7 @@ final class FailureSignatures {
     parts.add(profile.signatureOfFilterPlugins(state, pod));
     parts.add(context.room().held().signatureOf(pod));
     for (FailureSigner plugin : signersOf(profile).values()) {
-      try {
-        parts.add(plugin.failureSignature(state, pod));
-      } catch (RuntimeException e) {
-        PluginExceptions.report(e);
-        LOG.error("failureSignature of plugin {} failed; pod {} is retried by itself", plugin.name(), pod.key(), e);
-        return null;
-      }
+      parts.add(PluginExceptions.getOrNull(plugin.name(), "failureSignature", () -> plugin.failureSignature(state, pod)));
     }
     return parts.contains(null) ? null : new Signature(parts, parts.hashCode());
   }

@@ -115,8 +115,8 @@ final class PlacementRunner {
   private static <T> T call(Plugin plugin, Supplier<T> call) {
     try {
       return requireNonNull(call.get(), "it returned null");
-    } catch (RuntimeException e) {
-      String message = "running placement plugin \"" + plugin.name() + "\": " + PluginFailure.of(e).message();
+    } catch (Exception e) {
+      String message = "running placement plugin \"" + plugin.name() + "\": " + PluginFailure.of(plugin.name(), e).message();
       throw new PluginFailedException(new Status(Code.ERROR, List.of(message), plugin.name(), e));
     }
   }

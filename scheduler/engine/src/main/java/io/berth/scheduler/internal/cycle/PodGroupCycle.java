@@ -11,6 +11,7 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Histogram;
 import io.berth.framework.model.PodInfo;
@@ -26,7 +27,6 @@ import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.queue.QueuedPod;
 import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.scheduler.internal.runtime.PermitOutcome;
-import io.berth.scheduler.internal.runtime.PluginFailure;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -330,10 +330,10 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
         rejectors.addAll(result.waitsFor());
         status = result.status();
         provisional = status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !result.waitsFor().isEmpty();
-      } catch (RuntimeException e) {
-        status = PluginFailure.of(e);
+      } catch (Exception e) {
+        status = PluginExceptions.report(plugin.name(), "podGroupPostFilter", e).status();
       }
-      if (status.isError()) {
+      if (status.isError() && !context.thread().wasReported(status.cause())) {
         LoggerFactory.getLogger(PodGroupCycle.class)
             .error("PodGroupPostFilter of {} failed for {}: {}", plugin.name(), group.root(), status.message(), status.cause());
       }

@@ -309,8 +309,8 @@ public final class Rehearsal {
     Status status;
     try {
       status = requireNonNull(call.get(), "it returned null");
-    } catch (RuntimeException e) {
-      status = PluginFailure.of(e);
+    } catch (Exception e) {
+      status = PluginFailure.of(plugin.name(), e);
     }
     if (status.isError()) {
       String message = "running " + point + " plugin \"" + plugin.name() + "\": " + status.message();

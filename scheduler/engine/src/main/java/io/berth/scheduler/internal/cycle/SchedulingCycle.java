@@ -253,7 +253,7 @@ public final class SchedulingCycle {
     if (status.isError()) {
       // Plugins behind the PreFilter that turned the pod down had no turn, so that their PostFilter misses what they would have left.
       boolean expected = diagnosis.isRejectedByPreFilter() && status.cause() == null;
-      LOG.atLevel(expected ? Level.DEBUG : Level.ERROR)
+      LOG.atLevel(expected || context.thread().wasReported(status.cause()) ? Level.DEBUG : Level.ERROR)
           .setCause(status.cause())
           .log("PostFilter failed for pod {}: {}", attempt.pod().key(), status.message());
     }

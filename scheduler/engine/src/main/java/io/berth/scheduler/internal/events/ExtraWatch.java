@@ -138,13 +138,10 @@ final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEv
 
   /** The sink goes first, because it may open further watches that the first cycle has to wait for. */
   private void settle(Runnable call) {
-    try {
-      call.run();
-    } finally {
-      awaited = false;
-      answered = true;
-      onChange.accept(this);
-    }
+    call.run();
+    awaited = false;
+    answered = true;
+    onChange.accept(this);
   }
 
   private void post(Runnable call) {

@@ -29,8 +29,8 @@ public final class Health {
   }
 
   /** Records that a plugin's start threw. */
-  public void startFailed(String plugin, RuntimeException cause) {
-    LOG.error("plugin {} failed to start; no pod is placed", plugin, cause);
+  public void startFailed(String plugin, Exception cause) {
+    LOG.error("plugin {} failed to start; no pod is placed", plugin);
     problem = "plugin " + plugin + " failed to start: " + cause;
   }
 

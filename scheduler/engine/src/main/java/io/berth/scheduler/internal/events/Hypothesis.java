@@ -1,7 +1,5 @@
 package io.berth.scheduler.internal.events;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.framework.model.NodeInfo;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -91,19 +89,11 @@ public final class Hypothesis implements AutoCloseable {
     return known != null && known.hasNode() ? known.node() : null;
   }
 
-  /** Takes back every change, the latest first. If plugins' handlers throw, the first exception follows the last change. */
+  /** Takes back every change, the latest first. */
   @Override
   public void close() {
-    RuntimeException first = null;
     while (!undo.isEmpty()) {
-      try {
-        undo.pop().run();
-      } catch (RuntimeException e) {
-        first = requireNonNullElse(first, e);
-      }
-    }
-    if (first != null) {
-      throw first;
+      undo.pop().run();
     }
   }
 }

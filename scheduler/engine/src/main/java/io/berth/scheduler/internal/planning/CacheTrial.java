@@ -27,16 +27,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A trial on a draft of the cache. Its steps reach plugins as ordinary snapshot deltas, so every index and every PreFilter sees them, and
  * a step costs what binding or deleting a pod costs.
  */
 final class CacheTrial implements SearchTrial {
-  private static final Logger LOG = LoggerFactory.getLogger(CacheTrial.class);
-
   private final PlanningService.Parts parts;
   private final SchedulerCache.Draft draft;
   private final List<TrialExtensions> extensions;
@@ -102,7 +98,7 @@ final class CacheTrial implements SearchTrial {
     Consumer<TrialExtensions> announce = placed == null ? null : plugin -> plugin.removedInTrial(placed);
     if (placed != null) {
       draft.remove(placed);
-      extensions.forEach(announce);
+      tellPlugins(announce); // a plugin that fails goes on counting the pod, which is safe
     }
     record(pod.withNodeName(""), announce, null);
   }
@@ -120,7 +116,21 @@ final class CacheTrial implements SearchTrial {
 
   /** Only the plugins whose resources outlast their pods still know the pod. */
   private void announceRelease(PodInfo departed) {
-    extensions.stream().filter(VictimExtensions.class::isInstance).forEach(plugin -> plugin.removedInTrial(departed));
+    tellPlugins(plugin -> {
+      if (plugin instanceof VictimExtensions) {
+        plugin.removedInTrial(departed);
+      }
+    });
+  }
+
+  /** Calls all plugins, and returns the first failure. */
+  private Status tellPlugins(Consumer<TrialExtensions> step) {
+    Status result = Status.SUCCESS;
+    for (TrialExtensions plugin : extensions) {
+      Status status = PluginExceptions.run(plugin.name(), PluginExceptions.TRIAL_STEP, () -> step.accept(plugin));
+      result = result.isSuccess() ? status : result;
+    }
+    return result;
   }
 
   @Override
@@ -129,8 +139,8 @@ final class CacheTrial implements SearchTrial {
       Status status;
       try {
         status = PluginFailure.answer(plugin.preEnqueue(pod));
-      } catch (RuntimeException e) {
-        status = PluginFailure.of(e);
+      } catch (Exception e) {
+        status = PluginFailure.of(plugin.name(), e);
       }
       if (status.isError()) {
         String message = "running PreEnqueue plugin \"" + plugin.name() + "\": " + status.message();
@@ -156,24 +166,24 @@ final class CacheTrial implements SearchTrial {
   public Status place(PodInfo pod, String nodeName) {
     CycleState state = new CycleState();
     Status status = prepare(state, pending(pod)).apply(nodeName);
-    if (status.isSuccess()) {
-      put(state, pod.withNodeName(nodeName), false);
-    }
-    return status;
-  }
-
-  private void put(CycleState state, PodInfo placed, boolean reserves) {
-    Consumer<TrialExtensions> announce = plugin -> plugin.placedInTrial(state, placed);
-    draft.add(placed);
-    record(placed, announce, reserves ? state : null);
-    extensions.forEach(announce);
+    return status.isSuccess() ? put(state, pod.withNodeName(nodeName), false) : status;
   }
 
   @Override
   public Status reserve(CycleState state, PodInfo placed) {
+    return put(state, placed, true);
+  }
+
+  /** Adds the pod to its node, and takes it back if a plugin fails or Reserve refuses. */
+  private Status put(CycleState state, PodInfo placed, boolean reserves) {
     int mark = mark();
-    put(state, placed, true);
-    Status status = runnerOf(placed).reserveInSearch(state, placed);
+    Consumer<TrialExtensions> announce = plugin -> plugin.placedInTrial(state, placed);
+    draft.add(placed);
+    record(placed, announce, reserves ? state : null);
+    Status status = tellPlugins(announce);
+    if (status.isSuccess() && reserves) {
+      status = runnerOf(placed).reserveInSearch(state, placed);
+    }
     if (!status.isSuccess()) {
       rollBackTo(mark);
     }
@@ -217,7 +227,7 @@ final class CacheTrial implements SearchTrial {
     }
     discardInPlugins();
     released.forEach(this::announceRelease);
-    steps.stream().map(Step::announce).filter(Objects::nonNull).forEach(extensions::forEach);
+    steps.stream().map(Step::announce).filter(Objects::nonNull).forEach(this::tellPlugins);
   }
 
   private void unreserve(Step step) {
@@ -290,12 +300,7 @@ final class CacheTrial implements SearchTrial {
   private void discardInPlugins() {
     parts.snapshots().update();
     for (TrialExtensions plugin : extensions) {
-      try {
-        plugin.trialEnded();
-      } catch (RuntimeException e) {
-        PluginExceptions.report(e);
-        LOG.error("plugin {} failed to discard the changes of a trial", plugin.name(), e);
-      }
+      PluginExceptions.run(plugin.name(), "trialEnded", plugin::trialEnded);
     }
   }
 }

@@ -6,20 +6,16 @@ import io.berth.framework.usage.Usage;
 import io.berth.framework.usage.UsageBooks;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.PodStore;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps plugins' usage books up to date. A pod counts as the cache has it, or else as the cluster last reported it. */
 public final class UsageFeed {
-  private static final Logger LOG = LoggerFactory.getLogger(UsageFeed.class);
-
   private final SchedulerCache cache;
   private final PodStore pods;
-  private final List<UsageBooks<?>> books = new ArrayList<>();
+  private final Map<UsageBooks<?>, String> pluginByBooks = new LinkedHashMap<>();
   private Consumer<PodInfo> follower = pod -> {};
 
   /** Creates a feed that does nothing until books are added. */
@@ -29,8 +25,8 @@ public final class UsageFeed {
   }
 
   /** Fills the books with the known pods, and updates them from now on. */
-  public <K> Usage<K> add(UsageBooks<K> added) {
-    books.add(added);
+  public <K> Usage<K> add(String plugin, UsageBooks<K> added) {
+    pluginByBooks.put(added, plugin);
     listen();
     pods.all().stream().sorted(Comparator.comparing(PodInfo::key)).forEach(this::refresh);
     cache.assumedPods().forEach(this::refresh);
@@ -59,23 +55,16 @@ public final class UsageFeed {
     if (current != null && current.uid().equals(pod.uid())) {
       put(current);
     } else {
-      update(pod, each -> each.remove(pod.uid()));
+      update(each -> each.remove(pod.uid()));
     }
   }
 
   /** Counts this version of the pod. */
   void put(PodInfo pod) {
-    update(pod, each -> each.put(pod));
+    update(each -> each.put(pod));
   }
 
-  private void update(PodInfo pod, Consumer<UsageBooks<?>> change) {
-    for (UsageBooks<?> each : books) {
-      try {
-        change.accept(each);
-      } catch (RuntimeException e) {
-        PluginExceptions.report(e);
-        LOG.error("a plugin's usage function or listener failed for pod {}, which may not be counted", pod.key(), e);
-      }
-    }
+  private void update(Consumer<UsageBooks<?>> change) {
+    pluginByBooks.forEach((books, plugin) -> PluginExceptions.run(plugin, "a usage function or listener", () -> change.accept(books)));
   }
 }

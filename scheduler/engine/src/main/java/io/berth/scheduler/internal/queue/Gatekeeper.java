@@ -108,8 +108,11 @@ final class Gatekeeper {
     Status status;
     try {
       status = PluginFailure.answer(plugin.preEnqueue(pod.pod()));
-    } catch (RuntimeException e) {
-      status = PluginFailure.of(e);
+      if (status.isError()) {
+        LOG.warn("PreEnqueue of {} failed for pod {}: {}", plugin.name(), pod.pod().key(), status.message(), status.cause());
+      }
+    } catch (Exception e) {
+      status = PluginFailure.of(plugin.name(), e);
     }
     if (sampled) {
       metrics.pluginExecution(plugin.name(), POINT, status.code().toString(), timers.nanoTime() - start);
@@ -122,9 +125,6 @@ final class Gatekeeper {
       pod.gate(plugin.name());
     } else {
       gateAndReport(pod, plugin.name(), status);
-    }
-    if (status.isError()) {
-      LOG.warn("PreEnqueue of {} failed for pod {}: {}", plugin.name(), pod.pod().key(), status.message(), status.cause());
     }
     return status;
   }

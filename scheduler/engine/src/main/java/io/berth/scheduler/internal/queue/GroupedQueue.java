@@ -18,8 +18,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The active queue of a {@link GroupSortPlugin}: a tree with a heap of pods and a heap of subgroups in each group.
@@ -28,8 +26,6 @@ import org.slf4j.LoggerFactory;
  * before the next pop, or are dropped if empty. A plugin that throws loses the order, but no pod.
  */
 final class GroupedQueue<K> implements ActiveQueue {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupedQueue.class);
-
   private final GroupSortPlugin<K> plugin;
   private final PodHeap.Order podOrder;
   private final Group root;
@@ -97,12 +93,10 @@ final class GroupedQueue<K> implements ActiveQueue {
   @Override
   public void add(QueuedPod pod) {
     Group group = root;
-    try {
-      for (String name : plugin.groupPath(pod.pod())) {
-        group = group.child(name);
-      }
-    } catch (RuntimeException e) {
-      failed("groupPath", e);
+    List<String> path =
+        PluginExceptions.get(plugin.name(), "groupPath", () -> List.copyOf(plugin.groupPath(pod.pod())), failure -> List.of());
+    for (String name : path) {
+      group = group.child(name);
     }
     group.pods.add(pod);
     pod.group = group;
@@ -132,8 +126,8 @@ final class GroupedQueue<K> implements ActiveQueue {
     if (chosen.key != null && runnerUp != null && runnerUp.key != null && chosen.isElastic == runnerUp.isElastic) {
       try {
         plugin.groupChosen(pod.pod(), chosen.key, runnerUp.key);
-      } catch (RuntimeException e) {
-        failed("groupChosen", e);
+      } catch (Exception e) {
+        PluginExceptions.report(plugin.name(), "groupChosen", e);
       }
     }
   }
@@ -213,12 +207,7 @@ final class GroupedQueue<K> implements ActiveQueue {
   }
 
   private @Nullable K keyOf(String group, QueuedPod next) {
-    try {
-      return plugin.groupKey(group, next.pod());
-    } catch (RuntimeException e) {
-      failed("groupKey", e);
-      return null;
-    }
+    return PluginExceptions.getOrNull(plugin.name(), "groupKey", () -> plugin.groupKey(group, next.pod()));
   }
 
   private int compare(Group a, Group b) {
@@ -228,15 +217,10 @@ final class GroupedQueue<K> implements ActiveQueue {
     int order = 0;
     try {
       order = a.key == null || b.key == null ? 0 : plugin.compareGroups(a.key, b.key);
-    } catch (RuntimeException e) {
-      failed("compareGroups", e);
+    } catch (Exception e) {
+      PluginExceptions.report(plugin.name(), "compareGroups", e);
     }
     return order != 0 ? order : Long.compare(a.lastTurn, b.lastTurn);
-  }
-
-  private void failed(String method, RuntimeException cause) {
-    PluginExceptions.report(cause);
-    LOG.error("{} of plugin {} failed; pods may be scheduled out of order", method, plugin.name(), cause);
   }
 
   /** Lists group after group. Only the first pod's turn is certain, because each pop changes keys. */

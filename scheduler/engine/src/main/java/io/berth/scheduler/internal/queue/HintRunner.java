@@ -73,9 +73,8 @@ final class HintRunner {
     try {
       answer = hint.ask(pod, oldObject, newObject);
       label = answer == QueueingHint.QUEUE ? "Queue" : "QueueSkip";
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
-      LOG.warn("hint of {} for {} failed; pod {} is tried again", hint.plugin(), event, pod.key(), e);
+    } catch (Exception e) {
+      PluginExceptions.report(hint.plugin(), "a queueing hint", e);
       answer = QueueingHint.QUEUE;
       label = "Error";
     }

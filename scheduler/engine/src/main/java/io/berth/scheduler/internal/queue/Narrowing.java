@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * To which pods each plugin's pre-hint narrows an event down. A registration is narrowed by its own pre-hint and by no other's.
@@ -20,7 +18,6 @@ final class Narrowing {
   /** Nothing is narrowed. */
   static final Narrowing NONE = new Narrowing(Map.of());
 
-  private static final Logger LOG = LoggerFactory.getLogger(Narrowing.class);
 
   private final Map<Hint<?>, Set<String>> keys;
 
@@ -73,10 +70,9 @@ final class Narrowing {
       PreQueueingHint answer = hint.narrow(oldObject, newObject);
       metrics.preHint(hint.plugin(), answer instanceof PreQueueingHint.Only);
       return answer instanceof PreQueueingHint.Only only ? only.keys() : null;
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
+    } catch (Exception e) {
+      PluginExceptions.report(hint.plugin(), "a pre-queueing hint", e);
       metrics.preHintFailed(hint.plugin());
-      LOG.warn("pre-hint of {} for {} failed; all its pods are looked at", hint.plugin(), event, e);
       return null;
     }
   }

@@ -73,9 +73,8 @@ final class Places {
   private static int compare(QueueSortPlugin sort, QueuedPodInfo a, QueuedPodInfo b) {
     try {
       return sort.less(a, b) ? -1 : sort.less(b, a) ? 1 : 0;
-    } catch (RuntimeException e) {
-      PluginExceptions.report(e);
-      LOG.error("plugin {} failed to say which of pods {} and {} goes first", sort.name(), a.pod().key(), b.pod().key(), e);
+    } catch (Exception e) {
+      PluginExceptions.report(sort.name(), "less", e);
       return 0;
     }
   }

@@ -11,8 +11,6 @@ import io.berth.framework.model.PodInfo;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs Bind and PostBind.
@@ -20,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * <p>Source: pkg/scheduler/framework/runtime/framework.go (RunBindPlugins, RunPostBindPlugins), v1.38.0-rc.0.
  */
 final class BindRunner {
-  private static final Logger LOG = LoggerFactory.getLogger(BindRunner.class);
   private static final String POINT = ExtensionPoint.BIND.toString();
 
   private final BindPlugin[] plugins;
@@ -55,7 +52,7 @@ final class BindRunner {
     thread.whenDone(
         PluginStage.call(() -> plugins[i].bind(state, pod, nodeName)),
         (answer, thrown) -> {
-          Status status = status(answer, thrown);
+          Status status = status(names[i], answer, thrown);
           if (state.recordPluginMetrics()) {
             meter.plugin(names[i], POINT, status.code(), start);
           }
@@ -72,9 +69,9 @@ final class BindRunner {
         });
   }
 
-  private static Status status(@Nullable Status answer, @Nullable Throwable thrown) {
+  private static Status status(String plugin, @Nullable Status answer, @Nullable Throwable thrown) {
     if (thrown != null) {
-      return PluginFailure.of(thrown);
+      return PluginFailure.of(plugin, thrown);
     }
     return answer == null ? Status.error("the Bind plugin's stage completed without a status") : answer;
   }
@@ -84,12 +81,7 @@ final class BindRunner {
     long start = meter.start();
     for (PostBindPlugin plugin : postBind) {
       long pluginStart = state.recordPluginMetrics() ? meter.start() : 0;
-      try {
-        plugin.postBind(state, pod, nodeName);
-      } catch (Exception e) {
-        PluginExceptions.report(e);
-        LOG.error("plugin {} failed after pod {} was bound to node {}", plugin.name(), pod.key(), nodeName, e);
-      }
+      PluginExceptions.run(plugin.name(), "postBind", () -> plugin.postBind(state, pod, nodeName));
       if (state.recordPluginMetrics()) {
         meter.plugin(plugin.name(), ExtensionPoint.POST_BIND.toString(), Code.SUCCESS, pluginStart);
       }

@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.Cancellation;
+import io.berth.framework.internal.PluginExceptions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,6 @@ public final class CancellationSource implements Cancellation {
       waiting = List.copyOf(actions);
       actions.clear();
     }
-    waiting.forEach(Runnable::run);
+    waiting.forEach(action -> PluginExceptions.run("", "an action of Cancellation.onCancel", action));
   }
 }

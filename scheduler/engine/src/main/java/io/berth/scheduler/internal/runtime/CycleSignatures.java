@@ -11,13 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The signatures of a cycle's Filter plugins, and the cache keys made of them. A position is an index into the cycle's selection. */
 final class CycleSignatures {
-  private static final Logger LOG = LoggerFactory.getLogger(CycleSignatures.class);
-
   private final Active.Selection<FilterPlugin> selection;
   private final @Nullable Object[] signatures;
   private final boolean[] pure;
@@ -34,9 +30,8 @@ final class CycleSignatures {
       try {
         signatures[i] = plugins[i].filterSignature(state, pod);
         pure[i] = signatures[i] != null && plugins[i].isFilterPure();
-      } catch (RuntimeException e) {
-        PluginExceptions.report(e);
-        LOG.error("filterSignature of plugin {} failed; its results are not cached", plugins[i].name(), e);
+      } catch (Exception e) {
+        PluginExceptions.report(plugins[i].name(), "filterSignature or isFilterPure", e);
       }
       firstUnsigned += firstUnsigned == i && signatures[i] != null ? 1 : 0;
       firstImpure += firstImpure == i && pure[i] ? 1 : 0;

@@ -112,7 +112,7 @@ final class FilterRunner {
     try {
       return PluginFailure.answer(plugin.filter(state, pod, node));
     } catch (Exception e) {
-      return PluginFailure.of(e);
+      return PluginFailure.of(plugin.name(), e);
     }
   }
 

@@ -16,8 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a profile's NominationExtensions and VictimExtensions, and keeps prepared data until the nomination is added.
@@ -27,7 +25,6 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("deprecation") // calls the deprecated callbacks beside their replacements
 public final class NominationRunner {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NominationRunner.class);
 
   private record Prepared(String nodeName, Map<String, Object> dataByPlugin) {}
 
@@ -45,7 +42,7 @@ public final class NominationRunner {
   /** Prepares the nomination of a preemptor, and returns the first failure. All plugins are called even after a failure. */
   Status preparePreemption(CycleState state, PodInfo pod, String nodeName, List<PodInfo> victims) {
     Status prepared = prepare(state, pod, nodeName, victims);
-    Status added = runAll(nominationPlugins, "AddNominatedPod", pod, plugin -> plugin.addNominatedPod(state, pod, nodeName, victims));
+    Status added = runAll(nominationPlugins, "AddNominatedPod", plugin -> plugin.addNominatedPod(state, pod, nodeName, victims));
     return prepared.isSuccess() ? added : prepared;
   }
 
@@ -60,7 +57,6 @@ public final class NominationRunner {
     return runAll(
         nominationPlugins,
         "PrepareNomination",
-        pod,
         plugin -> data.put(plugin.name(), plugin.prepareNomination(state, pod, nodeName, victims)));
   }
 
@@ -80,33 +76,35 @@ public final class NominationRunner {
     if (prepared != null || !repeated) {
       preparedByPod.remove(pod.uid(), prepared);
       Map<String, Object> data = prepared == null ? Map.of() : prepared.dataByPlugin;
-      runAll(nominationPlugins, "AddNomination", pod, plugin -> plugin.addNomination(pod, nodeName, data.get(plugin.name())));
+      runAll(nominationPlugins, "AddNomination", plugin -> plugin.addNomination(pod, nodeName, data.get(plugin.name())));
     }
   }
 
   void removeNomination(PodInfo pod, String nodeName, NominationLoss loss) {
-    runAll(nominationPlugins, "RemoveNomination", pod, plugin -> plugin.removeNomination(pod, nodeName, loss));
-    runAll(nominationPlugins, "RemoveNominatedPod", pod, plugin -> plugin.removeNominatedPod(pod, nodeName, loss));
+    runAll(nominationPlugins, "RemoveNomination", plugin -> plugin.removeNomination(pod, nodeName, loss));
+    runAll(nominationPlugins, "RemoveNominatedPod", plugin -> plugin.removeNominatedPod(pod, nodeName, loss));
   }
 
   void assumeVictim(PodInfo victim) {
-    runAll(victimPlugins, "AssumeVictim", victim, plugin -> plugin.assumeVictim(victim));
+    runAll(victimPlugins, "AssumeVictim", plugin -> plugin.assumeVictim(victim));
   }
 
   List<String> unreleased(PodInfo victim) {
     List<String> all = new ArrayList<>();
-    runAll(victimPlugins, "Unreleased", victim, plugin -> all.addAll(plugin.unreleased(victim)));
+    runAll(victimPlugins, "Unreleased", plugin -> all.addAll(plugin.unreleased(victim)));
     return all;
   }
 
   /** Returns {@link VictimExtensions#departedPods} of all plugins. */
   public List<PodInfo> departedPods(Set<String> nodeNames) {
-    return victimPlugins.stream().flatMap(plugin -> plugin.departedPods(nodeNames).stream()).toList();
+    List<PodInfo> all = new ArrayList<>();
+    runAll(victimPlugins, "DepartedPods", plugin -> all.addAll(plugin.departedPods(nodeNames)));
+    return all;
   }
 
   void forgetVictims(PodInfo pod, String nodeName, List<PodInfo> victims) {
-    runAll(victimPlugins, "ForgetVictims", pod, plugin -> plugin.forgetVictims(pod, nodeName, victims));
-    runAll(nominationPlugins, "VictimsSpared", pod, plugin -> plugin.victimsSpared(pod, nodeName, victims));
+    runAll(victimPlugins, "ForgetVictims", plugin -> plugin.forgetVictims(pod, nodeName, victims));
+    runAll(nominationPlugins, "VictimsSpared", plugin -> plugin.victimsSpared(pod, nodeName, victims));
   }
 
   PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nodeName) {
@@ -115,8 +113,7 @@ public final class NominationRunner {
       try {
         eligibility = Objects.requireNonNull(ask(plugin, pod, nodeName), PluginFailure.NO_ANSWER.message());
       } catch (Exception e) {
-        LOG.error("PodEligibleToPreempt of plugin {} failed for pod {}", plugin.name(), pod.key(), e);
-        eligibility = PreemptionEligibility.notEligible("plugin " + plugin.name() + " failed: " + PluginFailure.of(e).message());
+        eligibility = PreemptionEligibility.notEligible("plugin " + plugin.name() + " failed: " + PluginFailure.of(plugin.name(), e).message());
       }
       if (eligibility instanceof PreemptionEligibility.NotEligible not) {
         return not.plugin() == null ? new PreemptionEligibility.NotEligible(not.reason(), plugin.name()) : not;
@@ -132,14 +129,13 @@ public final class NominationRunner {
     return nodeName.isEmpty() ? PreemptionEligibility.ELIGIBLE : ((NominationExtensions) plugin).podEligibleToPreempt(pod, nodeName);
   }
 
-  private static <P extends Plugin> Status runAll(List<P> plugins, String step, PodInfo pod, Consumer<P> call) {
+  private static <P extends Plugin> Status runAll(List<P> plugins, String step, Consumer<P> call) {
     Status result = Status.SUCCESS;
     for (P plugin : plugins) {
       try {
         call.accept(plugin);
       } catch (Exception e) {
-        LOG.error("{} of plugin {} failed for pod {}", step, plugin.name(), pod.key(), e);
-        Status failure = PluginFailure.of(e);
+        Status failure = PluginFailure.of(plugin.name(), e);
         if (result.isSuccess()) {
           result = PluginFailure.wrap("running " + step + " of plugin \"" + plugin.name() + "\"", failure, plugin.name());
         }

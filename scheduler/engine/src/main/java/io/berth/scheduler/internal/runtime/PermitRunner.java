@@ -67,7 +67,7 @@ final class PermitRunner {
       PermitDecision decision = plugin.permit(state, pod, nodeName);
       return decision == null ? new PermitDecision.Reject(PluginFailure.NO_ANSWER) : decision;
     } catch (Exception e) {
-      return new PermitDecision.Reject(PluginFailure.of(e));
+      return new PermitDecision.Reject(PluginFailure.of(plugin.name(), e));
     }
   }
 

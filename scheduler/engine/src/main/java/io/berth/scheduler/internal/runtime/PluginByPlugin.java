@@ -9,6 +9,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public final class PluginByPlugin {
       try {
         decision = PreFilterRunner.answer(plugin.preFilter(state, pod, snapshot));
       } catch (Exception e) {
-        decision = PreFilterDecision.reject(PluginFailure.of(e));
+        decision = PreFilterDecision.reject(PluginFailure.of(plugin.name(), e));
       }
       if (decision instanceof PreFilterDecision.Skip) {
         skipped.add(plugin.name());
@@ -118,7 +119,8 @@ public final class PluginByPlugin {
     }
     try {
       return List.copyOf(plugin.explainRejection(state, pod, node));
-    } catch (RuntimeException e) {
+    } catch (Exception e) {
+      PluginExceptions.report(plugin.name(), "explainRejection", e);
       return List.of("the explanation failed: " + e);
     }
   }
@@ -145,7 +147,7 @@ public final class PluginByPlugin {
     try {
       return PluginFailure.answer(plugin.filter(state, pod, node)).withPlugin(plugin.name());
     } catch (Exception e) {
-      return PluginFailure.of(e).withPlugin(plugin.name());
+      return PluginFailure.of(plugin.name(), e).withPlugin(plugin.name());
     }
   }
 }

@@ -26,7 +26,7 @@ public final class PluginFailure {
   }
 
   /** The error status for what a plugin threw, or completed a stage with. */
-  public static Status of(Throwable thrown) {
+  public static Status of(String plugin, Throwable thrown) {
     Throwable cause = thrown;
     while ((cause instanceof CompletionException || cause instanceof ExecutionException) && cause.getCause() != null) {
       cause = cause.getCause();
@@ -35,7 +35,7 @@ public final class PluginFailure {
       Thread.currentThread().interrupt();
     }
     if (!(cause instanceof PluginFailedException || cause instanceof CancellationException)) {
-      PluginExceptions.report(cause);
+      PluginExceptions.report(plugin, "an extension point", cause);
     }
     if (cause instanceof UnsupportedOperationException && cause.getMessage() == null) {
       return Status.error(cause).withReason(READ_ONLY);

@@ -79,7 +79,7 @@ final class PostFilterRunner {
       thread.whenDone(
           PluginStage.call(() -> plugins[i].postFilter(state, pod, search.statuses(), cancellation)),
           (result, thrown) -> {
-            PostFilterResult answer = answer(result, thrown);
+            PostFilterResult answer = answer(names[called], result, thrown);
             if (state.recordPluginMetrics()) {
               meter.plugin(names[i], POINT, answer.status().code(), pluginStart);
             }
@@ -119,11 +119,11 @@ final class PostFilterRunner {
     }
   }
 
-  private static PostFilterResult answer(@Nullable PostFilterResult result, @Nullable Throwable thrown) {
+  private static PostFilterResult answer(String plugin, @Nullable PostFilterResult result, @Nullable Throwable thrown) {
     if (thrown == null && result != null) {
       return result;
     }
-    Status status = thrown == null ? Status.error("the PostFilter plugin's stage completed without a result") : PluginFailure.of(thrown);
-    return new PostFilterResult(status, NominatingInfo.NOOP);
+    Status status = thrown == null ? Status.error("its stage completed without a result") : PluginFailure.of(plugin, thrown);
+    return new PostFilterResult(PluginFailure.wrap(PluginFailure.running(POINT, plugin), status), NominatingInfo.NOOP);
   }
 }

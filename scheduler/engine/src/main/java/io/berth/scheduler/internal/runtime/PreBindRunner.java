@@ -84,7 +84,7 @@ final class PreBindRunner {
       PreFlightDecision decision = plugin.preBindPreFlight(state, pod, nodeName);
       return decision == null ? new PreFlightDecision.Fail(PluginFailure.NO_ANSWER) : decision;
     } catch (Exception e) {
-      return new PreFlightDecision.Fail(PluginFailure.of(e));
+      return new PreFlightDecision.Fail(PluginFailure.of(plugin.name(), e));
     }
   }
 
@@ -140,7 +140,7 @@ final class PreBindRunner {
       thread.whenDone(
           PluginStage.call(() -> plugins[index].preBind(call.state(), call.pod(), call.nodeName(), cancellation)),
           (answer, thrown) -> {
-            Status status = thrown != null ? PluginFailure.of(thrown) : answer != null ? answer : Status.error("no status");
+            Status status = thrown != null ? PluginFailure.of(names[index], thrown) : answer != null ? answer : Status.error("no status");
             if (call.state().recordPluginMetrics()) {
               meter.plugin(names[index], POINT, status.code(), start);
             }

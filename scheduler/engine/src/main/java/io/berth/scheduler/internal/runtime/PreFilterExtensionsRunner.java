@@ -47,8 +47,8 @@ final class PreFilterExtensionsRunner {
     for (int i = 0; i < selection.plugins().length; i++) {
       PreFilterExtensions extensions = selection.plugins()[i];
       long start = state.recordPluginMetrics() ? meter.start() : 0;
-      Status status = guarded(extensions, add, state, podToSchedule, pod, node);
       String name = names[selection.indexes()[i]];
+      Status status = guarded(name, extensions, add, state, podToSchedule, pod, node);
       if (state.recordPluginMetrics()) {
         meter.plugin(name, add ? "PreFilterExtensionAddPod" : "PreFilterExtensionRemovePod", status.code(), start);
       }
@@ -61,12 +61,12 @@ final class PreFilterExtensionsRunner {
   }
 
   private static Status guarded(
-      PreFilterExtensions extensions, boolean add, CycleState state, PodInfo podToSchedule, PodInfo pod, NodeInfo node) {
+      String plugin, PreFilterExtensions extensions, boolean add, CycleState state, PodInfo podToSchedule, PodInfo pod, NodeInfo node) {
     try {
       return PluginFailure.answer(
           add ? extensions.addPod(state, podToSchedule, pod, node) : extensions.removePod(state, podToSchedule, pod, node));
     } catch (Exception e) {
-      return PluginFailure.of(e);
+      return PluginFailure.of(plugin, e);
     }
   }
 }

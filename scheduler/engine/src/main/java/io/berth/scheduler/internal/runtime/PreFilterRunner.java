@@ -7,6 +7,7 @@ import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
 import java.util.Set;
@@ -70,7 +71,8 @@ final class PreFilterRunner {
         nodes = intersection(nodes, only.names());
         narrowedBy = narrowedBy == null ? new TreeSet<>() : narrowedBy;
         narrowedBy.add(names[i]);
-        excludesNominated |= plugins[i].restrictsNominatedNode() && !only.names().contains(pod.nominatedNodeName());
+        excludesNominated |= PluginExceptions.get(names[i], "restrictsNominatedNode", plugins[i]::restrictsNominatedNode, failure -> true)
+            && !only.names().contains(pod.nominatedNodeName());
         if (nodes.isEmpty()) {
           return new PreFilterOutcome(noNodeLeft(narrowedBy), nodes, List.copyOf(narrowedBy), excludesNominated);
         }
@@ -96,7 +98,7 @@ final class PreFilterRunner {
     try {
       return answer(plugins[i].preFilter(state, pod, snapshot));
     } catch (Exception e) {
-      return new PreFilterDecision.Reject(PluginFailure.of(e));
+      return new PreFilterDecision.Reject(PluginFailure.of(names[i], e));
     }
   }
 

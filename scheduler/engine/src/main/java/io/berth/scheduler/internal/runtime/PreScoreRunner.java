@@ -62,7 +62,7 @@ final class PreScoreRunner {
     try {
       return PluginFailure.answer(plugin.preScore(state, pod, nodes));
     } catch (Exception e) {
-      return PluginFailure.of(e);
+      return PluginFailure.of(plugin.name(), e);
     }
   }
 }

@@ -8,8 +8,6 @@ import io.berth.framework.Status;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs Reserve and, in reverse order, unreserve.
@@ -17,7 +15,6 @@ import org.slf4j.LoggerFactory;
  * <p>Source: pkg/scheduler/framework/runtime/framework.go (RunReservePluginsReserve, RunReservePluginsUnreserve), v1.38.0-rc.0.
  */
 final class ReserveRunner {
-  private static final Logger LOG = LoggerFactory.getLogger(ReserveRunner.class);
   private static final String POINT = ExtensionPoint.RESERVE.toString();
   private static final String UNRESERVE = "Unreserve";
 
@@ -68,16 +65,11 @@ final class ReserveRunner {
     try {
       return PluginFailure.answer(plugin.reserve(state, pod, nodeName));
     } catch (Exception e) {
-      return PluginFailure.of(e);
+      return PluginFailure.of(plugin.name(), e);
     }
   }
 
   private void guardedUnreserve(int i, CycleState state, PodInfo pod, String nodeName) {
-    try {
-      plugins[i].unreserve(state, pod, nodeName);
-    } catch (Exception e) {
-      PluginExceptions.report(e);
-      LOG.error("plugin {} failed to unreserve pod {} on node {}", names[i], pod.key(), nodeName, e);
-    }
+    PluginExceptions.run(names[i], "unreserve", () -> plugins[i].unreserve(state, pod, nodeName));
   }
 }

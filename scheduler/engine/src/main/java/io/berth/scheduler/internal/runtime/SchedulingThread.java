@@ -3,32 +3,33 @@ package io.berth.scheduler.internal.runtime;
 import io.berth.framework.guard.ThreadConfinement;
 import io.berth.framework.internal.PluginExceptions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The one thread of a scheduler, as an executor of tasks that run one after the other. After each task the engine looks whether a cycle
  * can begin.
  */
 public final class SchedulingThread implements Executor {
-  private static final Logger LOG = LoggerFactory.getLogger(SchedulingThread.class);
   private static final int KEPT_FAILURES = 16;
 
   private final Executor executor;
-  private final List<RuntimeException> failures = new ArrayList<>();
+  private final List<Exception> failures = new ArrayList<>();
+  private final Set<Throwable> reported = Collections.newSetFromMap(new WeakHashMap<>());
   private final ThreadConfinement confinement = new ThreadConfinement();
   private final AtomicLong tasksStarted = new AtomicLong();
   private volatile @Nullable Thread busyThread;
   private Runnable afterTask = () -> {};
   private Consumer<Error> onError = error -> {};
-  private Consumer<Throwable> onException = thrown -> {};
+  private Consumer<PluginExceptions.Failure> onException = PluginExceptions.listener();
 
   /**
    * Wraps the executor.
@@ -50,8 +51,13 @@ public final class SchedulingThread implements Executor {
   }
 
   /** Sets the listener for the exceptions that a task throws or {@linkplain PluginExceptions reports}, before the first task. */
-  public void onException(Consumer<Throwable> listener) {
-    onException = listener;
+  public void onException(Consumer<PluginExceptions.Failure> listener) {
+    onException = listener.andThen(failure -> reported.add(failure.exception()));
+  }
+
+  /** Returns whether the listener has had this cause of an error, which is then in the log already. */
+  public boolean wasReported(@Nullable Throwable cause) {
+    return reported.contains(cause);
   }
 
   @Override
@@ -69,12 +75,8 @@ public final class SchedulingThread implements Executor {
     busyThread = Thread.currentThread();
     try {
       PluginExceptions.reportingTo(onException, task);
-    } catch (RuntimeException e) {
-      onException.accept(e);
-      LOG.error("a task of the scheduler failed", e);
-      if (failures.size() < KEPT_FAILURES) {
-        failures.add(e);
-      }
+    } catch (Exception e) {
+      taskFailed("", e);
     } catch (Error e) {
       onError.accept(e);
       throw e;
@@ -82,6 +84,14 @@ public final class SchedulingThread implements Executor {
       busyThread = null;
     }
     afterTask.run();
+  }
+
+  /** Reports the exception of a task, and keeps it for the invariants. The plugin's name is empty if it is unknown. */
+  public void taskFailed(String plugin, Exception thrown) {
+    onException.accept(new PluginExceptions.Failure(plugin, "a task", thrown));
+    if (failures.size() < KEPT_FAILURES) {
+      failures.add(thrown);
+    }
   }
 
   /** Returns the tracker of the thread that runs the tasks. */
@@ -98,7 +108,7 @@ public final class SchedulingThread implements Executor {
   }
 
   /** What tasks have thrown, the first few. */
-  public List<RuntimeException> failures() {
+  public List<Exception> failures() {
     return List.copyOf(failures);
   }
 

@@ -196,7 +196,7 @@ final class ScoreRunner {
       try {
         extensions[index] = plugins[index].scoreExtensions();
       } catch (Exception e) {
-        return normalizeFailure(index, PluginFailure.of(e));
+        return normalizeFailure(index, PluginFailure.of(names[index], e));
       }
     }
     return Status.SUCCESS;
@@ -245,7 +245,7 @@ final class ScoreRunner {
   }
 
   private Status scoreFailure(int index, Exception e) {
-    return PluginFailure.wrap(DOING + ": plugin \"" + names[index] + "\" failed with", PluginFailure.of(e));
+    return PluginFailure.wrap(DOING + ": plugin \"" + names[index] + "\" failed with", PluginFailure.of(names[index], e));
   }
 
   /** Calls the plugin only for nodes without a cached score. Returns false, having done nothing, if its scores cannot be cached. */
@@ -295,7 +295,7 @@ final class ScoreRunner {
     try {
       status = PluginFailure.answer(normalizer.normalizeScore(state, pod, new NodeScoreList(nodes, scores)));
     } catch (Exception e) {
-      status = PluginFailure.of(e);
+      status = PluginFailure.of(names[index], e);
     }
     if (state.recordPluginMetrics()) {
       meter.plugin(names[index], "ScoreExtensionNormalize", status.code(), start);

@@ -1,0 +1,27 @@
+package io.berth.framework.internal;
+
+import io.berth.framework.Plugin;
+import java.util.regex.Pattern;
+
+/**
+ * The distinction between Berth's plugins and custom ones. Some checks are needed only for custom plugins, such as whether a moved pod keeps
+ * its licence. They are right for any plugin, so a built-in one that is taken for custom only costs time.
+ */
+public final class BuiltInPlugins {
+  private static final Pattern CLASS_NAMES =
+      Pattern.compile("io\\.berth\\.(plugins|preemption|dynamicresources|opsche|resize|scheduler|scenario|whatif)\\.[\\w.]+");
+
+  private static final ClassValue<Boolean> IS_BUILT_IN = new ClassValue<>() {
+    @Override
+    protected Boolean computeValue(Class<?> type) {
+      return CLASS_NAMES.matcher(type.getName()).matches();
+    }
+  };
+
+  private BuiltInPlugins() {}
+
+  /** Returns whether the plugin is not a top-level class of one of Berth's libraries. */
+  public static boolean isCustom(Plugin plugin) {
+    return !IS_BUILT_IN.get(plugin.getClass());
+  }
+}
