@@ -8,7 +8,8 @@
   const open = name => { $("search").value = name; $("search").dispatchEvent(new Event("input")); $("found").querySelector("button").click(); $("search").value = ""; $("search").dispatchEvent(new Event("input")); };
   const holds = () => ["gpu-1", "gpu-2", "gpu-3", "gpu-4"].flatMap(node => { open(node); return panel().match(/Room is held for \S+?-j\d+/g) || []; });
 
-  expect("it opens on the queues", $("tab-queues").getAttribute("aria-selected") === "true");
+  expect("it opens on the results", ["of the GPUs on average", "queue research", "wait after an eviction"].every(text => panel().includes(text)));
+  $("tab-queues").click();
   expect("pods are coloured by queue", $("colour").value === "queue" && $("legend").textContent.startsWith("researchserving"));
   const captions = [...$("panel").querySelectorAll("figcaption")].map(caption => caption.textContent).join("|");
   expect("each queue has its curve", captions === "GPUs: at most 32; dashed: quota; pale: borrowed|GPUs: at most 8; dashed: quota");

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -66,15 +67,34 @@ final class ReportOutput implements RunListener {
     }
   }
 
+  /** Prints the line at once: at the top of a table, or on standard error beside a tree. */
+  @Override
+  public boolean announce(String line) {
+    if (options.output.isTable()) {
+      printNow(line + "\n");
+    } else {
+      console.err().println(line);
+      console.err().flush();
+    }
+    return true;
+  }
+
   /** Prints the report and writes the page. */
   void write(Supplier<String> table, Supplier<Map<String, Object>> tree, Problems problems) {
     Timeline history = options.timeline && recorder != null ? recorder.timeline() : null;
     options.output.print(() -> text(table.get(), history), () -> tree(tree.get(), history), console);
     if (page != null) {
-      Stream<String> names = options.replay == null ? options.inputs.stream() : Stream.of(options.replay.toString());
-      String title = names.map(name -> name.equals("-") ? "standard input" : name).collect(Collectors.joining(", "));
-      page.write(title.isEmpty() && !options.trace.isGiven() ? "cluster" : title, problems);
+      page.write(title(), problems);
     }
+  }
+
+  private String title() {
+    Stream<String> names = options.replay == null ? options.inputs.stream() : Stream.of(options.replay.toString());
+    String inputs = names.map(name -> name.equals("-") ? "standard input" : name).collect(Collectors.joining(", "));
+    String cluster = inputs.isEmpty() && !options.trace.isGiven() ? "cluster" : inputs;
+    return options.jobLog == null
+        ? cluster
+        : options.jobLog.getFileName() + " with " + Objects.toString(options.profiles.file(), "the default profile") + " on " + cluster;
   }
 
   /** The timeline precedes a table. With {@code --speed} its lines have been printed already. */

@@ -12,8 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -78,6 +80,13 @@ public final class SimulationOptions {
   @Nullable Path jobLog;
 
   @Option(
+      names = "--job-log-columns",
+      paramLabel = "NAME=TITLE",
+      split = ",",
+      description = "Which column of the log is which, such as team=vc. The names are those above, time_limit and job_id.")
+  Map<String, String> jobLogColumns = new LinkedHashMap<>();
+
+  @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
@@ -135,6 +144,7 @@ public final class SimulationOptions {
     OptionChecks.refuseUnless(replay != null, "--replay", spec, List.of("--replay-mode"));
     OptionChecks.refuseUnless(replay == null, "manifests or a trace", spec, List.of("--opsche"));
     OptionChecks.refuseUnless(replay == null && !trace.isGiven(), "manifests or a dump", spec, List.of("--apply", "--job-log"));
+    OptionChecks.refuseUnless(jobLog != null, "--job-log", spec, List.of("--job-log-columns"));
     OptionChecks.refuseUnless(!apply.isEmpty(), "--apply", spec, List.of("--namespace"));
     if (inputs.contains("-") && apply.contains("-")) {
       throw invalid("Standard input can be read only once; put the cluster or the manifests of --apply in a file.");

@@ -101,6 +101,7 @@ public final class SimulationRun {
     setup.namespace = options.namespace;
     setup.script = options.script;
     setup.jobLog = options.jobLog;
+    setup.jobLogColumns = options.jobLogColumns;
     setup.until = options.until(StartTime.EARLIEST);
     setup.explain = options.explain;
     setup.allRejections = !options.output.isTable();

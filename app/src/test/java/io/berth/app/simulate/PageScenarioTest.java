@@ -56,6 +56,17 @@ class PageScenarioTest {
   }
 
   @Test
+  void thePageOfALogNamesLogAndConfigurationAndHasTheResults() throws IOException {
+    Path page = dir.resolve("log.html");
+
+    var ran = Ran.berth("simulate", "../examples/manifests/gpu-cluster", "--job-log", "../examples/logs/two-teams.csv", "--until", "1h",
+        "--config", "../examples/config/gpu-cluster.yaml", "--html", page.toString());
+
+    assertThat(ran.out()).startsWith("Read two-teams.csv: 8 jobs of 2 teams");
+    assertThat(Files.readString(page)).containsPattern("<title>.*two-teams.csv with .*gpu-cluster.yaml").contains("of the GPUs on average");
+  }
+
+  @Test
   void theSameRunGivesTheSamePage() throws IOException {
     Path first = dir.resolve("a.html");
     Path second = dir.resolve("b.html");

@@ -40,6 +40,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -246,6 +247,15 @@ public final class WhatIf {
    */
   public WhatIf withJobLog(Path log) {
     return with(copy -> copy.jobLog = log);
+  }
+
+  /**
+   * Returns a copy that finds some columns of the job log by these titles, as with {@code Map.of("team", "vc")}. The keys are
+   * {@code submit}, {@code team}, {@code gpus}, {@code run_time}, {@code time_limit} and {@code job_id}. The last two are not read if their
+   * title is empty.
+   */
+  public WhatIf withJobLogColumns(Map<String, String> titles) {
+    return with(copy -> copy.jobLogColumns = Map.copyOf(titles));
   }
 
   /** Returns a copy whose runs end after this virtual time. Only {@link #run} and {@link #explain} can be asked of it. */

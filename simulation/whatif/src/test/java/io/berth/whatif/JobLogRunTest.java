@@ -2,19 +2,41 @@ package io.berth.whatif;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.framework.CycleState;
+import io.berth.framework.FeatureGates;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.Snapshot;
+import io.berth.framework.model.PodInfo;
 import io.berth.whatif.result.SimulationResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JobLogRunTest {
   private static final Path GPU_CLUSTER = Path.of("../../examples/config/gpu-cluster.yaml");
-  private static final String CLUSTER = node("n1") + node("n2") + queue("owner", 16) + queue("guest-lab", 0);
+  private static final String QUEUES = queue("owner", 16) + queue("guest-lab", 0);
+  private static final String CLUSTER = node("n1") + node("n2") + QUEUES;
+  private static final String SERVER = """
+      ---
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: server, labels: {kai.scheduler/queue: guest-lab}}
+      spec:
+        nodeName: n1
+        schedulerName: berth
+        containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: '8'}}}]
+      """;
 
   @TempDir
   Path folder;
@@ -44,7 +66,39 @@ class JobLogRunTest {
   }
 
   private WhatIf playing(String rows) throws IOException {
-    return WhatIf.ofText(CLUSTER).withConfiguration(GPU_CLUSTER).withJobLog(log(rows));
+    return on(CLUSTER).withJobLog(log(rows));
+  }
+
+  private static WhatIf on(String cluster) {
+    return WhatIf.ofText(cluster).withConfiguration(GPU_CLUSTER);
+  }
+
+  private static String smallNode(String name) {
+    return node(name).replace("'8'", "'4'").replace("512Gi", "16Gi");
+  }
+
+  private static String inPool(String pool, String objects) {
+    return objects.replace("metadata: {", "metadata: {labels: {kai.scheduler/node-pool: " + pool + "}, ");
+  }
+
+  private static String nodeWithDevices(String name) {
+    return node(name).replace(", nvidia.com/gpu: '8'", "") + """
+        ---
+        apiVersion: resource.k8s.io/v1
+        kind: ResourceSlice
+        metadata: {name: NODE}
+        spec:
+          driver: gpu.nvidia.com
+          nodeName: NODE
+          pool: {name: NODE, generation: 1, resourceSliceCount: 1}
+          devices: [{name: a}, {name: b}, {name: c}, {name: d}, {name: e}, {name: f}, {name: g}, {name: h}]
+        """.replace("NODE", name);
+  }
+
+  private static void assertAllStartAtOnce(SimulationResult result, int jobs, double gpuHours) {
+    assertThat(at(result, "queueJobs", "total", "jobs")).isEqualTo(jobs);
+    assertThat(at(result, "queueJobs", "total", "usefulGpuHours")).isEqualTo(gpuHours);
+    assertThat(at(result, "queueJobs", "total", "waitSeconds", "longest")).isEqualTo(0L);
   }
 
   private static Object at(SimulationResult result, String... path) {
@@ -74,6 +128,7 @@ class JobLogRunTest {
 
     assertThat(result.toString()).containsPattern("guest-lab +1 +1 +0s / 0s +4h / 4h +1 +1 +32.0 +16.0\n")
         .containsPattern("\\(all\\) +2 +2 .* 1 +1 +48.0 +16.0\n")
+        .contains("Wait after an eviction: guest-lab 1h / 1h\n")
         .containsPattern("up to 16 nvidia.com/gpu +2 +0 ");
   }
 
@@ -86,17 +141,15 @@ class JobLogRunTest {
 
   @Test
   void anEvictedServerHasLostNoWorkAndAPodOfTheInputHasNoWait() throws IOException {
-    String server = """
-        ---
-        apiVersion: v1
-        kind: Pod
-        metadata: {name: server, labels: {kai.scheduler/queue: guest-lab}}
-        spec:
-          nodeName: n1
-          schedulerName: berth
-          containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: '8'}}}]
-        """;
-    SimulationResult result = WhatIf.ofText(CLUSTER + server).withConfiguration(GPU_CLUSTER).withJobLog(log("59m30s,owner,16,1h")).run();
+    Path script = Files.writeString(folder.resolve("script.yaml"), """
+        - at: 59m30s
+          create:
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: owner, labels: {kai.scheduler/queue: owner}}
+            spec: {schedulerName: berth, containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: '8'}}}]}
+        """);
+    SimulationResult result = on(node("n1") + QUEUES + SERVER).withScript(script).run();
 
     assertThat(result.toString()).containsPattern("guest-lab +1 +0 +- +- +1 +1 +8.0 +0.0\n");
   }
@@ -132,6 +185,163 @@ class JobLogRunTest {
     assertThatThrownBy(() -> playing("").run()).hasMessageContaining("jobs.csv: has no jobs");
     assertThatThrownBy(() -> WhatIf.ofText(node("n1").replace("nvidia.com/gpu", "example.com/nic")).withJobLog(log("0,a,1,1h")).run())
         .hasMessageContaining("jobs.csv: needs nodes with GPUs");
+  }
+
+  @Test
+  void eachJobIsCutForTheSizeAndVendorOfItsPool() throws IOException {
+    String fleet = inPool("large", node("n1") + node("n2") + queue("a", 16))
+        + inPool("small", smallNode("s1") + smallNode("s2") + smallNode("s3") + queue("b", 12)).replace("nvidia", "amd");
+
+    assertAllStartAtOnce(on(fleet).withJobLog(log("0,a,16,1h\n0,b,8,1h\n" + "0,b,1,1h\n".repeat(4))).run(), 6, 28);
+  }
+
+  @Test
+  void aJobThatNeedsNodesOfTwoSizesGetsSmallerPods() throws IOException {
+    assertAllStartAtOnce(on(CLUSTER + smallNode("s1") + smallNode("s2")).withJobLog(log("0,owner,24,1h")).run(), 1, 24);
+  }
+
+  @Test
+  void neitherCpuNorMemoryMakesAJobWait() throws IOException {
+    String fleet = (CLUSTER + smallNode("s1")).replace("cpu: {quota: -1, limit: -1}", "cpu: {quota: 1, limit: 1}");
+
+    assertAllStartAtOnce(on(fleet).withJobLog(log("0,owner,1,1h\n".repeat(20))).run(), 20, 20);
+  }
+
+  @Test
+  void aSecondVendorInOnePoolGetsAWarning() throws IOException {
+    assertThat(on(CLUSTER + node("amd").replace("nvidia", "amd")).withJobLog(log("0,owner,1,1h")).run().guesses())
+        .singleElement().asString().contains("do not use the nodes that have only amd.com/gpu");
+  }
+
+  @Test
+  void reservedNodesAreUsedAndBrokenOnesAreNot() throws IOException {
+    String fleet = node("n1") + "spec: {taints: [{key: sku, value: gpu, effect: NoSchedule}]}\n"
+        + node("n2") + "spec: {taints: [{key: node.kubernetes.io/not-ready, effect: NoSchedule}]}\n" + QUEUES;
+
+    SimulationResult result = on(fleet).withJobLog(log("0,owner,8,1h\n0,owner,16,1h")).run();
+
+    assertAllStartAtOnce(result, 1, 8);
+    assertThat(result.toString()).contains("line 3: needs 16 GPUs, but the nodes that owner may use have 8 nvidia.com/gpu");
+    assertThat(result.guesses()).singleElement().asString().contains("jobs.csv:3: the job cannot run");
+  }
+
+  @Test
+  void gpusOfADraDriverGiveTheSameResultsAsThoseOfADevicePlugin() throws IOException {
+    String fleet = nodeWithDevices("n1") + nodeWithDevices("n2") + QUEUES + """
+        ---
+        apiVersion: resource.k8s.io/v1
+        kind: DeviceClass
+        metadata: {name: gpu.nvidia.com}
+        spec: {selectors: [{cel: {expression: "device.driver == 'gpu.nvidia.com'"}}]}
+        """;
+    String rows = "0,guest-lab,16,2h\n30m,owner,8,1h\n6h,owner,8,1h\n6h1m,owner,16,1h\n6h30m,owner,2,3h\n";
+
+    var reclaimsDevices = SchedulerConfiguration.load(GPU_CLUSTER).withGates(FeatureGates.parse("DRAPreemption=true"));
+    SimulationResult result = WhatIf.ofText(fleet).withConfiguration(reclaimsDevices).withJobLog(log(rows)).run();
+
+    SimulationResult expected = playing(rows).run();
+    assertThat(at(result, "queueJobs", "queues", "guest-lab")).isEqualTo(at(expected, "queueJobs", "queues", "guest-lab"));
+    assertThat(at(result, "queueJobs", "total", "usefulGpuHours")).isEqualTo(70.0);
+    assertThat((Long) at(result, "queueJobs", "total", "waitSeconds", "mean")).as("equal, except for a pod's backoff")
+        .isCloseTo((Long) at(expected, "queueJobs", "total", "waitSeconds", "mean"), within(10L));
+  }
+
+  @Test
+  void rowsOverALimitOrInAParentQueueAreLeftOutAndNoneIsRoundedOverALimit() throws IOException {
+    String child = queue("child", 9).replace("limit: -1, over", "limit: 9, over").replace("spec: {", "spec: {parentQueue: owner, ");
+
+    SimulationResult result = on(CLUSTER + child).withJobLog(log("0,child,10,1h\n0,owner,1,1h\n0,child,9,1h")).run();
+
+    assertAllStartAtOnce(result, 1, 9);
+    assertThat(result.toString()).containsPattern("line 2: .*limit of 9").containsPattern("line 3: .*owner");
+    assertThat(result.pending()).isEmpty();
+  }
+
+  @Test
+  void aRowWaitsForALimitThatTheScriptRaises() throws IOException {
+    Path script = Files.writeString(folder.resolve("script.yaml"), "- {at: 1h, patch: queue/owner, with: {spec: {resources: {gpu: {limit: 8}}}}}");
+
+    SimulationResult result = on(CLUSTER.replace("limit: -1, over", "limit: 4, over")).withScript(script).withJobLog(log("0,owner,8,1h")).run();
+
+    assertThat(result.toString()).containsPattern("owner +1 +1 +1h / 1h ");
+  }
+
+  @Test
+  void theInputsPodsGetAWarningAndNeitherTheyNorTheJobsThatTheyBlockAreInTheTable() throws IOException {
+    SimulationResult result = on(CLUSTER + SERVER).withJobLog(log("0,guest-lab,8,1h\n1m,guest-lab,16,1h")).run();
+
+    assertAllStartAtOnce(result, 1, 8);
+    assertThat(result.guesses()).satisfiesExactly(
+        held -> assertThat(held).contains("hold 8 of the GPUs", "default/server"),
+        blocked -> assertThat(blocked).contains("jobs.csv:3: the job cannot run"));
+  }
+
+  @Test
+  void sacctsOutputBackfillsByItsLimitsAndAJobPastItsLimitRunsOnce() {
+    String fleet = node("n1") + node("n2") + node("n3") + node("n4") + queue("research", 16) + queue("serving", 16);
+
+    SimulationResult result = on(fleet).withJobLog(Path.of("../../examples/logs/sacct.txt")).run();
+
+    assertThat(result.toString())
+        .startsWith("Read sacct.txt: 4 jobs of 2 teams, submitted over 4h30m, 108.3 GPU-hours, 3 time limits; skipped 3 job steps\n")
+        .containsPattern("\n1 nvidia.com/gpu +1 +0 +0s +0s\n").containsPattern("\\(all\\) +4 +4 .* 108.3 +0.0\n")
+        .contains("line 8: no run time in the log", "line 9: no GPUs in the log");
+  }
+
+  @Test
+  void aWrongColumnOfTeamsIsNamedAndCanBeReplaced() throws IOException {
+    WhatIf helios = on(CLUSTER).withJobLog(Files.writeString(folder.resolve("log.csv"), "vc,gpu_num,submit_time,duration,queue\nowner,2,0,3600,32"));
+
+    assertThatThrownBy(helios::run).hasMessageContainingAll("queue: \"32\" has no queue", "withJobLogColumns(Map.of(\"team\", \"TITLE\"))");
+    assertAllStartAtOnce(helios.withJobLogColumns(Map.of("team", "vc")).run(), 1, 2);
+  }
+
+  @Test
+  void theReportFitsOnAScreenAndHasTheUseOfTheGpus() throws IOException {
+    SimulationResult result = playing("0,owner,1,5h\n".repeat(16) + "5h,owner,1,5h\n".repeat(8)).run();
+
+    assertThat(result.toString()).contains("used 75.0% of the GPUs on average, and 100.0% (16 GPUs) at the peak");
+    assertThat(result.toString().lines()).hasSizeLessThan(20);
+    assertThat(result.placements()).hasSize(24);
+  }
+
+  @Test
+  void aGangWithoutItsPluginGetsAWarning() throws IOException {
+    assertThat(WhatIf.ofText(node("n1") + node("n2")).withJobLog(log("0,a,16,1h")).run().guesses())
+        .anyMatch(guess -> guess.contains("KaiPodGroups"));
+  }
+
+  @Test
+  void aWaitOfYearsTakesNoMoreAttemptsThanOneOfAMonth() throws IOException {
+    assertThat(attemptsInAWaitOf(1500)).isPositive().isEqualTo(attemptsInAWaitOf(31));
+  }
+
+  private int attemptsInAWaitOf(int days) throws IOException {
+    var attempts = new AtomicInteger();
+    var counter = new PreFilterPlugin() {
+      @Override
+      public String name() {
+        return "Counter";
+      }
+
+      @Override
+      public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+        attempts.incrementAndGet();
+        return PreFilterDecision.skip();
+      }
+    };
+    SimulationResult result = WhatIf.ofText(node("n1")).withProfiles(profile -> profile.enable("Counter", handle -> counter))
+        .withJobLog(log("0,a,8," + days + "d\n0,a,8,1h")).run();
+    assertThat(result.toString()).contains(" " + days + "d\n");
+    return attempts.get();
+  }
+
+  @Test
+  void aLogOfTooManyPodsIsRefusedBeforeItPlays() throws IOException {
+    String fleet = IntStream.range(0, 200).mapToObj(i -> node("n" + i)).collect(Collectors.joining()) + QUEUES;
+
+    assertThatThrownBy(on(fleet).withJobLog(log("0,owner,1600,1h\n".repeat(5001)))::run)
+        .hasMessageContaining("has jobs of 1000200 pods, and the limit is");
   }
 
   @Test

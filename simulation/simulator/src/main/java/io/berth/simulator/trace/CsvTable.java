@@ -2,6 +2,7 @@ package io.berth.simulator.trace;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import io.berth.framework.internal.IoErrors;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -36,8 +36,10 @@ final class CsvTable {
   private final Path file;
   private final Consumer<TraceProblem> problems;
   private final CsvHeader header;
+  private final CsvColumns expected;
 
-  private CsvTable(Path file, CsvHeader header, Consumer<TraceProblem> problems) {
+  private CsvTable(Path file, CsvColumns expected, CsvHeader header, Consumer<TraceProblem> problems) {
+    this.expected = expected;
     this.header = header;
     this.file = file;
     this.problems = problems;
@@ -63,6 +65,11 @@ final class CsvTable {
 
     boolean has(String column) {
       return header.names().contains(column);
+    }
+
+    /** Returns the file's own title of a column. */
+    String title(String column) {
+      return header.titlesOf(column).stream().findFirst().orElse(column);
     }
 
     /** The value in a column. */
@@ -122,7 +129,7 @@ final class CsvTable {
     /** Tells what is wrong with a value. */
     void wrong(String column, String what, String advice) {
       usable = false;
-      sink.accept(new TraceProblem(file, line, column, what, advice));
+      sink.accept(new TraceProblem(file, line, title(column), what, advice));
     }
 
     boolean isUsable() {
@@ -134,27 +141,37 @@ final class CsvTable {
     }
   }
 
-  /**
-   * Passes each data row to the consumer, if the file has the wanted columns.
-   *
-   * @param synonyms other names of the wanted columns, in the form of {@link CsvHeader#names}
-   * @param optional groups of further columns; a file has all of a group or none
-   */
-  static void read(Path file, List<String> wanted, Map<String, Pattern> synonyms, List<List<String>> optional,
-      Consumer<TraceProblem> problems, Consumer<Row> rows) {
+  /** Passes each data row to the consumer, if the file has the expected columns. */
+  static void read(Path file, CsvColumns expected, Consumer<TraceProblem> problems, Consumer<Row> rows) {
+    read(file, expected, Long.MAX_VALUE, problems, rows);
+  }
+
+  /** As above, but refuses a file of more lines than the caller has memory for. */
+  static void read(Path file, CsvColumns expected, long maxLines, Consumer<TraceProblem> problems, Consumer<Row> rows) {
+    List<String> wanted = expected.required();
     try {
       String text = decode(readWithinLimits(file));
       if (text.isBlank()) {
         problems.accept(TraceProblem.ofFile(file, "is empty", "its first line names the columns: " + String.join(",", wanted)));
         return;
       }
-      var table = new CsvTable(file, CsvHeader.find(text, wanted, synonyms), problems);
-      Stream<String> begun = optional.stream().filter(group -> !Collections.disjoint(group, table.header.names())).flatMap(List::stream);
-      if (table.hasColumns(Stream.concat(wanted.stream(), begun).toList())) {
+      if (text.startsWith("\u001f") || text.startsWith("PK\3\4")) { // the signatures of gzip and zip
+        problems.accept(TraceProblem.ofFile(file, "is compressed, or is a workbook", "unpack it, or save it as CSV"));
+        return;
+      }
+      if (text.lines().skip(maxLines).findAny().isPresent()) {
+        problems.accept(TraceProblem.ofFile(file, "has more than " + maxLines + " lines, the limit for Java's heap",
+            "play a shorter period, or raise the heap with -Xmx in BERTH_JAVA_OPTS"));
+        return;
+      }
+      var table = new CsvTable(file, expected, CsvHeader.find(text, wanted, expected.renaming()), problems);
+      Stream<String> begun =
+          expected.optional().stream().filter(group -> !Collections.disjoint(group, table.header.names())).flatMap(List::stream);
+      if (table.hasColumns(Stream.concat(wanted.stream(), begun).distinct().toList())) {
         table.rows(text, rows);
       }
     } catch (IOException e) {
-      problems.accept(TraceProblem.ofFile(file, "cannot be read (" + e.getMessage() + ")", "check the file"));
+      problems.accept(TraceProblem.ofFile(file, "cannot be read (" + IoErrors.describe(e) + ")", "check the file"));
     }
   }
 
@@ -194,9 +211,10 @@ final class CsvTable {
     List<String> missing = header.missing(wanted);
     List<String> repeated = wanted.stream().filter(name -> Collections.frequency(header.names(), name) > 1).toList();
     if (!missing.isEmpty()) {
-      report(header.line(), "has no column " + String.join(", ", missing), "the columns are " + String.join(",", wanted));
+      report(header.line(), "has no column " + String.join(", ", missing), expected.advice().apply(header));
     } else if (!repeated.isEmpty()) {
-      report(header.line(), "has more than one column " + String.join(", ", repeated), "remove or rename the others");
+      repeated.forEach(name -> report(header.line(), "has more than one column " + name + ": " + String.join(", ", header.titlesOf(name)),
+          "remove or rename the others; " + expected.advice().apply(header)));
     }
     return missing.isEmpty() && repeated.isEmpty();
   }
@@ -218,8 +236,7 @@ final class CsvTable {
     String first = values.stream().filter(value -> !value.isEmpty()).findFirst().orElse("");
     int columns = header.names().size();
     boolean comment = first.startsWith("# ") || (first.startsWith("#") && values.size() < columns); // unlike a cell with #REF!
-    // No Kubernetes object has a capital letter in its name.
-    if (first.isEmpty() || comment || (Character.isUpperCase(first.charAt(0)) && TOTAL.matcher(first).matches())) {
+    if (first.isEmpty() || comment || isTotal(first, values)) {
       return;
     }
     if (values.stream().anyMatch(this::containsRow)) {
@@ -229,6 +246,13 @@ final class CsvTable {
     } else {
       rows.accept(new Row(values, line, problems));
     }
+  }
+
+  /** No Kubernetes object has a capital letter in its name. A job may be named "Sum" in a column that is not read, but its row is complete. */
+  private boolean isTotal(String first, List<String> values) {
+    return Character.isUpperCase(first.charAt(0)) && TOTAL.matcher(first).matches()
+        && expected.required().stream().map(header.names()::indexOf)
+            .anyMatch(index -> index >= values.size() || values.get(index).isEmpty() || values.get(index).equals(first));
   }
 
   private boolean containsRow(String value) {

@@ -88,12 +88,12 @@ public final class OpenbTrace {
       devices.add(OpenbDevices.type());
     }
     if (nodeFile != null) {
-      CsvTable.read(nodeFile, NODE_COLUMNS, Map.of(), List.of(), this::tell, this::node);
+      CsvTable.read(nodeFile, CsvColumns.named(NODE_COLUMNS, List.of()), this::tell, this::node);
       nonEmpty(nodeFile, nodes, "nodes");
     }
     names.clear();
     if (podFile != null) {
-      CsvTable.read(podFile, POD_COLUMNS, Map.of(), OPTIONAL_POD_COLUMNS, this::tell, this::pod);
+      CsvTable.read(podFile, CsvColumns.named(POD_COLUMNS, OPTIONAL_POD_COLUMNS), this::tell, this::pod);
       nonEmpty(podFile, workloads, "pods");
     }
     return faulty ? Optional.empty() : Optional.of(new WorkloadTrace(nodes, List.of(), devices, workloads));

@@ -8,8 +8,10 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +25,17 @@ final class TimeColumn {
   /** A spreadsheet's number for a time in the years 2009 to 2064: the days since 1900, with a fraction unless it is midnight. */
   private static final Pattern SERIAL_DATE = Pattern.compile("[45]\\d{4}([.,]\\d+)?");
 
-  private static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,' ]*([eE][-+]?\\d+)?");
+  static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,' ]*([eE][-+]?\\d+)?");
   private static final Pattern DECIMAL = Pattern.compile("\\d{1,18}[.,]\\d{1,18}");
+  private static final Pattern SCIENTIFIC = Pattern.compile("\\d[.,]\\d{1,18}[eE][-+]?0?\\d");
+  /** A number with both a thousands separator and a decimal mark, such as {@code 1,800.5}. */
+  private static final Pattern GROUPED_DECIMAL = Pattern.compile("[1-9]\\d{0,2}([.,' ])\\d{3}(?:\\1\\d{3}){0,4}(?!\\1)[.,]\\d{1,18}");
   /** As Slurm and spreadsheets write a duration, or as Python does. */
   private static final Pattern CLOCK = Pattern.compile("(?:(\\d{1,5})(?:-| days?,? ))?(\\d{1,6}):([0-5]\\d):([0-5]\\d(?:\\.\\d{1,9})?)");
 
   private final String column;
-  private final boolean hasDecimals;
+  /** The marks that some value of the column shows to be decimal marks. */
+  private final Set<Character> decimalMarks;
   private final List<DateText.Order> orders;
   private final boolean hasDates;
   private final boolean hasSerialDates;
@@ -40,13 +46,25 @@ final class TimeColumn {
   TimeColumn(String column, List<CsvTable.Row> rows) {
     this.column = column;
     List<String> texts = rows.stream().map(row -> row.text(column)).toList();
-    hasDecimals = texts.stream().anyMatch(text -> DECIMAL.matcher(text).matches() && !CsvTable.AMBIGUOUS.matcher(text).matches());
-    hasSerialDates = hasDecimals && texts.stream().allMatch(text -> SERIAL_DATE.matcher(text).matches());
+    decimalMarks = texts.stream().filter(TimeColumn::showsDecimalMark).map(TimeColumn::lastMark).collect(Collectors.toSet());
+    hasSerialDates = !decimalMarks.isEmpty() && texts.stream().allMatch(text -> SERIAL_DATE.matcher(text).matches());
     orders = DateText.likeliestOrders(texts);
     hasDates = 2 * texts.stream().filter(text -> DateText.parse(text, orders.get(0)) != null).count() > texts.size();
     Duration earliest =
         rows.stream().map(row -> time(row.silent())).filter(Objects::nonNull).min(Comparator.naturalOrder()).orElse(Duration.ZERO);
     start = hasDates || earliest.compareTo(EARLIEST_UNIX_TIME) >= 0 ? earliest : Duration.ZERO;
+  }
+
+  private static boolean showsDecimalMark(String text) {
+    return GROUPED_DECIMAL.matcher(text).matches() || (DECIMAL.matcher(text).matches() && !CsvTable.AMBIGUOUS.matcher(text).matches());
+  }
+
+  private static char lastMark(String number) {
+    return number.lastIndexOf('.') > number.lastIndexOf(',') ? '.' : ',';
+  }
+
+  private boolean isDecimal(String text) {
+    return DECIMAL.matcher(text).matches() && (showsDecimalMark(text) || decimalMarks.equals(Set.of(lastMark(text))));
   }
 
   /** Returns the time since the start of the run. Dates and Unix times count from the earliest of the column. */
@@ -65,7 +83,7 @@ final class TimeColumn {
   private @Nullable Duration time(CsvTable.Row row) {
     String text = row.text(column);
     if (!hasDates) {
-      return length(row, "give all rows seconds, or all a date like 2026-03-02 09:30:00");
+      return length(row, 1, "give all rows seconds, or all a date like 2026-03-02 09:30:00");
     }
     List<Instant> readings = readings(row);
     if (readings.isEmpty()) {
@@ -80,19 +98,22 @@ final class TimeColumn {
     return orders.stream().map(order -> DateText.parse(row.text(column), order)).filter(Objects::nonNull).distinct().toList();
   }
 
-  /** Returns a length of time; zero after reporting an error. */
-  Duration duration(CsvTable.Row row) {
-    return Objects.requireNonNullElse(length(row, "give seconds, or write it like 1h30m, 01:30:00 or 2-01:30:00"), Duration.ZERO);
+  /** Returns a length of time, multiplied by the factor of its unit; zero after reporting an error. */
+  Duration duration(CsvTable.Row row, int factor) {
+    return Objects.requireNonNullElse(length(row, factor, "give seconds, or write it like 1h30m, 01:30:00 or 2-01:30:00"), Duration.ZERO);
   }
 
-  private @Nullable Duration length(CsvTable.Row row, String advice) {
+  private @Nullable Duration length(CsvTable.Row row, int factor, String advice) {
     String text = row.text(column);
     Matcher clock = CLOCK.matcher(text);
+    Matcher grouped = GROUPED_DECIMAL.matcher(text);
     Duration length;
     if (clock.matches()) {
       length = seconds(clock.group(4)).plusMinutes(Long.parseLong(clock.group(3))).plusHours(Long.parseLong(clock.group(2)))
           .plusDays(Long.parseLong(Objects.requireNonNullElse(clock.group(1), "0")));
-    } else if (hasDecimals && DECIMAL.matcher(text).matches()) {
+    } else if (grouped.matches()) {
+      length = seconds(text.replace(grouped.group(1), "").replace(',', '.'));
+    } else if (isDecimal(text) || SCIENTIFIC.matcher(text).matches()) {
       length = seconds(text.replace(',', '.'));
     } else if (NUMBER.matcher(text).matches()) {
       length = row.wholeNumber(column).map(Duration::ofSeconds).orElse(null);
@@ -103,11 +124,11 @@ final class TimeColumn {
         return null;
       }
     }
-    if (length != null && length.compareTo(LONGEST) > 0) {
+    if (length != null && length.compareTo(LONGEST.dividedBy(factor)) > 0) {
       row.wrong(column, text + " is more than 100 years", "give times in seconds");
       return null;
     }
-    return length;
+    return length == null ? null : length.multipliedBy(factor);
   }
 
   private static Duration seconds(String decimal) {

@@ -8,6 +8,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,8 +26,12 @@ class JobLogTest {
   private final List<String> problems = new ArrayList<>();
 
   private List<JobLog.Entry> read(String text) throws IOException {
+    return read(text, Map.of()).entries();
+  }
+
+  private JobLog.Contents read(String text, Map<String, String> columns) throws IOException {
     Path file = Files.writeString(folder.resolve("jobs.csv"), text);
-    return JobLog.read(file, problem -> problems.add(problem.toString().substring(file.toString().length() + 1)));
+    return JobLog.read(file, columns, problem -> problems.add(problem.toString().substring(file.toString().length() + 1)));
   }
 
   @ParameterizedTest
@@ -71,7 +79,8 @@ class JobLogTest {
   @CsvSource(delimiter = '|', textBlock = """
       5;a;two;60           | 3: gpus: "two" is no whole number
       5;;1;60              | 3: team: is empty
-      5;a;1;               | 3: run_time: is empty
+      5;a;cpu=8,gres+;60   | 3: gpus: "cpu=8,gres+" is not a list like cpu=8,gres/gpu=4
+      ;a;1;60              | 3: submit: is empty
       5;a;1;1:30           | 3: run_time: "1:30" is not a time
       5;a;1;3.600          | 3: run_time: "3.600" may have a thousands separator or a decimal mark
       -5;a;1;60            | 3: submit: -5 is negative
@@ -98,6 +107,95 @@ class JobLogTest {
     read(HEADER + "46083,29167;a;1;60\n46084;a;1;60");
 
     assertThat(problems).singleElement().asString().contains("may be seconds or a spreadsheet's number for a date");
+  }
+
+  @Test
+  void aDecimalPointDoesNotMakeCommasDecimalMarks() throws IOException {
+    assertThat(read("submit,team,gpus,run_time\n0,a,8,\"3,600\"\n0,a,8,90.5\n0,a,8,\"1,800.5\"\n0,a,8,1.8005E+03"))
+        .extracting(entry -> entry.runTime().toMillis()).containsExactly(3_600_000L, 90_500L, 1_800_500L, 1_800_500L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "NA", "NaN", "<none>", "None"})
+  void aMissingValueIsZeroAndExcusesTheRestOfItsRow(String none) throws IOException {
+    assertThat(read(HEADER + "2026-03-02;a;8.0;60.0\n?;;2;?\n?;a;?;60".replace("?", none)))
+        .extracting(entry -> entry.gpus() * entry.runTime().toSeconds()).containsExactly(480L, 0L, 0L);
+    assertThat(problems).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      cpu=8,gres/gpu=4,mem=1.50T                     | 4
+      gres/gpu:a100=2,gres/gpu=2                     | 2
+      gres/gpu:a100=2,gres/gpu:1g.10gb=1             | 3
+      cpu=8,gres/gpumem=80G,gres/gpuutil=90,license/x@db=1 | 0
+      """)
+  void gpusAreReadFromSlurmsResources(String resources, int gpus) throws IOException {
+    assertThat(read("Submit|Account|Elapsed|AllocTRES|\n0|a|01:00:00|" + resources + "|")).extracting(JobLog.Entry::gpus).containsExactly(gpus);
+  }
+
+  @Test
+  void stepsAreSkippedButAnIdWithADecimalPlaceIsAJob() throws IOException {
+    String rows = Stream.of("101", "101.batch", "101.extern", "101.0", "7_1", "7_1.2", "102.0").map(id -> id + ";0;a;4;60\n")
+        .collect(Collectors.joining());
+
+    JobLog.Contents log = read("JobID;" + HEADER + rows, Map.of());
+
+    assertThat(log.entries()).extracting(JobLog.Entry::line).containsExactly(2, 6, 8);
+    assertThat(log.steps()).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Timelimit,02:00:00", "time_limit,2h", "time_limit_s,7200", "TimelimitRaw,120", "Time limit (min),120"})
+  void aTimeLimitHasItsUnitInTheCellOrTheTitle(String title, String limit) throws IOException {
+    String rows = Stream.of(limit, "UNLIMITED", "Partition_Limit", "").map(cell -> cell + ";0;a;1;60\n").collect(Collectors.joining());
+
+    assertThat(read(title + ";" + HEADER + rows, Map.of()).timeLimits()).isEqualTo(Map.of(2, Duration.ofHours(2)));
+    assertThat(problems).isEmpty();
+  }
+
+  @Test
+  void aTimeLimitWithoutAUnitIsRefusedUnlessItsColumnIsIgnored() throws IOException {
+    String text = "Timelimit;" + HEADER + "120;0;a;1;60\n30;0;a;1;60";
+
+    assertThat(read(text, Map.of("time_limit", "")).entries()).hasSize(2);
+    assertThat(problems).isEmpty();
+    read(text);
+    assertThat(problems).singleElement().asString().startsWith("2: Timelimit: \"120\" may be seconds, or minutes");
+  }
+
+  @Test
+  void aChosenColumnOverridesNamesAndSynonyms() throws IOException {
+    assertThat(read("VC,team,queue,gpu_num,submit_time,duration\nml,x,32,1,0,60", Map.of("team", "vc")).entries())
+        .extracting(JobLog.Entry::team).containsExactly("ml");
+  }
+
+  @Test
+  void errorsQuoteTheFilesOwnTitles() throws IOException {
+    read("Submit|Account|Cards|Elapsed\n0|a|1|60");
+    read("Submit|Account|Queue|GPUs|Elapsed\n0|a|b|1|60");
+    read(HEADER + "0;a;1;60", Map.of("vc", "team"));
+
+    assertThat(problems).satisfiesExactly(
+        missing -> assertThat(missing).contains("has no column gpus", "--job-log-columns", "\"Submit|Account|Cards|Elapsed\""),
+        repeated -> assertThat(repeated).contains("more than one column team: Account, Queue"),
+        swapped -> assertThat(swapped).contains("unknown name \"vc\""));
+  }
+
+  @Test
+  void aJobNamedSumIsNotARowOfTotals() throws IOException {
+    assertThat(read("name;" + HEADER + "Sum;0;a;1;60\nSum;;;1;60")).extracting(JobLog.Entry::line).containsExactly(2);
+    assertThat(problems).isEmpty();
+  }
+
+  @Test
+  void aCompressedFileIsRefusedAsSuch() throws IOException {
+    Path file = folder.resolve("jobs.csv.gz");
+    new GZIPOutputStream(Files.newOutputStream(file)).close();
+
+    JobLog.read(file, problem -> problems.add(problem.what()));
+
+    assertThat(problems).singleElement().asString().startsWith("is compressed");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.berth.app.script;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Origin;
+import io.berth.framework.cluster.ResourceKind;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +31,20 @@ public record Script(List<Step> steps) {
   /** Returns a script with further steps. Of those at one moment, this script's are first. */
   public Script and(List<Step> more) {
     return new Script(Stream.concat(steps.stream(), more.stream()).sorted(Comparator.comparing(Step::at)).toList());
+  }
+
+  /** Returns whether a step may change an existing object of this kind, which is that of nodes or one that a plugin watches. */
+  public boolean changes(ResourceKind<?> kind) {
+    return steps.stream().map(Step::action).anyMatch(action -> changes(action, kind));
+  }
+
+  private static boolean changes(Action action, ResourceKind<?> kind) {
+    if (action instanceof Action.Put put) {
+      return put.replace() && put.manifests().stream().map(Manifest::object).anyMatch(kind::describes);
+    } else if (action instanceof Action.Patch patch) {
+      return kind.equals(patch.target().kind() == Action.TargetKind.NODE ? ResourceKind.NODES : patch.target().watched());
+    }
+    return action instanceof Action.OnNode && kind.equals(ResourceKind.NODES);
   }
 
   /** Returns whether a step resizes pods. */

@@ -17,6 +17,11 @@ public interface RunListener {
     problems.guess("nothing applied", new Problem(null, "", "", "nothing was applied: " + NOTHING_APPLIED, ""));
   }
 
+  /** Called before the run with a line on what was read. Returns whether the line was printed; if not, the report begins with it. */
+  default boolean announce(String line) {
+    return false;
+  }
+
   /** Called before each step of the script. */
   default void step(String text) {}
 

@@ -23,10 +23,11 @@ import io.berth.whatif.internal.questions.CapacityQuestion;
 import io.berth.whatif.internal.questions.Inquiry;
 import io.berth.whatif.internal.questions.QueuesQuestion;
 import io.berth.whatif.internal.questions.ResizeQuestion;
-import io.berth.whatif.internal.replay.JobLogScript;
+import io.berth.whatif.internal.replay.JobLogRun;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Report;
 import io.berth.whatif.internal.report.RunReport;
+import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.result.Answer;
 import io.berth.whatif.result.QueueShares;
 import io.berth.whatif.result.ResizeCheck;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The work for one question: reads configuration and input, simulates, and closes what it has created. Empty results follow errors. */
 public final class Session {
@@ -109,7 +111,9 @@ public final class Session {
       Script script = setup.script == null ? Script.EMPTY : ScriptReader.read(setup.script, StartTime.EARLIEST, empty.kinds(), problems);
       return read(empty, script).flatMap(input -> {
         try (World world = empty.withClockFor(input).reportingTo(renderer)) {
-          Optional<RunReport> report = withJobLog(script, input, world).flatMap(steps -> run(input, steps, world));
+          Optional<RunReport> report = setup.jobLog == null
+              ? runScript(input, script, world)
+              : JobLogRun.read(setup.jobLog, setup.jobLogColumns, script, world, problems).flatMap(log -> runLog(input, script, log, world));
           atEnd.accept(world);
           return report;
         }
@@ -117,25 +121,35 @@ public final class Session {
     });
   }
 
-  private Optional<Script> withJobLog(Script script, SimulationInput input, World world) {
-    return setup.jobLog == null
-        ? Optional.of(script)
-        : JobLogScript.addTo(script, setup.jobLog, input, world.configuration().profiles(), problems);
+  private Optional<RunReport> runScript(SimulationInput input, Script script, World world) {
+    return play(input, script, null, world).map(report -> {
+      setup.listener.ends();
+      return RunReport.of(report, sections(input, report, world), renderer);
+    });
   }
 
-  private Optional<RunReport> run(SimulationInput input, Script script, World world) {
+  private Optional<RunReport> runLog(SimulationInput input, Script script, JobLogRun log, World world) {
+    String line = log.opening();
+    String opening = setup.listener.announce(line) ? "" : line + "\n\n";
+    return play(input, script, log, world).map(report -> {
+      Section results = log.finish(report, setup.until != null).section();
+      setup.listener.ends();
+      return RunReport.ofLog(opening, report, new Section(world.summaries(), sections(input, report, world).fields()).and(results), renderer);
+    });
+  }
+
+  private static Section sections(SimulationInput input, Report report, World world) {
+    return ClusterReasons.of(input).section(report).and(world.sections());
+  }
+
+  private Optional<Report> play(SimulationInput input, Script script, @Nullable JobLogRun log, World world) {
     setup.listener.begins(world);
     if (setup.until == null) {
       world.awaitTimedRefusals();
     }
-    var plan = new Plan(script, setup.until, setup.listener::step);
+    var plan = new Plan(script, log, setup.until, setup.listener::step);
     var wishes = new Simulation.Wishes(setup.explain, setup.ignoreVolumes, plan, setup.allRejections);
-    Report report = Simulation.run(input, world, wishes, setup.progress, problems);
-    if (report == null) {
-      return Optional.empty();
-    }
-    setup.listener.ends();
-    return Optional.of(RunReport.of(report, ClusterReasons.of(input).section(report).and(world.sections()), renderer));
+    return Optional.ofNullable(Simulation.run(input, world, wishes, setup.progress, problems));
   }
 
   /** Answers a capacity question. */

@@ -14,6 +14,7 @@ import io.berth.whatif.internal.report.Wording;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ public final class Setup implements Cloneable {
 
   public @Nullable Path script;
   public @Nullable Path jobLog;
+  public Map<String, String> jobLogColumns = Map.of();
   public @Nullable Duration until;
   public List<String> explain = List.of();
 

@@ -160,6 +160,6 @@ layout();
 setAxis(axis);
 // Open at the end, unless all pods are gone by then: in that case, at the moment when most were placed.
 toPos(totals.last || totals.pending[M] || !totals.peak ? M : totals.peak);
-showTab(state.pending.size ? "pending" : queueSeries.size ? "queues" : "events");
+showTab(logResults.length ? "waits" : state.pending.size ? "pending" : queueSeries.size ? "queues" : "events");
 fromLink();
 Object.assign(document.documentElement.dataset, {ready: "true", pods: P, nodes: N, events: M, placed: state.placed, pending: state.pending.size, opened: Math.round(performance.now())});

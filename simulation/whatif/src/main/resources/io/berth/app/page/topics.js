@@ -11,7 +11,17 @@ for (const [i, note] of notes) {
   topics.get(name).push(i);
 }
 
+// The results of the whole run, whatever moment is shown. Those of a job log come first.
+const results = (topics.get("waits") || []).map(i => notes.get(i)).filter(note => note.card);
+const logResults = results.filter(note => note.word === "jobLog");
+
+function resultsPanel() {
+  const cards = [...new Set([...logResults, ...results])].map(note => note.card);
+  return [el("p", {class: "dim"}, "Results of the whole run"), ...cardTree(cards, cards.length)];
+}
+
 function topicPanel(name) {
+  if (name === "waits") return resultsPanel();
   const past = topics.get(name).filter(i => i < state.pos), cards = new Map();
   for (const i of past) { const card = notes.get(i).card; if (card) cards.set(card[0], card); }
   const showMore = el("button", {type: "button", onclick: () => { cardsShown += 400; showPanel(); }}, "Show more");

@@ -43,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -208,9 +209,12 @@ public final class ResizeSimulation {
   }
 
   private String queuesText() {
-    var text = new StringBuilder("Queues\n").append(report().table());
-    findings().forEach(finding -> text.append("warning: ").append(Printable.line(finding)).append('\n'));
-    return text.append('\n').toString();
+    return "Queues\n" + report().table() + queueWarnings() + "\n";
+  }
+
+  /** Returns a line for each problem of the queues. */
+  public String queueWarnings() {
+    return findings().stream().map(finding -> "warning: " + Printable.line(finding) + "\n").collect(Collectors.joining());
   }
 
   private List<String> findings() {

@@ -3,11 +3,6 @@ package io.berth.app.resize.internal;
 import io.berth.app.timeline.internal.Card;
 import io.berth.app.timeline.internal.Changes;
 import io.berth.app.timeline.internal.Note;
-import io.berth.dynamicresources.cel.CelCompiler;
-import io.berth.dynamicresources.cel.CelDevice;
-import io.berth.dynamicresources.cel.CelEvaluationException;
-import io.berth.dynamicresources.cel.CelFeatures;
-import io.berth.dynamicresources.cel.CompiledSelector;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.fairshare.QueueShare;
@@ -17,7 +12,6 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +29,6 @@ final class SimulatedQueues implements QueueListener {
   private final Map<String, Note> lastNotes = new HashMap<>();
   private final List<Consumer<String>> podListeners = new ArrayList<>();
   private final QueueAccounting accounting = new QueueAccounting(this);
-  private @Nullable CelCompiler cel;
   private @Nullable Consumer<Note> notes;
   private Map<String, QueueShare> shares = Map.of();
   private boolean specsChanged;
@@ -43,18 +36,7 @@ final class SimulatedQueues implements QueueListener {
   SimulatedQueues(VirtualTime time, EffectiveRequests rule) {
     this.time = time;
     this.rule = rule;
-    accounting.selectDevicesWith(this::selects);
-  }
-
-  /** The compiler is slow to load, and most simulations have no devices. */
-  private boolean selects(String expression, String driver, Device device) {
-    cel = cel == null ? new CelCompiler(CelFeatures.STORED) : cel;
-    CompiledSelector selector = cel.selector(expression);
-    try {
-      return selector.error() == null && selector.matches(CelDevice.of(driver, device));
-    } catch (CelEvaluationException e) {
-      return false; // the scheduler reports the failure for the pod
-    }
+    accounting.selectDevicesWith(new CelSelectors());
   }
 
   void record(Consumer<Note> sink) {

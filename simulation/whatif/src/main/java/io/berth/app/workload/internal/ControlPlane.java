@@ -39,6 +39,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -254,6 +255,11 @@ public final class ControlPlane {
   /** Returns whether a pod that had started by the given {@link VirtualTime#nanoTime} has yet to reach its run time. */
   public boolean hasRunTimesSince(long nanoTime) {
     return kubelets.ends().isAwaitedSince(nanoTime);
+  }
+
+  /** Returns when the next pod reaches its run time or its deadline. */
+  public Optional<Instant> nextPodEnd() {
+    return kubelets.ends().next();
   }
 
   /** Stops the controllers for a while. */

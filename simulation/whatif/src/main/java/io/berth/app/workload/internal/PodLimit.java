@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The limit on the pods of all workloads. Beyond it a typing error is likelier than a cluster, and memory ends before the run does. */
-final class PodLimit {
-  private static final int MOST = 1_000_000;
+public final class PodLimit {
+  public static final int MOST = 1_000_000;
 
   private final Problems problems;
   private final Map<String, Integer> byWorkload = new HashMap<>();

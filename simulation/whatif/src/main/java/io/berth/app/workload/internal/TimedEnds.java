@@ -9,10 +9,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,11 @@ final class TimedEnds {
   /** Returns whether a pod that had started by this {@link Timers#nanoTime} has yet to reach its run time. */
   boolean isAwaitedSince(long nanoTime) {
     return !awaited.isEmpty() && awaited.values().iterator().next() <= nanoTime;
+  }
+
+  /** Returns the earliest end, by a pass over all running pods. */
+  Optional<Instant> next() {
+    return byUid.values().stream().map(scheduled -> scheduled.end().at()).min(Comparator.naturalOrder());
   }
 
   /** Schedules, moves or cancels the end of a bound pod. */

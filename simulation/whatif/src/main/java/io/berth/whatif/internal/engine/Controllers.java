@@ -17,7 +17,9 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -101,6 +103,10 @@ final class Controllers implements SimulationFeature {
   /** From now on, the run also waits for the pods that have a run time. */
   void awaitRunTimes() {
     awaitsRunTimes = true;
+  }
+
+  Optional<Instant> nextPodEnd() {
+    return Optional.ofNullable(plane).flatMap(ControlPlane::nextPodEnd);
   }
 
   /** Returns whether controllers replace evicted pods. */

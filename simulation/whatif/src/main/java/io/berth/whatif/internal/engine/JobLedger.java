@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +41,7 @@ final class JobLedger {
   private final Map<PodHistory.Replica, JobRecord.Attempt> latest = new HashMap<>();
   /** The pods to look at once this instant's events have reached the scheduler and the queues' accounting. */
   private final Set<String> changed = new LinkedHashSet<>();
+  private Predicate<Pod> followed = pod -> true;
   private boolean hasRunTimes;
 
   JobLedger(VirtualTime time, SimulatedGangs gangs, ResizeSimulation queues) {
@@ -52,12 +54,21 @@ final class JobLedger {
   void follow(ControlPlane plane) {
     Consumer<Pod> added = pod -> {
       PodHistory.Replica replica = plane.history().replica(uid(pod));
-      if (replica != null && PodStates.isActive(pod)) {
+      if (replica != null && PodStates.isActive(pod) && followed.test(pod)) {
         added(pod, replica);
       }
     };
     plane.events().watch(ResourceKind.PODS, new Changes<Pod>(added, (before, after) -> updated(after, false), pod -> updated(pod, true)));
     queues.onPodCharged(this::reviewLater);
+  }
+
+  /** Forgets all pods so far, and from now on follows only the new pods that pass the test. */
+  void restrictTo(Predicate<Pod> pods) {
+    followed = pods;
+    jobs.clear();
+    present.clear();
+    unassigned.clear();
+    latest.clear();
   }
 
   /** Returns whether any pod has had a {@linkplain RunTimes run time}. */
@@ -91,7 +102,7 @@ final class JobLedger {
       }
       attempt.start(time.now());
     }
-    attempt.update(pod);
+    attempt.update(pod, time.now());
     if (deleted || PodStates.isFinished(pod)) {
       if (attempt.hasStarted() && unassigned.containsKey(uid(pod))) {
         form(pod, List.of());

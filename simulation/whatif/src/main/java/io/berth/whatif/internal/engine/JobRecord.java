@@ -22,9 +22,9 @@ final class JobRecord {
   /** True if the job had its nodes from the beginning, so that its submission is unknown. */
   private final boolean foundRunning;
   private final Instant submitted;
-  private int evictions;
-  /** True from an eviction until a pod starts again. The members that are evicted meanwhile belong to the same eviction. */
-  private boolean interrupted;
+  /** The time of the last eviction, until a pod starts again. The members that are evicted meanwhile belong to the same eviction. */
+  private @Nullable Instant interrupted;
+  private final List<Duration> restartWaits = new ArrayList<>();
 
   /** One pod of a job. */
   static final class Attempt {
@@ -56,18 +56,18 @@ final class JobRecord {
     void start(Instant now) {
       countUntil(now);
       started = now;
-      if (job != null) {
-        job.interrupted = false;
+      if (job != null && job.interrupted != null) {
+        job.restartWaits.add(Duration.between(job.interrupted, now));
+        job.interrupted = null;
       }
     }
 
-    void update(Pod value) {
+    void update(Pod value, Instant now) {
       pod = value;
       boolean disrupted = hasStarted() && !PodStates.isActive(pod) && PodStates.condition(pod, "DisruptionTarget").equals("True");
       if (disrupted && !evicted && job != null) {
         evicted = true;
-        job.evictions += job.interrupted ? 0 : 1;
-        job.interrupted = true;
+        job.interrupted = Objects.requireNonNullElse(job.interrupted, now);
       }
     }
 
@@ -151,7 +151,13 @@ final class JobRecord {
   }
 
   int evictions() {
-    return evictions;
+    return restartWaits.size() + (interrupted == null ? 0 : 1);
+  }
+
+  /** Returns the time from each eviction to the next start, or to {@code now} if a replacement still waits. */
+  Stream<Duration> waitsAfterEvictions(Instant now) {
+    boolean waits = attempts.stream().anyMatch(attempt -> !attempt.hasStarted() && attempt.ended == null);
+    return Stream.concat(restartWaits.stream(), Stream.ofNullable(waits ? interrupted : null).map(since -> Duration.between(since, now)));
   }
 
   /** Returns the GPUs times the milliseconds of the pods that have succeeded, still run, or are servers. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The report's sections on the jobs of a {@link JobLedger}: the waits by size, for runs in which a pod has a run time, and the
@@ -71,6 +72,16 @@ final class JobReports implements SimulationFeature {
     ledger.follow(plane);
   }
 
+  /** See {@link JobLedger#restrictTo}. */
+  void restrictTo(Predicate<Pod> pods) {
+    ledger.restrictTo(pods);
+  }
+
+  /** Adds a card to the results on the page. */
+  void show(String what, Card card) {
+    notes.accept(Note.of(TOPIC, what, card.id() + ": " + card.status() + "; " + String.join("; ", card.lines())).showing(card));
+  }
+
   @Override
   public void record(Recorder recorder) {
     notes = recorder::note;
@@ -88,20 +99,20 @@ final class JobReports implements SimulationFeature {
   private Size sizeOf(List<Pod> job) {
     Resources sum = job.stream().map(each -> requests.of(each).incoming()).reduce(Resources.EMPTY, Resources::plus);
     int claims = job.stream().mapToInt(each -> each.getSpec().getResourceClaims().size()).sum();
-    return sum.names().stream().filter(name -> name.isExtended() && sum.get(name) > 0).sorted().findFirst()
+    return sum.names().stream().filter(name -> name.isDraExtended() && sum.get(name) > 0).sorted().findFirst()
         .map(name -> Size.of(name.name(), sum.get(name)))
         .orElse(claims > 0 ? Size.of(CLAIMS, claims) : Size.of(CPU, -Math.floorDiv(-sum.get(ResourceName.CPU), 1000)));
   }
 
   /** Sums up the jobs at the end of the run, and shows the result on the page. */
-  void finish(boolean timed) {
+  void finish(boolean timed, Predicate<JobRecord> counts) {
     if (!timed && !ledger.hasRunTimes()) {
       return;
     }
-    List<JobRecord> all = ledger.finish();
+    List<JobRecord> all = ledger.finish().stream().filter(counts).toList();
     var outcomes = new QueueOutcomes(all, time.now());
     byQueue = outcomes.section();
-    outcomes.notes(TOPIC).forEach(notes);
+    outcomes.cards().forEach(card -> show("queueJobs", card));
     if (ledger.hasRunTimes()) {
       all.forEach(job -> job.waitUntil(time.now()).ifPresent(wait -> count(job, wait)));
     }

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.app.manifest.Printable;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.internal.Card;
-import io.berth.app.timeline.internal.Note;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.report.TextTable;
@@ -68,6 +68,10 @@ final class QueueOutcomes {
       return Spread.of(jobs.stream().flatMap(job -> job.completion().stream()));
     }
 
+    Optional<Spread> waitsAfterEvictions() {
+      return Spread.of(jobs.stream().flatMap(job -> job.waitsAfterEvictions(end)));
+    }
+
     int evictions() {
       return jobs.stream().mapToInt(JobRecord::evictions).sum();
     }
@@ -90,6 +94,7 @@ final class QueueOutcomes {
       Map<String, Object> tree = ReportTree.map("jobs", jobs.size(), "finished", finished());
       waits().ifPresent(spread -> tree.put("waitSeconds", spread.tree()));
       completions().ifPresent(spread -> tree.put("completionSeconds", spread.tree()));
+      waitsAfterEvictions().ifPresent(spread -> tree.put("waitAfterEvictionSeconds", spread.tree()));
       tree.putAll(ReportTree.map("evictions", evictions(), "mostEvictionsOfOneJob", mostEvictions(),
           "usefulGpuHours", hours(JobRecord::usefulGpuMillis, 3).doubleValue(),
           "lostGpuHours", hours(JobRecord::lostGpuMillis, 3).doubleValue()));
@@ -99,7 +104,8 @@ final class QueueOutcomes {
     Card card(String queue) {
       return Card.of("queue " + queue, jobs.size() + (jobs.size() == 1 ? " job, " : " jobs, ") + finished() + " finished", List.of(
           "wait " + text(waits()) + ", completion " + text(completions()) + " (mean / 95th percentile)",
-          "evictions: " + evictions() + ", at most " + mostEvictions() + " of one job",
+          "evictions: " + evictions() + ", at most " + mostEvictions() + " of one job"
+              + waitsAfterEvictions().map(spread -> "; wait after an eviction " + spread.text()).orElse(""),
           "GPU-hours: " + hours(JobRecord::usefulGpuMillis, 1) + " useful, " + hours(JobRecord::lostGpuMillis, 1) + " lost"));
     }
 
@@ -114,11 +120,15 @@ final class QueueOutcomes {
     total.jobs.forEach(job -> byQueue.computeIfAbsent(job.queue(), queue -> new Outcome(new ArrayList<>(), end)).jobs.add(job));
   }
 
-  /** Returns a note with a card for each queue. */
-  List<Note> notes(String topic) {
-    return byQueue.entrySet().stream().map(queue -> queue.getValue().card(queue.getKey()))
-        .map(card -> Note.of(topic, "queueJobs", card.id() + ": " + card.status() + "; " + String.join("; ", card.lines())).showing(card))
-        .toList();
+  /** Returns a card for each queue. */
+  List<Card> cards() {
+    return byQueue.entrySet().stream().map(queue -> queue.getValue().card(queue.getKey())).toList();
+  }
+
+  private String waitsAfterEvictions() {
+    List<String> waits = new ArrayList<>();
+    byQueue.forEach((name, outcome) -> outcome.waitsAfterEvictions().ifPresent(spread -> waits.add(name + " " + spread.text())));
+    return waits.isEmpty() ? "" : "WAIT ends at the first start. Wait after an eviction: " + Printable.line(String.join(", ", waits)) + "\n";
   }
 
   Section section() {
@@ -135,7 +145,7 @@ final class QueueOutcomes {
       table.row(total.row("(all)"));
     }
     String legend = "Times are mean / 95th percentile. MOST is the most evictions of one job. USEFUL and LOST are GPU-hours.\n";
-    return new Section("Jobs by queue\n" + table + legend + "\n",
+    return new Section("Jobs by queue\n" + table + legend + waitsAfterEvictions() + "\n",
         Map.of("queueJobs", ReportTree.map("queues", queues, "total", total.tree())));
   }
 }

@@ -2,6 +2,7 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problems;
+import io.berth.app.script.Script;
 import io.berth.app.script.ScriptPlayer;
 import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
@@ -31,6 +32,7 @@ import io.berth.whatif.result.PodChange;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -101,7 +103,9 @@ public final class Simulation {
     if (simulation == null) {
       return null;
     }
-    simulation.play(wishes.plan);
+    if (!simulation.play(wishes.plan)) {
+      return null;
+    }
     Report report = simulation.report(wishes);
     return problems.hasErrors() ? null : report;
   }
@@ -112,16 +116,36 @@ public final class Simulation {
     return problems.hasErrors() ? null : new Simulation(input, world, plane, progress, problems);
   }
 
-  /** Starts the scheduler, applies the input's changes, and follows the plan to its end. */
-  void play(Plan plan) {
+  /** Starts the scheduler, applies the input's changes, and follows the plan to its end. Returns false if its log is refused. */
+  private boolean play(Plan plan) {
     ScriptPlayer player = ScriptPlayer.on(plane, world.kinds(), problems);
     if (plan.script().resizes()) {
       plane.useKubelets(world.resizes().startKubelets());
       player.resizeThrough(world.resizes());
     }
     start(plan);
-    plan.run(world, player, this::showProgress);
-    world.jobs().finish(plan.isTimed());
+    JobSource log = plan.log();
+    if (log != null) {
+      return playLog(log, plan, player);
+    }
+    plan.run(world, player, Collections.emptyIterator(), this::showProgress);
+    world.jobs().finish(plan.isTimed(), job -> true);
+    return true;
+  }
+
+  private boolean playLog(JobSource log, Plan plan, ScriptPlayer player) {
+    world.runDue(this::showProgress);
+    Iterator<Script.Step> arrivals = log.begin(plane);
+    if (problems.hasErrors()) {
+      progress.clear();
+      return false;
+    }
+    world.jobs().restrictTo(log::isReported);
+    world.skipLongPauses();
+    plan.run(world, player, arrivals, () -> progress.show(log::progress));
+    laterWorkloads.addAll(log.samples());
+    world.jobs().finish(true, job -> job.hasStarted() || plan.until() != null); // the wait of a job that can never start has no length
+    return true;
   }
 
   /** Starts the scheduler. If the input has changes, the cluster settles, is {@linkplain #mark marked}, and gets them. */

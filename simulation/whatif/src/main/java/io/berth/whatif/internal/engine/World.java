@@ -4,6 +4,7 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problems;
 import io.berth.app.resize.internal.ResizeSimulation;
 import io.berth.app.timeline.Recorder;
+import io.berth.app.timeline.internal.Card;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.PodWait;
@@ -54,6 +55,7 @@ public final class World implements AutoCloseable {
   /** Longer than any binding waits for anything. */
   private static final Duration LONGEST_BINDING = Duration.ofMinutes(30);
 
+  private static final Duration LONGEST_PAUSE = Duration.ofDays(30);
   private static final int STEPS_BETWEEN_LOOKS = 512;
 
   /** Enough for the million pods that workloads may create at one instant. */
@@ -84,6 +86,7 @@ public final class World implements AutoCloseable {
   private final AwaitedRefusals refusals;
 
   private Runnable beforeStart = () -> {};
+  private boolean skipsPauses;
   private long seed = RecordingPlayer.SEED;
 
   /** Features join in the order of their sections in the report. */
@@ -232,7 +235,30 @@ public final class World implements AutoCloseable {
 
   /** Lets time pass until then, and everything happen that is due. */
   public void goTo(Instant instant) {
+    while (skipsPauses && pauseEnd().isBefore(instant) && time.now().isBefore(instant)) {
+      pace.pass(time, isInLongPause() ? time.now() : pauseEnd());
+      if (isInLongPause()) {
+        time.skip(Duration.between(time.now(), controllers.nextPodEnd().filter(instant::isAfter).orElse(instant)));
+      }
+    }
     pace.pass(time, instant);
+  }
+
+  /**
+   * From now on, the clock jumps to the next step or end of a pod once no pod has changed for 30 days. Pending pods are retried every five
+   * minutes, so a pause would otherwise cost time in proportion to its length.
+   */
+  public void skipLongPauses() {
+    skipsPauses = true;
+  }
+
+  /** Returns the time until which the present pause is played in full. */
+  private Instant pauseEnd() {
+    return time.now().minusNanos(time.nanoTime() - loops.lastChange()).plus(LONGEST_PAUSE);
+  }
+
+  private boolean isInLongPause() {
+    return skipsPauses && !time.now().isBefore(pauseEnd());
   }
 
   public ResizeSimulation resizes() {
@@ -246,6 +272,16 @@ public final class World implements AutoCloseable {
   /** Returns the sections that the features add to a report. */
   public Section sections() {
     return assembly.features().stream().map(SimulationFeature::section).reduce(Section.EMPTY, Section::and);
+  }
+
+  /** Returns the text of the sections that sum up the run, without those that list its events or describe its end. */
+  public String summaries() {
+    return loops.section().text() + jobs.section().text() + resizes.queueWarnings();
+  }
+
+  /** Adds a card to the results on the page, as an event with this name. */
+  public void showResult(String what, Card card) {
+    jobs.show(what, card);
   }
 
   public List<Loop> loops() {
@@ -315,7 +351,7 @@ public final class World implements AutoCloseable {
       if (next.isEmpty() || (!awaited && quiet)) {
         return;
       }
-      goTo(next.get());
+      goTo(isInLongPause() ? controllers.nextPodEnd().orElse(next.get()) : next.get());
       if (awaited) { // the awaited event may have been long in coming
         quietSince = time.now();
       }

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TraceReplay {
 
-  private static final Duration LONGEST_PAUSE = Duration.ofDays(30);
-
   private final WorkloadTrace trace;
   private final List<WorkloadTrace.Event> events;
   private final World world;
@@ -50,6 +48,7 @@ public final class TraceReplay {
   private TraceReport run(@Nullable Duration until) {
     player.prepare();
     var allocation = new TraceAllocation(trace, world);
+    world.skipLongPauses();
     world.start();
     Instant start = world.time().now();
     for (WorkloadTrace.Event event : events) {
@@ -57,7 +56,7 @@ public final class TraceReplay {
         break;
       }
       progress.show(this::progressText);
-      goTo(start.plus(event.time()));
+      world.goTo(start.plus(event.time()));
       Workload workload = trace.workloads().get(event.index());
       if (event.arrival()) {
         player.arrive(workload);
@@ -73,23 +72,13 @@ public final class TraceReplay {
     } else if (until == null) {
       world.time().run();
     } else {
-      goTo(start.plus(until));
+      world.goTo(start.plus(until));
     }
     stillThere(start);
     world.check();
     progress.clear();
     List<TracedPod> pods = done.values().stream().flatMap(List::stream).toList();
     return new TraceReport(trace.nodes().size(), Duration.between(start, world.time().now()), pods, allocation.rows());
-  }
-
-  /** Pending pods are retried every five minutes, so a pause in the trace would cost time in proportion to its length. */
-  private void goTo(Instant instant) {
-    Instant skipFrom = world.time().now().plus(LONGEST_PAUSE);
-    if (skipFrom.isBefore(instant)) {
-      world.goTo(skipFrom);
-      world.time().skip(Duration.between(skipFrom, instant));
-    }
-    world.goTo(instant);
   }
 
   private void stillThere(Instant start) {

@@ -2,22 +2,33 @@ package io.berth.whatif.internal.replay;
 
 import io.berth.app.timeline.TimeText;
 import io.berth.app.workload.internal.RunTimes;
+import io.berth.framework.selector.NodeTaint;
 import io.berth.resize.kai.KaiPodGroup;
+import io.berth.simulator.trace.JobLog;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** The Job for a row of a job log. Several pods are a gang. Evictions never fail it, and an evicted pod starts again from zero. */
-final class TrainingJob {
+/**
+ * The Job for a row of a job log. Several pods are a gang. Evictions never fail it, and an evicted pod starts again from zero. It requests
+ * only GPUs, since the log does not say what else it needs.
+ */
+record TrainingJob(String name, String queue, JobLog.Entry row, JobFit.Pods shape, @Nullable Duration timeLimit) {
+  static final String NAMESPACE = "default";
   private static final int RETRIES_PER_POD = 20;
 
-  private TrainingJob() {}
-
-  static Job of(String name, Map<String, String> labels, String scheduler, int pods, ResourceRequirements resources, Duration runTime) {
+  Job build(Map<String, String> labels, String scheduler) {
+    int pods = shape.count();
+    var resources = new ResourceRequirements();
+    resources.getLimits().put(shape.kind().resource().name(), new Quantity(Integer.toString(shape.gpusEach())));
     return new JobBuilder()
-        .withNewMetadata().withNamespace("default").withName(name).withLabels(labels)
+        .withNewMetadata().withNamespace(NAMESPACE).withName(name).withLabels(labels)
         .withAnnotations(pods > 1 ? Map.of(KaiPodGroup.MIN_MEMBER, Integer.toString(pods)) : Map.of())
         .endMetadata()
         .withNewSpec().withCompletionMode("Indexed").withCompletions(pods).withParallelism(pods)
@@ -27,12 +38,26 @@ final class TrainingJob {
         .endRule()
         .endPodFailurePolicy()
         .withNewTemplate()
-        .withNewMetadata().addToAnnotations(RunTimes.ANNOTATION, TimeText.of(runTime)).endMetadata()
-        .withNewSpec().withSchedulerName(scheduler).withRestartPolicy("Never")
+        .withNewMetadata().addToAnnotations(RunTimes.ANNOTATION, TimeText.of(row.runTime())).endMetadata()
+        .withNewSpec().withSchedulerName(scheduler).withRestartPolicy("Never").withActiveDeadlineSeconds(deadlineSeconds())
+        .withTolerations(shape.kind().taints().stream().map(TrainingJob::toleration).distinct().toList())
         .addNewContainer().withName("main").withImage("example.com/train").withResources(resources).endContainer()
         .endSpec()
         .endTemplate()
         .endSpec()
         .build();
+  }
+
+  /** A job that has run up to its limit, or past it, gets a deadline just after its end. Its kubelet would otherwise fail it. */
+  private @Nullable Long deadlineSeconds() {
+    if (timeLimit == null) {
+      return null;
+    }
+    long seconds = Math.max(timeLimit.toSeconds(), row.runTime().toSeconds() + 1);
+    return seconds > Integer.MAX_VALUE ? null : seconds;
+  }
+
+  private static Toleration toleration(NodeTaint taint) {
+    return new TolerationBuilder().withKey(taint.key()).withOperator("Equal").withValue(taint.value()).withEffect(taint.effect()).build();
   }
 }

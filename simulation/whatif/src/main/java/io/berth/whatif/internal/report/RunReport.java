@@ -10,15 +10,25 @@ import io.berth.whatif.result.Preemption;
 import io.berth.whatif.result.SimulationResult;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** A report with the sections of the features, as the result of a run. */
 public record RunReport(Report report, Rendering rendering) implements SimulationResult, Rendering.Rendered {
   /** Returns the result whose sections follow those on pods. */
   public static RunReport of(Report report, Section sections, Renderer renderer) {
+    return rendered(report, () -> TableReport.of(report, sections.text()), sections.fields(), renderer);
+  }
+
+  /** Returns the result of a job log, whose text lists no pods or nodes. */
+  public static RunReport ofLog(String opening, Report report, Section sections, Renderer renderer) {
+    return rendered(report, () -> opening + TableReport.brief(report, sections.text()), sections.fields(), renderer);
+  }
+
+  private static RunReport rendered(Report report, Supplier<String> text, Map<String, Object> fields, Renderer renderer) {
     String doubts = report.controllers().differences() == null ? "" : doubts(report, renderer);
     return new RunReport(report, renderer.report(
-        () -> beforeLastLine(TableReport.of(report, sections.text()), doubts),
-        () -> new Section("", ReportTree.of(report)).and(sections).fields()));
+        () -> beforeLastLine(text.get(), doubts),
+        () -> new Section("", ReportTree.of(report)).and(new Section("", fields)).fields()));
   }
 
   /** Returns what a reader of a change's summary must know, since "0 pending" alone would look like a yes. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** A report as text for people. What would be too long is cut and says so; {@code -o json} has all of it. */
 public final class TableReport {
@@ -44,6 +45,12 @@ public final class TableReport {
     table.utilisation();
     table.out.append(table.summary()).append('\n');
     return table.out.toString();
+  }
+
+  /** Returns a report without the lists of pods, devices and nodes, which say little after a job log. */
+  static String brief(Report report, String sections) {
+    String explanations = report.explanations().stream().map(each -> ExplanationText.of(each) + "\n").collect(Collectors.joining());
+    return report.controllers().text() + sections + explanations + new TableReport(report).summary() + "\n";
   }
 
   private void placements() {
