@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -41,10 +42,10 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
       new ResourceKind<>("scheduling.run.ai", "v2alpha2", "podgroups", "PodGroup", true, KaiPodGroup.class);
 
   /** The annotation by which a pod names its group, in the pod's namespace. */
-  public static final String ANNOTATION = "pod-group-name";
+  public static final String ANNOTATION = AnnotationKeys.KAI_POD_GROUP;
 
   /** The annotation of a pod's owner that makes its pods a gang with this minimum, without a PodGroup. */
-  public static final String MIN_MEMBER = "kai.scheduler/batch-min-member";
+  public static final String MIN_MEMBER = AnnotationKeys.MIN_MEMBER;
 
   private ObjectMeta metadata = new ObjectMeta();
   private Spec spec = Spec.UNSET;
@@ -129,7 +130,7 @@ public final class KaiPodGroup implements HasMetadata, Namespaced {
   @JsonIgnore
   public boolean isSafeToDisrupt() {
     return !Boolean.FALSE.equals(safeToDisrupt)
-        && (metadata.getAnnotations() == null || !"false".equals(metadata.getAnnotations().get("kai.scheduler/safe-to-disrupt")));
+        && (metadata.getAnnotations() == null || !"false".equals(metadata.getAnnotations().get(AnnotationKeys.SAFE_TO_DISRUPT)));
   }
 
   /**

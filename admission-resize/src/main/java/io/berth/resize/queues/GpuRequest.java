@@ -2,6 +2,7 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.resource.ExactQuantity;
 import io.fabric8.kubernetes.api.model.ContainerExtendedResourceRequest;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -33,7 +34,7 @@ record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String
     @Nullable String error) {
   static final Pattern COUNT = Pattern.compile("[1-9]\\d{0,17}");
   private static final Pattern FRACTION = Pattern.compile("0?\\.\\d{1,20}|[01]|1\\.0{1,20}");
-  private static final Pattern CONTAINER_MEMORY = Pattern.compile("nvidia\\.com/container\\.(.+)\\.gpu-memory\\.(request|limit)");
+
   private static final Pattern MEMORY = Pattern.compile("\\d{1,15}(\\.\\d{1,9})?([KMGT]i|[kMGT])?");
   private static final BigDecimal MIB = BigDecimal.valueOf(1 << 20);
   static final GpuRequest NONE = new GpuRequest(BigDecimal.ZERO, 0, 1, List.of(), null, null);
@@ -43,20 +44,15 @@ record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String
 
   static GpuRequest of(Pod pod, String namespace) {
     List<String> errors = new ArrayList<>(0);
-    BigDecimal fraction = number(pod, "gpu-fraction", FRACTION, "a decimal number between 0 and 1", errors);
-    long memory = number(pod, "gpu-memory", COUNT, "a positive whole number of MiB", errors).longValueExact();
+    BigDecimal fraction = number(pod, AnnotationKeys.GPU_FRACTION, FRACTION, "a decimal number between 0 and 1", errors);
+    long memory = number(pod, AnnotationKeys.GPU_MEMORY, COUNT, "a positive whole number of MiB", errors).longValueExact();
     memory = Math.max(memory, containerMemory(pod, errors));
-    long devices = number(pod, "gpu-fraction-num-devices", COUNT, "a positive whole number", errors).longValueExact();
+    long devices = number(pod, AnnotationKeys.GPU_FRACTION_DEVICES, COUNT, "a positive whole number", errors).longValueExact();
     ResourcesClaim made = resourcesClaim(pod, namespace);
     var request = errors.isEmpty()
         ? new GpuRequest(fraction, fraction.signum() > 0 ? 0 : memory, Math.max(1, devices), claims(pod, namespace), made, null)
         : new GpuRequest(BigDecimal.ZERO, 0, 1, claims(pod, namespace), made, String.join("; ", errors));
     return request.equals(NONE) ? NONE : request;
-  }
-
-  static boolean asksForFraction(String annotation) {
-    return annotation.equals("gpu-fraction") || annotation.equals("gpu-memory")
-        || (annotation.startsWith("nvidia.com/") && CONTAINER_MEMORY.matcher(annotation).matches());
   }
 
   boolean isFraction() {
@@ -68,7 +64,7 @@ record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String
     Map<String, String> annotations = requireNonNullElse(pod.getMetadata().getAnnotations(), Map.of());
     BigDecimal bytes = BigDecimal.ZERO;
     for (String key : annotations.keySet()) {
-      if (!key.startsWith("nvidia.com/") || !asksForFraction(key)
+      if (!key.startsWith("nvidia.com/") || !AnnotationKeys.asksForGpuFraction(key)
           || (key.endsWith(".limit") && annotations.containsKey(key.replaceFirst("limit$", "request")))) {
         continue;
       }

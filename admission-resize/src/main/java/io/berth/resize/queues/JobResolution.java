@@ -2,6 +2,7 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.internal.AnnotationKeys;
 import io.fabric8.kubernetes.model.annotation.Group;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class JobResolution {
   private static final int NON_PREEMPTIBLE_PRIORITY = 100;
   /** The annotation by which a simulation marks a Deployment that stands for a custom workload. */
-  private static final String STAND_IN = "berth.io/custom-workload";
+  private static final String STAND_IN = AnnotationKeys.CUSTOM_WORKLOAD;
   private static final Map<String, String> DEFAULT_CLASSES =
       Map.of("apps/Deployment", "inference", "serving.knative.dev/Service", "inference", "kubeflow.org/Notebook", "build");
   /** Owners that only start other workloads, whose labels come first. */

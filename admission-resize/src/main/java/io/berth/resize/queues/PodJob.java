@@ -1,5 +1,6 @@
 package io.berth.resize.queues;
 
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.resize.kai.KaiPodGroup;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -32,9 +33,6 @@ public final class PodJob {
    * @param role the origin of the role
    */
   public record Sources(String queue, String priority, String preemptibility, String role) {}
-
-  private static final String REQUIRED_PLACEMENT = "kai.scheduler/topology-required-placement";
-  private static final String PREFERRED_PLACEMENT = "kai.scheduler/topology-preferred-placement";
 
   private final Membership membership;
   private final int priority;
@@ -106,7 +104,7 @@ public final class PodJob {
 
   private int gangOwnerIndex() {
     int at = highestWith(KaiPodGroup.MIN_MEMBER);
-    return at >= 0 ? at : Math.max(highestWith(REQUIRED_PLACEMENT), highestWith(PREFERRED_PLACEMENT));
+    return at >= 0 ? at : Math.max(highestWith(AnnotationKeys.REQUIRED_PLACEMENT), highestWith(AnnotationKeys.PREFERRED_PLACEMENT));
   }
 
   private int highestWith(String annotation) {
@@ -141,8 +139,8 @@ public final class PodJob {
     lines.put("preemptibility", (membership.preemptible() ? "preemptible" : "non-preemptible") + " (" + sources.preemptibility + ")");
     lines.put("group", membership.podGroup().isEmpty()
         ? (gang == null ? "none" : gang + " (its annotation "
-            + Stream.of(KaiPodGroup.MIN_MEMBER, REQUIRED_PLACEMENT).filter(gangAnnotations()::containsKey).findFirst()
-                .orElse(PREFERRED_PLACEMENT)
+            + Stream.of(KaiPodGroup.MIN_MEMBER, AnnotationKeys.REQUIRED_PLACEMENT).filter(gangAnnotations()::containsKey).findFirst()
+                .orElse(AnnotationKeys.PREFERRED_PLACEMENT)
             + ")")
         : "PodGroup " + membership.podGroup() + " (annotation " + KaiPodGroup.ANNOTATION + " of the pod)");
     lines.put("role", role.name().toLowerCase(Locale.ROOT) + " (" + sources.role + ")");

@@ -1,5 +1,6 @@
 package io.berth.resize.queues;
 
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -34,7 +35,7 @@ public final class SharedGpus {
 
   /** Returns the key of the annotation by which a pod asks for a fraction of a GPU, or {@code null}. */
   public static @Nullable String annotationOf(@Nullable Map<String, String> annotations) {
-    return annotations == null ? null : annotations.keySet().stream().filter(GpuRequest::asksForFraction).sorted().findFirst().orElse(null);
+    return annotations == null ? null : annotations.keySet().stream().filter(AnnotationKeys::asksForGpuFraction).sorted().findFirst().orElse(null);
   }
 
   /** Returns the text of the warning about a pod with this {@linkplain #annotationOf annotation}. */

@@ -12,13 +12,11 @@ import io.berth.app.run.UnusableException;
 import io.berth.app.simulate.SimulationOptions;
 import io.berth.app.simulate.SimulationRun;
 import io.berth.app.timeline.TimeText;
-import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.ClusterRecorder;
 import io.berth.simulator.record.PluginInputs;
-import io.berth.whatif.internal.rules.CustomWorkloads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -70,30 +68,6 @@ import picocli.CommandLine.Spec;
 public final class RecordingCommand implements Callable<Integer> {
 
   static final String HEADER = "Records what happens in a cluster, for berth simulate --replay.";
-
-  /** The annotations that Berth's optional plugins read: groups and GPU shares for queues, and what a plan may move. */
-  private static final List<String> BUILT_IN_ANNOTATIONS =
-      List.of(
-          "pod-group-name",
-          "scheduling.k8s.io/group-name",
-          "volcano.sh/task-spec",
-          "kai.scheduler/batch-min-member",
-          "kai.scheduler/topology",
-          "kai.scheduler/topology-required-placement",
-          "kai.scheduler/topology-preferred-placement",
-          Workloads.CUSTOM_SOURCE,
-          CustomWorkloads.MINIMUM,
-          CustomWorkloads.TOTAL_MINIMUM,
-          CustomWorkloads.FIRST_GANG,
-          CustomWorkloads.REQUIRED_KEY,
-          CustomWorkloads.PREFERRED_KEY,
-          "gpu-fraction",
-          "gpu-fraction-num-devices",
-          "gpu-memory",
-          "kubernetes.io/config.mirror",
-          "cluster-autoscaler.kubernetes.io/safe-to-evict",
-          "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes",
-          "cluster-autoscaler.kubernetes.io/scale-down-disabled");
 
   @Mixin private SimulationOptions simulation = new SimulationOptions();
 
@@ -204,7 +178,7 @@ public final class RecordingCommand implements Callable<Integer> {
     for (ResourceKind<?> kind : inputs.withheld(options())) {
       console.err().println("warning: a plugin reads " + kind + ", which are left out because " + why + "; a replay may decide otherwise");
     }
-    return inputs.withAnnotations(Stream.concat(BUILT_IN_ANNOTATIONS.stream(), annotations.stream()).toList());
+    return inputs.withAnnotations(annotations);
   }
 
   private ClusterRecorder.Options options() {
@@ -220,6 +194,10 @@ public final class RecordingCommand implements Callable<Integer> {
     recorder.problem().ifPresent(problem -> Output.error(out + ": " + problem, console));
     if (recorder.problem().isPresent()) {
       return ExitCodes.FAILED;
+    }
+    if (!recorder.withheldAnnotations().isEmpty()) {
+      Output.warning("these annotations cannot be anonymised, and are left out: " + String.join(", ", recorder.withheldAnnotations())
+          + "; a replay with queues, gangs, backfill or plans may decide otherwise", console);
     }
     console.err().println(Printable.line("berth: recorded " + recorder.changes() + " changes in " + out));
     return ExitCodes.OK;

@@ -10,7 +10,6 @@ import io.berth.app.manifest.Problems;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.PluginInputs;
-import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.InvalidInputException;
 import io.berth.whatif.WhatIf;
 import io.berth.whatif.internal.Session;
@@ -149,10 +148,11 @@ public final class SimulationRun {
   }
 
   private Optional<World> world(Problems problems) {
-    boolean looksOn = options.replay != null && options.replayMode == RecordingPlayer.Mode.FOLLOW;
     Setup setup = setup(problems);
     return new Session(setup, problems)
-        .world(configuration -> looksOn ? World.watching(configuration) : World.of(configuration, setup.pace, setup.seed));
+        .world(configuration -> options.replay == null
+            ? World.of(configuration, setup.pace, setup.seed)
+            : World.replaying(configuration, options.replayMode, RecordingReplay.startOf(options.replay), setup.seed));
   }
 
   private Setup setup(Problems problems) {

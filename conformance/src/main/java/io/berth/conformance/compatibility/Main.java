@@ -37,6 +37,7 @@ public final class Main {
     main.check("generated program", main::runGeneratedProgram);
     main.check("samples", main::runSamples);
     main.check("command line", () -> main.compareOptions(List.of()) + " options");
+    main.check("a recording by the release", main::replayNewRecording);
     for (Path recording : Build.filesUnder(main.current.root().resolve("conformance/recordings"), ".berth")) {
       main.check(main.current.root().relativize(recording).toString(), () -> main.replay(recording));
     }
@@ -108,6 +109,20 @@ public final class Main {
   }
 
   /** Replays NAME.berth with the options in NAME.options, if any. The last line must begin with the text in NAME.expected. */
+  private String replayNewRecording() throws IOException, InterruptedException {
+    String file = scratch.resolve("released.berth").toString();
+    released.run(BERTH, List.of("record", released.root().resolve("examples/manifests/shop").toString(), "--out", file));
+    List<String> replay = List.of("simulate", "--replay", file);
+    String expected = lastLine(released.run(BERTH, replay));
+    String last = lastLine(current.run(BERTH, replay));
+    require(last.equals(expected), "expected \"" + expected + "\", but it ended with \"" + last + "\"");
+    return last;
+  }
+
+  private static String lastLine(String text) {
+    return text.lines().reduce("", (earlier, later) -> later);
+  }
+
   private String replay(Path recording) throws IOException, InterruptedException {
     String name = recording.toString().replaceFirst("\\.berth$", "");
     List<String> arguments = new ArrayList<>(List.of("simulate", "--replay", recording.toString()));
@@ -115,7 +130,7 @@ public final class Main {
       arguments.addAll(Files.readAllLines(Path.of(name + ".options")));
     }
     String expected = Files.readString(Path.of(name + ".expected")).strip();
-    String last = current.run(BERTH, arguments).lines().reduce("", (earlier, later) -> later);
+    String last = lastLine(current.run(BERTH, arguments));
     require(last.startsWith(expected), "expected \"" + expected + "\", but it ended with \"" + last + "\"");
     return last;
   }

@@ -13,7 +13,7 @@ import java.util.Set;
  */
 public final class LongRunning {
   /** Marks any other pod as a session. */
-  private static final String ANNOTATION = "berth.io/session";
+  private static final String ANNOTATION = AnnotationKeys.SESSION;
   private static final Set<String> OWNER_KINDS = Set.of("Notebook", "VirtualMachineInstance", "RayCluster");
   /** Of Kubeflow's notebooks and workspaces, of JupyterHub, and of KubeRay. */
   private static final Set<String> LABELS =

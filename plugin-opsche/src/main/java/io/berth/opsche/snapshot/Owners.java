@@ -3,6 +3,7 @@ package io.berth.opsche.snapshot;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -31,7 +32,7 @@ final class Owners {
       List.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, ResourceKind.REPLICATION_CONTROLLERS, JOBS);
 
   /** The mark of an owner or template that the berth command has derived from pods, because the input lacks it. */
-  private static final String INFERRED = "berth.io/inferred";
+  private static final String INFERRED = AnnotationKeys.INFERRED;
   private static final int DEFAULT_BACKOFF_LIMIT = 6;
 
   /** The replacement of one version of a pod under one version of its owner, and the reasons against planning it. */
@@ -164,7 +165,7 @@ final class Owners {
       return action.equals("Ignore") ? Integer.MAX_VALUE : 0;
     }
     Integer perIndex = job.getSpec().getBackoffLimitPerIndex();
-    String failures = Pods.annotation(pod.pod().getMetadata(), "batch.kubernetes.io/job-index-failure-count");
+    String failures = Pods.annotation(pod.pod().getMetadata(), AnnotationKeys.INDEX_FAILURE_COUNT);
     if (perIndex != null && (failures.matches("\\d{1,9}") ? Integer.parseInt(failures) : 0) >= perIndex) {
       return 0;
     }

@@ -1,6 +1,7 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.config.GoDurations;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The classification of a pod by its own fields. Thread-safe. */
@@ -22,12 +22,9 @@ public final class Pods {
   /** The label that protects a pod when its value is {@code true}. */
   public static final String PROTECTED_LABEL = "opsche.berth.io/protected";
 
-  private static final String SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
-  private static final String DO_NOT_DISRUPT = "karpenter.sh/do-not-disrupt";
   /** The spellings of Go's strconv.ParseBool, which KAI uses. */
   private static final Set<String> FALSE = Set.of("false", "False", "FALSE", "f", "F", "0");
-  private static final Pattern GPU_SHARE =
-      Pattern.compile("gpu-fraction|gpu-memory|nvidia\\.com/container\\..+\\.gpu-memory\\.(request|limit)");
+
   private static final int SYSTEM_CRITICAL_PRIORITY = 2_000_000_000;
   private static final int NEW_POD_COST = 1000;
   private static final int COST_PER_LOG_SECOND = 55;
@@ -45,7 +42,7 @@ public final class Pods {
   }
 
   static boolean isSafeToEvict(PodInfo pod) {
-    return annotation(pod, SAFE_TO_EVICT).equals("true");
+    return annotation(pod, AnnotationKeys.SAFE_TO_EVICT).equals("true");
   }
 
   private static boolean isAlwaysProtected(PodInfo pod) {
@@ -81,7 +78,7 @@ public final class Pods {
     } else if (List.of("Never", "OnFailure").contains(String.valueOf(pod.pod().getSpec().getRestartPolicy()))) {
       pins.add(Pin.RUNS_ONCE);
     }
-    if (annotation(pod, SAFE_TO_EVICT).equals("false")) {
+    if (annotation(pod, AnnotationKeys.SAFE_TO_EVICT).equals("false")) {
       pins.add(Pin.NOT_SAFE_TO_EVICT);
     }
     if (forbidsDisruption(pod.pod().getMetadata())) {
@@ -107,7 +104,7 @@ public final class Pods {
   private static boolean sharesGpu(PodInfo pod) {
     Map<String, String> annotations = pod.pod().getMetadata().getAnnotations();
     return "kai-resource-reservation".equals(pod.labels().get("app"))
-        || (annotations != null && annotations.keySet().stream().anyMatch(key -> GPU_SHARE.matcher(key).matches()));
+        || (annotations != null && annotations.keySet().stream().anyMatch(AnnotationKeys::asksForGpuFraction));
   }
 
   static List<Pin> volumePins(PodInfo pod) {
@@ -124,12 +121,12 @@ public final class Pods {
 
   /** Returns whether a pod, workload or node has Karpenter's or KAI's annotation against voluntary disruption. */
   static boolean forbidsDisruption(ObjectMeta metadata) {
-    return annotation(metadata, DO_NOT_DISRUPT).equals("true") || FALSE.contains(annotation(metadata, "kai.scheduler/safe-to-disrupt"));
+    return annotation(metadata, AnnotationKeys.DO_NOT_DISRUPT).equals("true") || FALSE.contains(annotation(metadata, AnnotationKeys.SAFE_TO_DISRUPT));
   }
 
   /** Karpenter's annotation may also be a duration, counted from the pod's start. */
   static Instant protectedUntil(PodInfo pod) {
-    String text = annotation(pod, DO_NOT_DISRUPT);
+    String text = annotation(pod, AnnotationKeys.DO_NOT_DISRUPT);
     Duration period = text.isEmpty() ? null : GoDurations.parse(text);
     if (period == null || period.isNegative() || period.isZero()) {
       return Instant.MIN;
@@ -152,7 +149,7 @@ public final class Pods {
 
   /** Returns whether the Vertical Pod Autoscaler's webhook sets the requests of the workload's new pods. */
   static boolean isSizedByAutoscaler(PodInfo pod) {
-    return !annotation(pod, "vpaUpdates").isEmpty() || !annotation(pod, "vpaInPlaceUpdated").isEmpty();
+    return !annotation(pod, AnnotationKeys.VPA_UPDATES).isEmpty() || !annotation(pod, AnnotationKeys.VPA_IN_PLACE_UPDATED).isEmpty();
   }
 
   /** Returns a cost that grows with the logarithm of the running time and stays below that of two new pods. */
@@ -168,14 +165,14 @@ public final class Pods {
 
   private static boolean isDisposable(PodInfo pod, Volume volume) {
     return isSafeToEvict(pod)
-        || Arrays.asList(annotation(pod, SAFE_TO_EVICT + "-local-volumes").split(",", -1)).contains(volume.getName());
+        || Arrays.asList(annotation(pod, AnnotationKeys.SAFE_TO_EVICT_VOLUMES).split(",", -1)).contains(volume.getName());
   }
 
   /** Returns whether the pod belongs to its node: it is a DaemonSet pod or a static pod. */
   public static boolean isNodeAgent(PodInfo pod) {
     OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     return (owner != null && ("DaemonSet".equals(owner.getKind()) || "Node".equals(owner.getKind())))
-        || !annotation(pod, "kubernetes.io/config.mirror").isEmpty();
+        || !annotation(pod, AnnotationKeys.MIRROR_POD).isEmpty();
   }
 
   private static String annotation(PodInfo pod, String key) {

@@ -1,5 +1,6 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.Resources;
 import java.util.Collections;
@@ -77,7 +78,7 @@ public final class SnapshotNode {
     if (info.labels().containsKey("node-role.kubernetes.io/control-plane")) {
       return "is in the control plane";
     }
-    if (Pods.annotation(info.node().getMetadata(), "cluster-autoscaler.kubernetes.io/scale-down-disabled").equals("true")) {
+    if (Pods.annotation(info.node().getMetadata(), AnnotationKeys.SCALE_DOWN_DISABLED).equals("true")) {
       return "has the annotation scale-down-disabled=true";
     }
     return undisrupted ? "has the annotation do-not-disrupt or safe-to-disrupt=false" : null;

@@ -12,6 +12,7 @@ import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.ClusterTopology;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -48,7 +49,6 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   public static final String NAME = "KaiPodGroups";
 
   private static final String SUBGROUP = "kai.scheduler/subgroup-name";
-  private static final String SKIP_POD_GROUPER = "kai.scheduler/skip-podgrouper";
   private static final String OWNER_LINK = "owner ";
   private static final int MAX_DEPTH = 32;
   /** The API groups of the workloads whose minimum the pod-grouper reads from their spec. Berth reads only the metadata of owners. */
@@ -198,7 +198,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     Stream<String> versions = Stream.concat(Stream.ofNullable(job.topOwner()).map(OwnerRef::apiVersion),
         Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream).map(OwnerReference::getApiVersion));
     return versions.anyMatch(version -> version != null && OPERATORS.contains(version.substring(0, Math.max(0, version.indexOf('/')))))
-        && !GroupObjects.annotation(pod, SKIP_POD_GROUPER).equals("true") && !"true".equals(job.topOwnerAnnotations().get(SKIP_POD_GROUPER))
+        && !GroupObjects.annotation(pod, AnnotationKeys.SKIP_POD_GROUPER).equals("true") && !"true".equals(job.topOwnerAnnotations().get(AnnotationKeys.SKIP_POD_GROUPER))
         && !namesOtherGroup(pod);
   }
 
@@ -227,12 +227,12 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     }
     Map<String, String> annotations = job.gangAnnotations();
     BiConsumer<PodGroupInfo.Builder, Map<String, String>> constrain = (node, given) -> {
-      String topology = GroupObjects.text(given, "kai.scheduler/topology");
+      String topology = GroupObjects.text(given, AnnotationKeys.TOPOLOGY);
       if (!topology.isEmpty()) {
         ownersWithTopology.add(requireNonNull(groupKeyOf(pod)));
       }
-      constrain(node, topology, GroupObjects.text(given, "kai.scheduler/topology-required-placement"),
-          GroupObjects.text(given, "kai.scheduler/topology-preferred-placement"));
+      constrain(node, topology, GroupObjects.text(given, AnnotationKeys.REQUIRED_PLACEMENT),
+          GroupObjects.text(given, AnnotationKeys.PREFERRED_PLACEMENT));
     };
     try {
       PodGroupInfo.Builder root = PodGroupInfo.builder(owner.kind(), pod.namespace() + "/" + owner.name());

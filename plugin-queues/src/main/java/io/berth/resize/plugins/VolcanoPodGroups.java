@@ -16,6 +16,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRank;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -47,8 +48,7 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
   /** The plugin's name in a profile. */
   public static final String NAME = "VolcanoPodGroups";
 
-  static final String ANNOTATION = "scheduling.k8s.io/group-name";
-  private static final String TASK = "volcano.sh/task-spec";
+  static final String ANNOTATION = AnnotationKeys.VOLCANO_POD_GROUP;
   private static final String OTHER_TASKS = "(other)";
 
   private static final String CLASS = "priorityClassName";
@@ -107,7 +107,7 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
 
   @Override
   public Resolution resolve(PodInfo pod) {
-    String task = pod.labels().getOrDefault(TASK, GroupObjects.annotation(pod, TASK));
+    String task = pod.labels().getOrDefault(AnnotationKeys.VOLCANO_TASK, GroupObjects.annotation(pod, AnnotationKeys.VOLCANO_TASK));
     return groups.resolve(pod, GroupObjects.annotation(pod, ANNOTATION), "annotation " + ANNOTATION,
         leaves -> requireNonNull(leaves.getOrDefault(task, leaves.get(OTHER_TASKS))));
   }

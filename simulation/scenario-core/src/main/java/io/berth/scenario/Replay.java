@@ -4,6 +4,8 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.scheduler.SchedulerOptions;
+import io.berth.simulator.Controller;
+import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingPlayer;
@@ -96,11 +98,17 @@ public final class Replay {
   public ReplayOutcome run() {
     try (World world = World.withoutKubelets(settings, Random::new)) {
       ScenarioExtension.opened(world, "a replay");
+      if (recording.start().isAfter(world.time().now())) { // the ages and deadlines of pods count from the recorded time
+        world.time().skip(Duration.between(world.time().now(), recording.start()));
+      }
       Observed observed = new Observed(world);
       world.startScheduler(); // its watches open when time runs, after the initial objects are created
       PluginInputs inputs = PluginInputs.of(Objects.requireNonNull(world.scheduler()).watches());
       RecordingPlayer player = new RecordingPlayer(recording, world.cluster(), Mode.DECIDE, this::isServed, inputs);
       player.prepare(observed);
+      if (player.allocatesDevices()) {
+        ResourceClaimController.allForDevices(world.time(), world.cluster()).forEach(Controller::start);
+      }
       player.play(world.time(), at -> goTo(world, at), observed);
       return observed.outcome();
     }

@@ -2,10 +2,15 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.Controller;
+import io.berth.simulator.DeviceReadiness;
+import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.internal.Restartable;
 import io.berth.simulator.internal.Session;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -35,6 +40,15 @@ public final class ResourceClaimController extends Restartable<ClaimSession> {
   /** A controller on simulated time, without delay. */
   public static ResourceClaimController on(VirtualTime time, Cluster cluster) {
     return new ResourceClaimController(cluster, time, time.executor(), Duration.ZERO);
+  }
+
+  /** Returns this controller, the collector of claims whose pods are gone, and one that makes devices ready a second after their allocation. */
+  public static List<Controller> allForDevices(VirtualTime time, InMemoryCluster cluster) {
+    List<ResourceKind<?>> owned = List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS);
+    return List.of(
+        on(time, cluster),
+        new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned, true),
+        DeviceReadiness.on(time, cluster, Duration.ofSeconds(1)));
   }
 
   @Override

@@ -44,6 +44,8 @@ final class ClaimReplay {
     if (there == null) {
       ResourceClaim unallocated = Beans.shallow(recorded);
       unallocated.setStatus(null);
+      unallocated.setMetadata(Beans.shallow(recorded.getMetadata()));
+      unallocated.getMetadata().setFinalizers(List.of());
       cluster.create(unallocated);
       return;
     }

@@ -6,6 +6,7 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
@@ -18,7 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -40,6 +43,7 @@ public final class ClusterRecorder {
   private final List<Watch> watches = new ArrayList<>();
   private final List<Kept<?>> kinds = new ArrayList<>();
   private final List<RecordedKind<?>> recorded;
+  private final Set<String> withheldAnnotations = new TreeSet<>();
   private int unsynced;
   private Instant start;
   private boolean ended;
@@ -102,6 +106,11 @@ public final class ClusterRecorder {
   /** How many changes have been written. On the executor. */
   public long changes() {
     return changes;
+  }
+
+  /** Returns the keys of the annotations that built-in plugins read, and that anonymising has left out so far. On the executor. */
+  public List<String> withheldAnnotations() {
+    return List.copyOf(withheldAnnotations);
   }
 
   /** Whether everything that was there at the start has been written. On any thread. */
@@ -260,6 +269,11 @@ public final class ClusterRecorder {
     }
 
     private void changed(T object) throws IOException {
+      Map<String, String> annotations = object.getMetadata().getAnnotations();
+      if (names.hidden() && annotations != null) {
+        annotations.keySet().stream().filter(key -> AnnotationKeys.isRead(key) && !key.equals(AnnotationKeys.INFERRED)) // not the user's
+            .forEach(withheldAnnotations::add);
+      }
       String key = key(object);
       if (unsynced > 0) {
         initial.put(key, object);

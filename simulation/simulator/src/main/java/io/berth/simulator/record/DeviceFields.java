@@ -10,6 +10,7 @@ import static io.berth.simulator.record.Field.oneOf;
 import static io.berth.simulator.record.Field.text;
 import static io.berth.simulator.record.Field.word;
 
+import io.berth.simulator.internal.PodClaims;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -63,6 +64,7 @@ final class DeviceFields {
           "consumedCapacity", capacities(amount()),
           "bindingConditions", CONDITIONS,
           "bindingFailureConditions", CONDITIONS,
+          "skipNodeOperations", text(),
           "tolerations", TOLERATIONS);
 
   private static final Field CLAIM_STATUS =
@@ -72,7 +74,7 @@ final class DeviceFields {
                   "allocationTimestamp", amount(),
                   "devices", object("results", list(RESULT), "config", text()),
                   "nodeSelector", NODES),
-          "reservedFor", list(object("resource", oneOf("pods"), "name", name("pod"), "uid", name("uid"))),
+          "reservedFor", list(object("apiGroup", text(), "resource", oneOf("pods"), "name", name("pod"), "uid", name("uid"))),
           "devices",
               list(
                   object(
@@ -84,7 +86,7 @@ final class DeviceFields {
 
   static final Field CLAIM =
       object(
-          "metadata", RecordedFields.metadata("claim", "annotations", ANNOTATIONS),
+          "metadata", RecordedFields.metadata("claim", "annotations", ANNOTATIONS, "finalizers", list(oneOf(PodClaims.FINALIZER))),
           "spec",
               object(
                   "devices",
@@ -131,6 +133,7 @@ final class DeviceFields {
                   "nodeSelector", NODES,
                   "allNodes", amount(),
                   "perDeviceNodeSelection", amount(),
+                  "skipNodeOperations", text(),
                   "devices", list(DEVICE),
                   "sharedCounters", list(object("name", name("counterset"), "counters", COUNTERS))));
 

@@ -82,6 +82,14 @@ interface Field {
     };
   }
 
+  /** An object or a list that is left out if nothing of it is recorded. */
+  static Field unlessEmpty(Field field) {
+    return (value, names) -> {
+      Object copy = field.copy(value, names);
+      return Map.of().equals(copy) || List.of().equals(copy) ? null : copy;
+    };
+  }
+
   /** A list; items that are left out are no part of it. */
   static Field list(Field item) {
     return (value, names) -> {

@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Objects and annotations that plugins read and that a recording does not contain by default. Immutable.
  *
  * <p>These objects are recorded whole, because the recorder cannot know which fields matter. For the same reason it cannot anonymise them:
- * an anonymised recording contains no plugin inputs, except the pod groups of Kubernetes. Secrets are never recorded.
+ * an anonymised recording contains no plugin inputs, except the pod groups of Kubernetes. Secrets are never recorded, and
+ * neither are the environment, arguments and volume paths of a pod template.
  */
 public final class PluginInputs {
   /** No additional objects or annotations. */
@@ -50,12 +52,12 @@ public final class PluginInputs {
     return scopes.stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
   }
 
-  /** Returns the further kinds whose objects are recorded as owners of pods, without their templates, unless anonymised. */
+  /** Returns the further kinds whose objects are recorded as owners of pods. An anonymised recording has only the Jobs. */
   public List<ResourceKind<?>> ownerKinds() {
     List<ResourceKind<?>> whole = kinds();
-    return whole.stream().anyMatch(kind -> APIS_WITH_OWNERS.contains(kind.group()))
-        ? OWNERS.stream().filter(kind -> !whole.contains(kind)).toList()
-        : List.of();
+    boolean readsOwners = whole.stream().anyMatch(kind -> APIS_WITH_OWNERS.contains(kind.group()));
+    boolean readsJobs = whole.stream().anyMatch(kind -> kind.kind().equals("PodGroup")); // a gang's Job shows whether members will return
+    return OWNERS.stream().filter(kind -> !whole.contains(kind) && (readsOwners || (readsJobs && kind.type() == Job.class))).toList();
   }
 
   /** Returns the additional kinds that a recording with these options leaves out for privacy. */
@@ -71,9 +73,10 @@ public final class PluginInputs {
     List<ResourceKind<?>> withheld = withheld(options);
     kinds().stream().filter(kind -> !withheld.contains(kind))
         .forEach(kind -> all.add(options.anonymise() ? PodGroupFields.of(kind) : RecordedKind.whole(kind)));
-    ownerKinds().stream().filter(kind -> !options.anonymise()).forEach(kind -> all.add(RecordedKind
-        .typed(kind, kind.type() == Deployment.class ? RecordedFields.DEPLOYMENT : RecordedFields.OWNER).withAnnotations(annotations)));
-    RecordedKind.of(options.devices()).forEach(kind -> all.add(options.anonymise() ? kind : kind.withAnnotations(annotations)));
+    Stream<RecordedKind<?>> owners = ownerKinds().stream().filter(kind -> !options.anonymise() || kind.type() == Job.class)
+        .map(kind -> RecordedKind.typed(kind, WorkloadFields.ofOwner(kind)));
+    Stream.concat(owners, RecordedKind.of(options.devices()).stream())
+        .forEach(kind -> all.add(options.anonymise() ? kind : kind.withAnnotations(annotations)));
     return all;
   }
 

@@ -12,9 +12,11 @@ import static io.berth.simulator.record.Field.oneOf;
 import static io.berth.simulator.record.Field.presence;
 import static io.berth.simulator.record.Field.resources;
 import static io.berth.simulator.record.Field.text;
+import static io.berth.simulator.record.Field.unlessEmpty;
 import static io.berth.simulator.record.Field.word;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +30,9 @@ final class RecordedFields {
   private static final String[] POLICIES = {"Always", "OnFailure", "Never", "PreemptLowerPriority", "Honor", "Ignore", "IfHealthyBudget", "AlwaysAllow"};
   private static final Set<String> OWNERS =
       Set.of("ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "Job", "CronJob", "Deployment", "Node", "Pod");
-  private static final Set<String> CONDITIONS = Set.of("PodScheduled", "DisruptionTarget", "PodResizePending", "PodResizeInProgress");
+  private static final Set<String> CONDITIONS =
+      Set.of("PodScheduled", "Ready", "DisruptionTarget", "PodResizePending", "PodResizeInProgress", "SchedulerEvaluationCompleted");
+  private static final Set<String> SYSTEM_CLASSES = Set.of("system-cluster-critical", "system-node-critical");
 
   private static final Field LABEL_KEY = word(Names::labelKey);
   private static final Field IMAGE = word(Names::image);
@@ -77,16 +81,25 @@ final class RecordedFields {
 
   private static final Field TOLERATION =
       keyed(object("operator", oneOf(OPERATORS), "effect", oneOf("NoSchedule", "PreferNoSchedule", "NoExecute"), "tolerationSeconds", amount()));
-  private static final Field TAINT = keyed(object("effect", oneOf("NoSchedule", "PreferNoSchedule", "NoExecute")));
+  private static final Field TAINT = keyed(object("effect", oneOf("NoSchedule", "PreferNoSchedule", "NoExecute"), "timeAdded", amount()));
   private static final Field REQUESTS = object("requests", resources(), "limits", resources());
 
+  // Of security contexts, mounts and projected volumes, only the parts that need a declared feature of the node are read.
+  private static final Field SECURITY_CONTEXT =
+      unlessEmpty(object("seccompProfile", object("type", oneOf("OCI")), "cgroupOptions", object("mountMode", name("mode"))));
+  private static final Field MOUNT = objectWithMoreThan("name", "name", name("volume"), "bindMountOptions", list(name("option")));
+  private static final Field CERTIFICATE = unlessEmpty(object("podCertificate", object("keyType", oneOf("MLDSA44", "MLDSA65", "MLDSA87"))));
   private static final Field CONTAINER =
       object(
           "name", name("container"),
           "image", IMAGE,
           "resources", REQUESTS,
           "restartPolicy", oneOf(POLICIES),
-          "ports", list(RecordedFields::hostPort));
+          "ports", list(RecordedFields::hostPort),
+          "restartPolicyRules", list(object("action", oneOf("Restart", "RestartAllContainers"))),
+          "hostCgroupNamespace", amount(),
+          "securityContext", SECURITY_CONTEXT,
+          "volumeMounts", unlessEmpty(list(MOUNT)));
 
   private static final Field CLAIM_OF_POD =
       object("name", name("claim"), "resourceClaimName", name("claim"), "resourceClaimTemplateName", name("claim"));
@@ -103,6 +116,9 @@ final class RecordedFields {
           "image", object("reference", IMAGE),
           "persistentVolumeClaim", object("claimName", name("claim")),
           "ephemeral", presence(),
+          "hostPath", presence(),
+          "emptyDir", object("medium", oneOf("Memory")),
+          "projected", unlessEmpty(object("sources", unlessEmpty(list(CERTIFICATE)))),
           "csi", presence(),
           "iscsi", DISK,
           "rbd", DISK,
@@ -114,11 +130,16 @@ final class RecordedFields {
           "vsphereVolume", presence(),
           "portworxVolume", DISK);
 
-  private static final Field POD_SPEC =
+  static final Field POD_SPEC =
       object(
           "nodeName", name("node"),
           "schedulerName", name("scheduler"),
           "priority", amount(),
+          "priorityClassName", word((names, name) -> SYSTEM_CLASSES.contains(name) ? name : names.name("priorityclass", name)),
+          "runtimeClassName", name("runtimeclass"),
+          "activeDeadlineSeconds", amount(),
+          "podNetwork", oneOf("Isolated"),
+          "securityContext", SECURITY_CONTEXT,
           "preemptionPolicy", oneOf(POLICIES),
           "hostNetwork", amount(),
           "hostUsers", amount(),
@@ -138,7 +159,19 @@ final class RecordedFields {
           "resourceClaims", list(CLAIM_OF_POD));
 
   private static final Field CONTAINER_STATUS =
-      objectWithMoreThan("name", "name", name("container"), "allocatedResources", resources(), "resources", REQUESTS);
+      objectWithMoreThan("name", "name", name("container"), "allocatedResources", resources(), "resources", REQUESTS,
+          "state", unlessEmpty(object("running", presence(), "terminated", object("finishedAt", amount()))));
+  private static final Field EXTENDED_CLAIM_STATUS =
+      object(
+          "resourceClaimName", name("claim"),
+          "requestMappings",
+              list(object("containerName", name("container"), "resourceName", word(Names::resource), "requestName", name("request"))));
+  private static final Field ALLOCATABLE_CLAIM_STATUS =
+      object(
+          "resourceClaimName", name("claim"),
+          "containers", list(name("container")),
+          "mapping", list(object("name", word(Names::resource), "quantity", amount())),
+          "overhead", list(object("name", word(Names::resource), "perPod", amount(), "perContainer", amount())));
 
   private static final Field POD_STATUS =
       object(
@@ -149,12 +182,14 @@ final class RecordedFields {
           "allocatedResources", resources(),
           "resources", REQUESTS,
           "resourceClaimStatuses", list(object("name", name("claim"), "resourceClaimName", name("claim"))),
+          "extendedResourceClaimStatus", EXTENDED_CLAIM_STATUS,
+          "nodeAllocatableResourceClaimStatuses", list(ALLOCATABLE_CLAIM_STATUS),
           "containerStatuses", list(CONTAINER_STATUS),
           "initContainerStatuses", list(CONTAINER_STATUS));
 
   private static final Field FEATURE = (value, names) -> ((String) value).matches("[A-Z][A-Za-z0-9]{0,62}") || !names.hidden() ? value : null;
 
-  static final Field POD = object("metadata", metadata("pod"), "spec", POD_SPEC, "status", POD_STATUS);
+  static final Field POD = object("metadata", metadata("pod", "generation", amount()), "spec", POD_SPEC, "status", POD_STATUS);
 
   static final Field NODE =
       object(
@@ -167,21 +202,15 @@ final class RecordedFields {
           "status",
               object(
                   "allocatable", resources(),
+                  "conditions", conditions("Ready"),
                   "images", list(object("names", list(IMAGE), "sizeBytes", amount())),
                   "declaredFeatures", list(FEATURE)));
 
   static final Field NAMESPACE = object("metadata", metadata("namespace"));
   static final Field SERVICE = object("metadata", metadata("service"), "spec", object("selector", labels()));
-  static final Field REPLICATION_CONTROLLER =
-      object("metadata", metadata("replicationcontroller"), "spec", object("replicas", amount(), "selector", labels()));
-  static final Field REPLICA_SET = workload("replicaset");
-  static final Field DEPLOYMENT = workload("deployment");
-  static final Field OWNER = object("metadata", metadata("owner"));
-  static final Field STATEFUL_SET = workload("statefulset");
-
   static final Field POD_DISRUPTION_BUDGET =
       object(
-          "metadata", metadata("budget"),
+          "metadata", metadata("budget", "generation", amount()),
           "spec",
               object(
                   "selector", SELECTOR,
@@ -199,8 +228,11 @@ final class RecordedFields {
 
   private RecordedFields() {}
 
-  private static Field workload(String domain) {
-    return object("metadata", metadata(domain), "spec", object("replicas", amount(), "selector", SELECTOR));
+  /** A list of conditions, of which only those of these types are kept, without their messages and heartbeats. */
+  static Field conditions(String... types) {
+    List<String> kept = List.of(types);
+    Field fields = object("type", oneOf(types), "status", oneOf("True", "False", "Unknown"), "lastTransitionTime", amount());
+    return unlessEmpty(list((value, names) -> kept.contains(String.valueOf(((Map<?, ?>) value).get("type"))) ? fields.copy(value, names) : null));
   }
 
   /** The metadata of objects, and further fields given as name and field in turn. */
@@ -253,7 +285,10 @@ final class RecordedFields {
         ? object(
                 "type", oneOf(CONDITIONS.toArray(String[]::new)),
                 "status", oneOf("True", "False", "Unknown"),
-                "reason", oneOf("Unschedulable", "SchedulingGated", "SchedulerError", "PreemptionByScheduler", "Deferred", "Infeasible", "Error"),
+                "reason", oneOf("Unschedulable", "SchedulingGated", "SchedulerError", "PreemptionByScheduler", "Deferred", "Infeasible", "Error",
+                    "EvictionByEvictionAPI", "DeferredPodResize"),
+                "lastTransitionTime", amount(),
+                "observedGeneration", amount(),
                 "message", text())
             .copy(value, names)
         : null;

@@ -1,6 +1,7 @@
 package io.berth.simulator.record;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.LinkedHashMap;
@@ -32,9 +33,9 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
           new RecordedKind<>(ResourceKind.NAMESPACES, RecordedFields.NAMESPACE),
           new RecordedKind<>(ResourceKind.NODES, RecordedFields.NODE),
           new RecordedKind<>(ResourceKind.SERVICES, RecordedFields.SERVICE),
-          new RecordedKind<>(ResourceKind.REPLICATION_CONTROLLERS, RecordedFields.REPLICATION_CONTROLLER),
-          new RecordedKind<>(ResourceKind.REPLICA_SETS, RecordedFields.REPLICA_SET),
-          new RecordedKind<>(ResourceKind.STATEFUL_SETS, RecordedFields.STATEFUL_SET),
+          new RecordedKind<>(ResourceKind.REPLICATION_CONTROLLERS, WorkloadFields.REPLICATION_CONTROLLER),
+          new RecordedKind<>(ResourceKind.REPLICA_SETS, WorkloadFields.REPLICA_SET),
+          new RecordedKind<>(ResourceKind.STATEFUL_SETS, WorkloadFields.STATEFUL_SET),
           new RecordedKind<>(ResourceKind.POD_DISRUPTION_BUDGETS, RecordedFields.POD_DISRUPTION_BUDGET),
           new RecordedKind<>(ResourceKind.PODS, RecordedFields.POD))).toList();
 
@@ -61,7 +62,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
     return Optional.ofNullable(BY_NAME.get(text));
   }
 
-  /** Returns a kind whose objects are recorded with their type and all fields, except the bookkeeping of API server and kubectl. */
+  /** Returns a kind whose objects are recorded with their type and all fields, except bookkeeping and the private parts of pod specs. */
   static <T extends HasMetadata> RecordedKind<T> whole(ResourceKind<T> kind) {
     return new RecordedKind<>(kind, (value, names) -> {
       Map<String, Object> tree = fieldsOf(value);
@@ -70,6 +71,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
       Map<String, Object> metadata = fieldsOf(tree.get("metadata"));
       metadata.keySet().removeAll(Set.of("resourceVersion", "managedFields"));
       fieldsOf(metadata.get("annotations")).remove("kubectl.kubernetes.io/last-applied-configuration");
+      WorkloadFields.removePrivateFields(tree);
       return tree;
     });
   }
@@ -85,12 +87,12 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
     });
   }
 
-  /** Returns this kind with some annotations added to its recorded fields. */
+  /** Returns this kind with these annotations, and those that built-in plugins read, added to its recorded fields. */
   RecordedKind<T> withAnnotations(Set<String> keys) {
     return new RecordedKind<>(kind, (value, names) -> {
       Map<String, Object> tree = fieldsOf(fields.copy(value, names));
       Map<String, Object> kept = new TreeMap<>(fieldsOf(fieldsOf(fieldsOf(value).get("metadata")).get("annotations")));
-      kept.keySet().retainAll(keys);
+      kept.keySet().removeIf(key -> !keys.contains(key) && !AnnotationKeys.isRead(key));
       if (!kept.isEmpty()) {
         Map<String, Object> metadata = fieldsOf(tree.get("metadata"));
         kept.putAll(fieldsOf(metadata.get("annotations")));

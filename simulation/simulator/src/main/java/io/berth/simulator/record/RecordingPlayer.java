@@ -1,10 +1,13 @@
 package io.berth.simulator.record;
 
 import io.berth.framework.Timers;
+import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.Beans;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.berth.simulator.internal.PodClaims;
 import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -12,14 +15,20 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -39,6 +48,8 @@ public final class RecordingPlayer {
   public static final long SEED = 1;
 
   private static final String SCHEDULED = "PodScheduled";
+  /** A scheduler does not list these among its watches before it has seen a pod that needs them. */
+  private static final List<ResourceKind<?>> WATCHED_ON_DEMAND = List.of(ResourceKind.of(Job.class));
 
   private final List<ResourceKind<?>> pluginKinds;
   private final InMemoryCluster cluster;
@@ -51,6 +62,7 @@ public final class RecordingPlayer {
   private Recording recording;
   /** Set from the first part to the end of a replay. */
   private @Nullable Instant start;
+  private ClusterEvents.@Nullable Watch deletions;
 
   /** Who places the pods that the recorded scheduler placed. */
   public enum Mode {
@@ -91,7 +103,7 @@ public final class RecordingPlayer {
    * @throws IllegalArgumentException if a recorded object does not fit the class of its kind
    */
   public RecordingPlayer(Recording recording, InMemoryCluster cluster, Mode mode, Predicate<Pod> served, PluginInputs inputs) {
-    this.pluginKinds = Stream.concat(inputs.kinds().stream(), inputs.ownerKinds().stream()).toList();
+    this.pluginKinds = Stream.of(inputs.kinds(), inputs.ownerKinds(), WATCHED_ON_DEMAND).flatMap(List::stream).distinct().toList();
     pluginKinds.forEach(cluster::register);
     this.cluster = cluster;
     this.mode = mode;
@@ -108,6 +120,15 @@ public final class RecordingPlayer {
    */
   public void continueWith(Recording part) {
     recording = TypedObjects.of(part, pluginKinds);
+  }
+
+  /**
+   * Returns whether the current part has devices that the replay's scheduler allocates. The caller should then run
+   * {@link io.berth.simulator.controllers.ResourceClaimController#allForDevices}, since the recording does not release those allocations.
+   */
+  public boolean allocatesDevices() {
+    return mode == Mode.DECIDE
+        && Stream.concat(recording.initial().stream(), recording.changes().stream().map(Change::object)).anyMatch(ResourceSlice.class::isInstance);
   }
 
   /** Creates what was there at the start. */
@@ -139,6 +160,8 @@ public final class RecordingPlayer {
     playChanges(timers, goTo, listener);
     goTo.accept(start(timers).plus(recording.length()));
     start = null;
+    Objects.requireNonNull(deletions).close();
+    deletions = null;
     for (String key : List.copyOf(ours.keySet())) {
       end(cluster.get(ResourceKind.PODS, key.substring(0, key.indexOf('/')), key.substring(key.indexOf('/') + 1)), listener);
     }
@@ -152,19 +175,95 @@ public final class RecordingPlayer {
   }
 
   private void playChanges(Timers timers, Consumer<Instant> goTo, Listener listener) {
-    for (Change change : recording.changes()) {
-      Instant at = start(timers).plus(change.at());
-      if (at.isAfter(timers.now())) {
-        goTo.accept(at);
-      }
-      play(change, () -> goTo.accept(timers.now()), listener);
+    if (deletions == null) {
+      deletions = cluster.watch(ResourceKind.PODS, new Deletions(listener));
     }
+    Deque<Change> changes = new ArrayDeque<>(recording.changes());
+    while (!changes.isEmpty()) {
+      Instant at = start(timers).plus(changes.element().at());
+      if (at.isAfter(timers.now()) && mode == Mode.DECIDE && endsPod(changes.element())) {
+        timers.schedule(Duration.between(timers.now(), at), () -> playEnds(changes, listener));
+        goTo.accept(at);
+      } else {
+        if (at.isAfter(timers.now())) {
+          goTo.accept(at);
+        }
+        play(changes.remove(), () -> goTo.accept(timers.now()), listener);
+      }
+    }
+  }
+
+  /**
+   * Plays the ends of pods with which an instant begins. As in a simulation, the scheduler sees these before
+   * its own timers of that instant run, and acts on them before the pods' owners do.
+   */
+  private void playEnds(Deque<Change> changes, Listener listener) {
+    Duration at = changes.element().at();
+    while (!changes.isEmpty() && changes.element().at().equals(at) && endsPod(changes.element())) {
+      play(changes.remove(), () -> {}, listener);
+    }
+  }
+
+  private static boolean endsPod(Change change) {
+    return change.object() instanceof Pod pod && (change.type() == Type.DELETE || isFinished(pod));
+  }
+
+  /** Ends the pods that leave before the recording removes them, as victims do whose grace period is over. */
+  private final class Deletions implements EventSink<Pod> {
+    private final Listener listener;
+
+    Deletions(Listener listener) {
+      this.listener = listener;
+    }
+
+    @Override
+    public void added(Pod pod) {}
+
+    @Override
+    public void updated(Pod before, Pod pod) {}
+
+    @Override
+    public void synced() {}
+
+    @Override
+    public void stopped(@Nullable Throwable cause) {}
+
+    @Override
+    public void deleted(Pod last, boolean finalStateUnknown) {
+      Pod recorded = ours.get(key(last));
+      if (recorded != null && recorded.getMetadata().getUid().equals(last.getMetadata().getUid())) {
+        end(last, listener);
+      }
+    }
+  }
+
+  /**
+   * Returns whether a change begins an eviction. The replay's scheduler must have its turn before that, or it would find the victims of the
+   * recorded one leaving already, and would hold no room for the preemptor.
+   */
+  private boolean beginsEviction(Change change) {
+    Pod there = change.object() instanceof Pod pod && isDisrupted(pod) ? cluster.get(pod) : null;
+    return there != null && !isDisrupted(there);
+  }
+
+  /** A scheduler sees a pod before the claims that a controller creates for it. */
+  private static boolean createsClaimForPod(Change change) {
+    return change.type() == Type.ADD && change.object() instanceof ResourceClaim claim && PodClaims.owningPod(claim) != null;
+  }
+
+  private static boolean isDisrupted(Pod pod) {
+    return pod.getStatus() != null && pod.getStatus().getConditions().stream().anyMatch(each -> "DisruptionTarget".equals(each.getType()));
   }
 
   private void play(Change change, Runnable settle, Listener listener) {
     HasMetadata object = change.object();
+    if (beginsEviction(change) || createsClaimForPod(change)) {
+      settle.run();
+    }
     if (mode == Mode.DECIDE && object instanceof ResourceClaim claim && change.type() != Type.DELETE) {
-      claims.play(claim);
+      if (change.type() == Type.ADD || cluster.get(claim) != null) {
+        claims.play(claim);
+      }
       return;
     }
     HasMetadata there = cluster.get(object);
@@ -201,13 +300,13 @@ public final class RecordingPlayer {
   private void remove(HasMetadata there, Listener listener) {
     if (there instanceof Pod pod) {
       end(pod, listener);
-      boundThen.remove(key(pod));
     }
     cluster.remove(there);
   }
 
   private void end(@Nullable Pod pod, Listener listener) {
     if (pod != null && ours.remove(key(pod)) != null) {
+      boundThen.remove(key(pod));
       listener.ends(pod);
     }
   }
@@ -217,9 +316,12 @@ public final class RecordingPlayer {
     Pod previous = Objects.requireNonNull(ours.put(key, recorded));
     if (!nodeName(recorded).isEmpty() && boundThen.add(key)) {
       settle.run();
-      listener.wasBound(Objects.requireNonNull(cluster.get(recorded)), nodeName(recorded));
+      Optional.ofNullable(cluster.get(recorded)).ifPresent(pod -> listener.wasBound(pod, nodeName(recorded)));
     }
-    Pod there = Objects.requireNonNull(cluster.get(recorded));
+    Pod there = cluster.get(recorded);
+    if (there == null) {
+      return; // this replay has just evicted it
+    }
     if (isFinished(recorded)) {
       end(there, listener);
     }
@@ -269,10 +371,12 @@ public final class RecordingPlayer {
       known.getConditions().stream().filter(condition -> SCHEDULED.equals(condition.getType())).forEach(conditions::add);
     }
     status.setConditions(conditions);
+    status.setExtendedResourceClaimStatus(known == null ? null : known.getExtendedResourceClaimStatus());
     status.setNominatedNodeName(known == null ? null : known.getNominatedNodeName());
     if (!isFinished(recorded) && (there == null || nodeName(there).isEmpty() || nodeName(recorded).isEmpty())) {
       status.setPhase("Pending"); // nothing can have started it
       status.setStartTime(null);
+      conditions.removeIf(condition -> "Ready".equals(condition.getType()));
     }
     return status;
   }

@@ -126,6 +126,15 @@ public final class RecordingReader {
     }
   }
 
+  /** Returns when a recording began, and reads only its header. Closes the stream. */
+  public static Instant startOf(InputStream in) throws IOException, UnreadableRecordingException {
+    RecordingReader reader = inParts(in);
+    try (var header = new BufferedReader(new InputStreamReader(reader.new UpToTheCut(new GZIPInputStream(in)), StandardCharsets.UTF_8))) {
+      reader.readHeader(header);
+      return reader.start;
+    }
+  }
+
   /** Ends where a truncated file does, so that what is whole can be counted. */
   private final class UpToTheCut extends FilterInputStream {
     private int lineLength;

@@ -107,7 +107,7 @@ class AnonymiserTest {
             "{'metadata':{'name':'a','ownerReferences':[{'apiVersion':'apps/v1','kind':'ReplicaSet','name':'acme','uid':'u-1','controller':true},"
                 + "{'apiVersion':'acme.com/v1','kind':'Acme','name':'x','uid':'u-2'}]},'status':{'conditions':[{'type':'PodScheduled',"
                 + "'status':'False','reason':'Unschedulable','message':'no node acme fits'},{'type':'acme.com/ready','status':'True'}]}}");
-    var set = RecordedFields.REPLICA_SET.copy(JSON.readValue("{\"metadata\":{\"name\":\"acme\",\"uid\":\"u-1\"}}", Map.class), names);
+    var set = WorkloadFields.REPLICA_SET.copy(JSON.readValue("{\"metadata\":{\"name\":\"acme\",\"uid\":\"u-1\"}}", Map.class), names);
     var owner = pod.getMetadata().getOwnerReferences().get(0);
     assertThat(owner.getKind()).isEqualTo("ReplicaSet");
     assertThat(set).isEqualTo(Map.of("metadata", Map.of("name", owner.getName(), "uid", owner.getUid())));

@@ -7,6 +7,7 @@ import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.GoDurations;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The trees that a source makes of the objects of one kind. Each is built once for each version of its object's spec. */
 public final class GroupObjects<T extends HasMetadata> {
-  public static final String DELAY_ANNOTATION = "kai.scheduler/preemption-delay";
+  public static final String DELAY_ANNOTATION = AnnotationKeys.PREEMPTION_DELAY;
   public static final String DELAY_FIELD = "preemptionDelay";
   /** A standby may wait long for its start. */
   private static final int MAX_MISSING = 10_000;

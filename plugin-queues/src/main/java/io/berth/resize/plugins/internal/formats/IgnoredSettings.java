@@ -2,6 +2,7 @@ package io.berth.resize.plugins.internal.formats;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.resize.kai.KaiPodGroup;
@@ -45,11 +46,10 @@ public final class IgnoredSettings {
       new TreeMap<>(Map.of(KaiPodGroup.MIN_MEMBER, ON_OWNER, "kai.scheduler/topology-", ON_OWNER));
 
   private static final String KAI_PREFIX = "kai.scheduler/";
-  private static final String TOPOLOGY = KAI_PREFIX + "topology";
-  private static final List<String> PLACEMENTS = List.of(TOPOLOGY + "-required-placement", TOPOLOGY + "-preferred-placement");
+  private static final List<String> PLACEMENTS = List.of(AnnotationKeys.REQUIRED_PLACEMENT, AnnotationKeys.PREFERRED_PLACEMENT);
   /** The keys that are read only as annotations. */
-  private static final Set<String> KAI_GANG_KEYS = Set.of(KaiPodGroup.MIN_MEMBER, TOPOLOGY, PLACEMENTS.get(0), PLACEMENTS.get(1),
-      GroupObjects.DELAY_ANNOTATION, PodGroupSource.STALENESS_GRACE_PERIOD, KAI_PREFIX + "skip-podgrouper");
+  private static final Set<String> KAI_GANG_KEYS = Set.of(KaiPodGroup.MIN_MEMBER, AnnotationKeys.TOPOLOGY, PLACEMENTS.get(0), PLACEMENTS.get(1),
+      GroupObjects.DELAY_ANNOTATION, PodGroupSource.STALENESS_GRACE_PERIOD, AnnotationKeys.SKIP_POD_GROUPER);
   /** KAI's other keys, which are read elsewhere, have a warning of their own, or are written by its controllers. */
   private static final Pattern KAI_OTHER_KEYS = Pattern.compile("kai\\.scheduler/(queue|node-pool|preemptibility|safe-to-disrupt"
       + "|subgroup-name|task-priority|top-owner-metadata|accounting|segment-.*|.*-timestamp)");
@@ -104,8 +104,8 @@ public final class IgnoredSettings {
 
   private static Stream<String> withoutTopology(Map<String, String> given) {
     return PLACEMENTS.stream().filter(key -> !GroupObjects.text(given, key).isEmpty()).flatMap(
-        key -> when(GroupObjects.text(given, TOPOLOGY).isEmpty(), "the annotation " + key,
-            "name a Topology in the annotation " + TOPOLOGY));
+        key -> when(GroupObjects.text(given, AnnotationKeys.TOPOLOGY).isEmpty(), "the annotation " + key,
+            "name a Topology in the annotation " + AnnotationKeys.TOPOLOGY));
   }
 
   /** Finds the unknown keys with KAI's prefix, and the keys of gangs with another prefix. */

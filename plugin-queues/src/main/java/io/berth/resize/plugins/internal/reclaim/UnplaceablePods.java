@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -51,7 +52,8 @@ final class UnplaceablePods {
   /** Returns KAI's annotations that ask for parts of GPUs, which the requests do not show. */
   private static Set<Map.Entry<String, String>> gpuFractions(PodInfo pod) {
     return requireNonNullElse(pod.pod().getMetadata().getAnnotations(), Map.<String, String>of()).entrySet().stream()
-        .filter(entry -> entry.getKey().startsWith("gpu-") || entry.getKey().contains(".gpu-memory.")).collect(Collectors.toSet());
+        .filter(entry -> AnnotationKeys.asksForGpuFraction(entry.getKey()) || entry.getKey().equals(AnnotationKeys.GPU_FRACTION_DEVICES))
+        .collect(Collectors.toSet());
   }
 
   void nodeChanged(@Nullable Node before, @Nullable Node after) {

@@ -5,6 +5,7 @@ import static io.berth.app.resize.internal.ResizeRequest.RESIZABLE;
 import io.berth.app.timeline.AmountText;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ExactQuantity;
@@ -43,7 +44,7 @@ public final class ResizeValidation {
     if (old.getSpec().getOs() != null && "windows".equals(old.getSpec().getOs().getName())) {
       return List.of("windows pods cannot be resized");
     }
-    if (old.getMetadata().getAnnotations().containsKey("kubernetes.io/config.mirror")) {
+    if (old.getMetadata().getAnnotations().containsKey(AnnotationKeys.MIRROR_POD)) {
       return List.of("static pods cannot be resized");
     }
     Node node = cluster.node(Objects.requireNonNullElse(old.getSpec().getNodeName(), ""));

@@ -2,6 +2,7 @@ package io.berth.app.workload.internal;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -33,10 +34,10 @@ public final class Workloads {
       List.of(DEPLOYMENTS, ResourceKind.REPLICA_SETS, ResourceKind.REPLICATION_CONTROLLERS, ResourceKind.STATEFUL_SETS, DAEMON_SETS, JOBS);
 
   /** The annotation of an object that was not in the input, but was derived from pods. */
-  public static final String INFERRED = "berth.io/inferred";
+  public static final String INFERRED = AnnotationKeys.INFERRED;
 
   /** The annotation of a Deployment that runs the pods of a custom object: that object's {@code Kind/name}. */
-  public static final String CUSTOM_SOURCE = "berth.io/custom-workload";
+  public static final String CUSTOM_SOURCE = AnnotationKeys.CUSTOM_WORKLOAD;
 
   private static final Pattern ORDINAL = Pattern.compile("(.+)-([0-9]{1,10})");
 

@@ -7,16 +7,13 @@ import io.berth.app.workload.internal.Departures;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.simulator.Controller;
-import io.berth.simulator.DeviceReadiness;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
-import io.berth.simulator.controllers.OwnerGarbageCollector;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -44,11 +41,7 @@ final class Controllers implements SimulationFeature {
     VirtualTime time = assembly.time();
     InMemoryCluster cluster = assembly.cluster();
     departures = new Departures(cluster, time);
-    List<ResourceKind<?>> owned = List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS);
-    ofDevices = List.of(
-        ResourceClaimController.on(time, cluster),
-        new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned, true),
-        DeviceReadiness.on(time, cluster, Duration.ofSeconds(1)));
+    ofDevices = ResourceClaimController.allForDevices(time, cluster);
   }
 
   /** Lets deleted pods end after their grace period. */

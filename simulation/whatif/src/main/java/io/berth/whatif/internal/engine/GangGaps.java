@@ -8,6 +8,7 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
@@ -80,7 +81,7 @@ final class GangGaps {
       warn(owner, "is for Kueue, which is not simulated", "its pods are placed one by one, without Kueue's quotas and topology");
     }
     if (!annotations(owner.object()).getOrDefault(VOLCANO_MINIMUM, "1").matches("[01]")
-        && !ofPod.containsKey("scheduling.k8s.io/group-name")) {
+        && !ofPod.containsKey(AnnotationKeys.VOLCANO_POD_GROUP)) {
       warn(owner, ONE_BY_ONE,
           "Volcano's controller reads " + VOLCANO_MINIMUM + " only after the pods exist; create a PodGroup, and name it "
               + "in the pod template");

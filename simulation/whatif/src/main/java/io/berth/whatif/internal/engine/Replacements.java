@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** Creates the pods of a trace again when a plan has evicted them. They keep their names, by which the trace ends them. */
 final class Replacements {
@@ -23,6 +24,7 @@ final class Replacements {
   private final Timers timers;
   private final Set<String> victims = new HashSet<>();
   private final Map<String, Instant> graceEnds = new HashMap<>();
+  private Predicate<String> replacedElsewhere = uid -> false;
 
   Replacements(InMemoryCluster cluster, Timers timers) {
     this.cluster = cluster;
@@ -31,6 +33,10 @@ final class Replacements {
 
   void start() {
     cluster.watch(ResourceKind.PODS, new Changes<Pod>(pod -> {}, (before, after) -> updated(after), this::deleted));
+  }
+
+  void leaveOut(Predicate<String> uids) {
+    replacedElsewhere = uids;
   }
 
   /** Notes that a plan is about to evict the pod. */
@@ -51,7 +57,7 @@ final class Replacements {
   private void deleted(Pod pod) {
     String uid = pod.getMetadata().getUid();
     boolean early = timers.now().isBefore(Objects.requireNonNullElse(graceEnds.remove(uid), Instant.MIN));
-    if (victims.remove(uid) && !early && wasEvicted(pod) && cluster.get(pod) == null) {
+    if (victims.remove(uid) && !early && !replacedElsewhere.test(uid) && wasEvicted(pod) && cluster.get(pod) == null) {
       cluster.create(successor(pod));
     }
   }

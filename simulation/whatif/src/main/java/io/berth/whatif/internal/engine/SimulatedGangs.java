@@ -5,6 +5,7 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
@@ -80,7 +81,7 @@ public final class SimulatedGangs implements SimulationFeature {
     Map<String, String> annotations = pod.getMetadata().getAnnotations();
     PodSchedulingGroup own = pod.getSpec().getSchedulingGroup();
     return Stream.of(own == null ? null : own.getPodGroupName(), annotations.get(KaiPodGroup.ANNOTATION),
-        annotations.get("scheduling.k8s.io/group-name"), pod.getMetadata().getLabels().get("scheduling.x-k8s.io/pod-group"))
+        annotations.get(AnnotationKeys.VOLCANO_POD_GROUP), pod.getMetadata().getLabels().get("scheduling.x-k8s.io/pod-group"))
         .filter(Objects::nonNull).findFirst();
   }
 

@@ -104,6 +104,10 @@ final class SimulatedPlans implements SimulationFeature {
     notes = recorder::note;
   }
 
+  Replacements replacements() {
+    return replacements;
+  }
+
   /** Starts to observe. Evicted pods are created again here if no controller runs. */
   @Override
   public void start() {

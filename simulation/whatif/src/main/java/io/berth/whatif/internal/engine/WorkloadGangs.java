@@ -10,6 +10,7 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
@@ -35,7 +36,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   static final String NAME = "WorkloadRules";
 
   /** A pod with one of these names a PodGroup, which then decides. */
-  private static final List<String> OWN_GROUPS = List.of(KaiPodGroup.ANNOTATION, "scheduling.k8s.io/group-name");
+  private static final List<String> OWN_GROUPS = List.of(KaiPodGroup.ANNOTATION, AnnotationKeys.VOLCANO_POD_GROUP);
   private static final String OWN_GROUP_LABEL = "scheduling.x-k8s.io/pod-group";
 
   private final Handle handle;

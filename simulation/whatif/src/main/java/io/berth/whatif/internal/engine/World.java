@@ -14,6 +14,7 @@ import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.KindCatalogue;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.plugins.Backfill;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.NodeRanking;
 import io.berth.scheduler.PendingPod.Place;
@@ -34,6 +35,7 @@ import io.berth.whatif.result.Preemption;
 import io.berth.whatif.result.Rejection;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,6 +47,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -163,6 +166,11 @@ public final class World implements AutoCloseable {
   /** Returns an empty world whose clock suits the input. */
   public static World of(SchedulerConfiguration configuration, SimulationInput input, long seed) {
     return create(configuration, Pace.FLAT_OUT, false, StartTime.of(input.manifests()), seed);
+  }
+
+  /** Returns an empty world for a recording that began at this time, from which the ages and deadlines of its pods count. */
+  public static World replaying(SchedulerConfiguration configuration, RecordingPlayer.Mode mode, Instant start, long seed) {
+    return create(configuration, Pace.FLAT_OUT, mode == RecordingPlayer.Mode.FOLLOW, start, seed);
   }
 
   /** Returns an empty world whose scheduler sees everything, can be asked, and schedules nothing. */
@@ -303,6 +311,11 @@ public final class World implements AutoCloseable {
 
   public InMemoryCluster cluster() {
     return assembly.cluster();
+  }
+
+  /** Creates no replacement for a plan's victim whose UID passes the test when it is gone, because the caller brings one. */
+  public void leaveReplacementsToCaller(Predicate<String> uids) {
+    plans.replacements().leaveOut(uids);
   }
 
   /** Starts the controllers of claims and devices. Call it before the start. */
@@ -463,7 +476,13 @@ public final class World implements AutoCloseable {
 
   /** Returns what the enabled plugins read beyond the default content of a recording. */
   public PluginInputs pluginInputs() {
-    return PluginInputs.of(assembly.scheduler().watches());
+    List<WatchScope<?>> scopes = new ArrayList<>(assembly.scheduler().watches());
+    ResourceKind<Job> jobKind = ResourceKind.of(Job.class);
+    boolean backfills = configuration.profiles().stream().anyMatch(profile -> profile.toBuilder().isEnabled(Backfill.NAME));
+    if (backfills && !PluginInputs.of(scopes).ownerKinds().contains(jobKind)) {
+      scopes.add(jobKind.all()); // the plugin opens this watch only when it sees a pod of a Job
+    }
+    return PluginInputs.of(scopes);
   }
 
   /** Closes the scheduler and its plugins. The cluster can still be read. Idempotent. */

@@ -4,6 +4,7 @@ import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Origin;
 import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.volumes.Capacity;
 import io.berth.framework.internal.volumes.LocalVolumes;
 import io.berth.framework.internal.volumes.VolumeInfo;
@@ -95,7 +96,7 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
   }
 
   private static boolean isStatic(Pod pod) {
-    return pod.getMetadata().getAnnotations().containsKey("kubernetes.io/config.mirror");
+    return pod.getMetadata().getAnnotations().containsKey(AnnotationKeys.MIRROR_POD);
   }
 
   /** Returns the objects of a new node. */

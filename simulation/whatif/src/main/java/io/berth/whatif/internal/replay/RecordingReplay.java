@@ -10,19 +10,23 @@ import io.berth.scheduler.NodeRanking;
 import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.simulator.record.RecordingPlayer.Mode;
+import io.berth.simulator.record.RecordingReader;
 import io.berth.simulator.record.UnreadableRecordingException;
 import io.berth.whatif.internal.engine.PendingReasons;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.input.StartTime;
 import io.berth.whatif.internal.replay.ReplayReport.ReplayedPod;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +46,26 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
   private final Map<String, Comparison> open = new LinkedHashMap<>();
   private final List<Comparison> all = new ArrayList<>();
   private final Set<String> notServed = new TreeSet<>();
+  /** When each pod began to leave in the recording, by UID. The recording has the replacements of these. */
+  private final Map<String, Duration> leaving = new HashMap<>();
 
   private RecordingReplay(Mode mode, World world, Progress progress) {
     this.mode = mode;
     this.world = world;
     this.progress = progress;
     this.start = world.time().now();
+  }
+
+  /** Returns when a recording began, or any time for a file that {@link #run} will refuse. */
+  public static Instant startOf(Path file) {
+    if (!Files.isRegularFile(file)) {
+      return StartTime.EARLIEST;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return RecordingReader.startOf(in);
+    } catch (IOException | UnreadableRecordingException reportedByRun) {
+      return StartTime.EARLIEST;
+    }
   }
 
   /** Runs it to its end, on a world without anything in it; returns {@code null} after reporting an error. */
@@ -79,6 +97,7 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
   private @Nullable ReplayReport play(RecordingParts parts, Problems problems) throws IOException, UnreadableRecordingException {
     var nothing = new Recording(start, false, List.of(), List.of(), Duration.ZERO);
     var player = new RecordingPlayer(nothing, world.cluster(), mode, this::served, world.pluginInputs());
+    world.leaveReplacementsToCaller(uid -> leaving.containsKey(uid) && leaving.get(uid).compareTo(since()) <= 0);
     int nodes = 0;
     for (boolean first = true; parts.hasNext(); first = false) {
       Recording part = parts.next();
@@ -89,7 +108,13 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
         return null;
       }
       nodes += (int) part.initial().stream().filter(Node.class::isInstance).count();
+      part.changes().stream()
+          .filter(change -> change.object() instanceof Pod pod && (pod.isMarkedForDeletion() || change.type() == Recording.Type.DELETE))
+          .forEach(change -> leaving.putIfAbsent(change.object().getMetadata().getUid(), change.at()));
       player.prepare(this);
+      if (player.allocatesDevices()) {
+        world.runDevices();
+      }
       if (first) {
         world.start();
       }

@@ -12,6 +12,7 @@ import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.ModelJson;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -44,18 +45,18 @@ public final class CustomWorkloads {
   public static final String SELECTOR_LABEL = "berth.io/workload";
 
   /** The annotation with the number of a Deployment's pods that its gang needs. */
-  public static final String MINIMUM = "berth.io/minimum";
+  public static final String MINIMUM = AnnotationKeys.CUSTOM_MINIMUM;
 
   /** The annotation with the number of pods that the gang needs from all Deployments of the custom object. */
-  public static final String TOTAL_MINIMUM = "berth.io/total-minimum";
+  public static final String TOTAL_MINIMUM = AnnotationKeys.CUSTOM_TOTAL_MINIMUM;
 
   /** The annotation with the number of the gang that a Deployment's first pods join, if its custom object has several gangs. */
-  public static final String FIRST_GANG = "berth.io/first-gang";
+  public static final String FIRST_GANG = AnnotationKeys.CUSTOM_FIRST_GANG;
   /** The annotation with the node label whose value the gang must share. */
-  public static final String REQUIRED_KEY = "berth.io/required-topology-key";
+  public static final String REQUIRED_KEY = AnnotationKeys.CUSTOM_REQUIRED_KEY;
 
   /** The annotation with the node label whose value the gang should share. */
-  public static final String PREFERRED_KEY = "berth.io/preferred-topology-key";
+  public static final String PREFERRED_KEY = AnnotationKeys.CUSTOM_PREFERRED_KEY;
 
   /** The annotation by which a rule marks the pods of an object with a setting that it cannot simulate. Its value is the warning. */
   public static final String NOT_SIMULATED = "berth.io/not-simulated";

@@ -1,0 +1,89 @@
+package io.berth.simulator.record;
+
+import static io.berth.simulator.record.Field.amount;
+import static io.berth.simulator.record.Field.labels;
+import static io.berth.simulator.record.Field.list;
+import static io.berth.simulator.record.Field.name;
+import static io.berth.simulator.record.Field.object;
+import static io.berth.simulator.record.Field.oneOf;
+import static io.berth.simulator.record.Field.word;
+import static io.berth.simulator.record.RecordedFields.SELECTOR;
+import static io.berth.simulator.record.RecordedFields.metadata;
+
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The recorded fields of the owners of pods. Gangs and backfill read a Job's progress, and plans the template of a pod's replacement. */
+final class WorkloadFields {
+
+  private static final Field TEMPLATE = object(
+      "metadata", object("labels", labels(), "annotations", Field.unlessEmpty(object(AnnotationKeys.INFERRED, Field.text()))),
+      "spec", RecordedFields.POD_SPEC);
+
+  static final Field REPLICATION_CONTROLLER =
+      object("metadata", metadata("replicationcontroller"), "spec", object("replicas", amount(), "selector", labels(), "template", TEMPLATE));
+  static final Field REPLICA_SET =
+      object("metadata", metadata("replicaset"), "spec", object("replicas", amount(), "selector", SELECTOR, "template", TEMPLATE));
+  static final Field STATEFUL_SET = object(
+      "metadata", metadata("statefulset"),
+      "spec", object(
+          "replicas", amount(), "selector", SELECTOR, "template", TEMPLATE, "ordinals", object("start", amount()),
+          "podManagementPolicy", oneOf("OrderedReady", "Parallel"),
+          "updateStrategy", object("type", oneOf("RollingUpdate", "OnDelete"), "rollingUpdate", object("partition", amount()))),
+      "status", Field.unlessEmpty(object("updateRevision", word((names, hash) -> names.labelValue("controller-revision-hash", hash)))));
+
+  private static final Field DEPLOYMENT = object("metadata", metadata("deployment"), "spec", object("replicas", amount(), "selector", SELECTOR));
+  private static final Field FAILURE_RULE = object(
+      "action", oneOf("Ignore", "Count", "FailJob", "FailIndex"), "onPodConditions", RecordedFields.conditions("DisruptionTarget"));
+  private static final Field JOB = object(
+      "metadata", metadata("job"),
+      "spec", object(
+          "parallelism", amount(), "completions", amount(), "suspend", amount(), "activeDeadlineSeconds", amount(),
+          "backoffLimit", amount(), "backoffLimitPerIndex", amount(), "podFailurePolicy", object("rules", list(FAILURE_RULE)),
+          "podReplacementPolicy", oneOf("Failed", "TerminatingOrFailed"), "template", TEMPLATE),
+      "status", object(
+          "startTime", amount(), "active", amount(), "terminating", amount(), "succeeded", amount(), "failed", amount(),
+          "failedIndexes", word((names, indexes) -> indexes.replaceAll("[^0-9,-]", "")),
+          "uncountedTerminatedPods", object("failed", list(name("uid"))),
+          "conditions", RecordedFields.conditions("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet")));
+
+  private static final Set<String> CONTAINER_LISTS = Set.of("containers", "initContainers", "ephemeralContainers");
+  private static final Set<String> PRIVATE_IN_CONTAINER = Set.of("env", "envFrom", "command", "args", "workingDir", "volumeMounts",
+      "volumeDevices", "lifecycle", "livenessProbe", "readinessProbe", "startupProbe");
+  private static final Set<String> KEPT_IN_VOLUME_SOURCE = Set.of("claimName", "medium", "sizeLimit", "reference", "readOnly", "driver");
+
+  private WorkloadFields() {}
+
+  /** Returns the fields of one of the {@linkplain PluginInputs#ownerKinds further kinds of owners}. */
+  static Field ofOwner(ResourceKind<?> kind) {
+    return switch (kind.kind()) {
+      case "Job" -> JOB;
+      case "Deployment" -> DEPLOYMENT;
+      default -> object("metadata", metadata("owner"));
+    };
+  }
+
+  /** Removes environment, arguments and the paths of volumes from all pod specs in an object that is otherwise recorded whole. */
+  static void removePrivateFields(@Nullable Object tree) {
+    if (tree instanceof Map<?, ?> object) {
+      CONTAINER_LISTS.stream().flatMap(key -> objectsIn(object.get(key))).forEach(container -> container.keySet().removeIf(PRIVATE_IN_CONTAINER::contains));
+      if (object.containsKey("containers")) {
+        objectsIn(object.get("volumes")).flatMap(volume -> objectsIn(volume.values()))
+            .forEach(source -> source.keySet().removeIf(key -> !KEPT_IN_VOLUME_SOURCE.contains(key)));
+      }
+      object.values().forEach(WorkloadFields::removePrivateFields);
+    } else if (tree instanceof List<?> items) {
+      items.forEach(WorkloadFields::removePrivateFields);
+    }
+  }
+
+  private static Stream<Map<String, Object>> objectsIn(@Nullable Object tree) {
+    return tree instanceof Collection<?> items ? items.stream().filter(Map.class::isInstance).map(RecordedKind::fieldsOf) : Stream.empty();
+  }
+}
