@@ -498,7 +498,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   private boolean isHeldForLowerPriority(Question question) {
     int priority = requireNonNullElse(question.pod().getSpec().getPriority(), 0);
     return held().stream().filter(promise -> promise.room.victims().stream().anyMatch(victim -> victim.priority() >= priority))
-        .flatMap(promise -> promise.waiting().stream())
+        .flatMap(this::withoutNode)
         .anyMatch(winner -> winner.priority() < priority && winner.nodeName().equals(question.node().getMetadata().getName()));
   }
 
@@ -506,8 +506,14 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   private boolean yieldsToPreemptor(Question question) {
     String node = question.node().getMetadata().getName();
     return held().stream().anyMatch(promise -> promise.room.holdsAgainstAll() && promise.room.isFor(question.pod().getMetadata().getUid()))
-        && held().stream().filter(promise -> !promise.room.holdsAgainstAll()).flatMap(promise -> promise.waiting().stream())
+        && held().stream().filter(promise -> !promise.room.holdsAgainstAll()).flatMap(this::withoutNode)
             .anyMatch(preemptor -> preemptor.nodeName().equals(node));
+  }
+
+  /** Returns the winners that wait for their room, and those that are nominated to it again because their binding has failed. */
+  private Stream<PodInfo> withoutNode(Promise promise) {
+    Stream<PodInfo> nominated = requireNonNull(world).nominations().stream().filter(nominee -> promise.room.isFor(nominee.uid()));
+    return Stream.concat(promise.waiting().stream(), nominated);
   }
 
   void count(String name) {
