@@ -7,6 +7,8 @@ import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
 import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.NodeToStatus;
+import io.berth.framework.PermitDecision;
+import io.berth.framework.PermitPlugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PodWait;
 import io.berth.framework.PostFilterPlugin;
@@ -24,6 +26,7 @@ import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -61,6 +64,7 @@ public final class Opsche
       PostFilterPlugin,
       PodGroupPostFilterPlugin,
       ReservePlugin,
+      PermitPlugin,
       PreemptionExtensions {
   /** The name under which the plugin is configured. */
   public static final String NAME = SnapshotReader.PLUGIN;
@@ -180,7 +184,13 @@ public final class Opsche
     if (state() == PlanState.IDLE) {
       withdrawStaleNomination(pod);
     }
-    return parts.trigger().podFailed(pod, cancellation);
+    return parts.trigger().podFailed(pod, cancellation).thenApply(result -> withPluginFailure(result, pod));
+  }
+
+  /** A plan leaves out a pod for which a plugin has failed, and the pod's condition says so. */
+  private PostFilterResult withPluginFailure(PostFilterResult result, PodInfo pod) {
+    String failure = result.status().isSuccess() ? null : SearchFailures.of(handle).latest(pod);
+    return failure == null ? result : PostFilterResult.unschedulable("plan: " + failure);
   }
 
   @Override
@@ -189,7 +199,8 @@ public final class Opsche
       return PostFilterResult.unschedulable();
     }
     members.stream().filter(handle.podGroups()::canBePlacedAlone).forEach(enforcer::unfit);
-    return members.stream().filter(pod -> !Pods.isProtected(pod)).findFirst().map(parts.trigger()::gangFailed)
+    return members.stream().filter(pod -> !Pods.isProtected(pod)).findFirst()
+        .map(member -> withPluginFailure(parts.trigger().gangFailed(member), member))
         .orElseGet(PostFilterResult::unschedulable);
   }
 
@@ -230,6 +241,11 @@ public final class Opsche
   @Override
   public void unreserve(CycleState state, PodInfo pod, String nodeName) {
     enforcer.unreserve(pod);
+  }
+
+  @Override
+  public PermitDecision permit(CycleState state, PodInfo pod, String nodeName) {
+    return enforcer.permit(pod);
   }
 
   @Override

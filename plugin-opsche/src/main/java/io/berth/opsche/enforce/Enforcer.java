@@ -1,6 +1,7 @@
 package io.berth.opsche.enforce;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PermitDecision;
 import io.berth.framework.Status;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
@@ -47,6 +48,11 @@ public interface Enforcer {
 
   /** Checks that the pod may have the node, and records its reservation. Idempotent. */
   Status reserve(PodInfo pod, String node);
+
+  /** Decides whether a pod that has been given a node leaves the planned pods what custom plugins count for them. */
+  default PermitDecision permit(PodInfo pod) {
+    return PermitDecision.ALLOW;
+  }
 
   /** Takes back a reservation, if the active plan has one for the pod. */
   void unreserve(PodInfo pod);

@@ -1,6 +1,7 @@
 package io.berth.opsche.enforce;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PermitDecision;
 import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
@@ -39,6 +40,7 @@ final class PlanMachine implements Enforcer {
   private final OpscheArgs args;
   private final Planner planner;
   private final RunReporter reporter;
+  private final PlannedFirst plannedFirst;
   private PlanState state = PlanState.IDLE;
   private @Nullable Run current;
   private long runs;
@@ -48,6 +50,7 @@ final class PlanMachine implements Enforcer {
     this.args = args;
     this.planner = planner;
     this.reporter = reporter;
+    this.plannedFirst = new PlannedFirst(handle, this::slots);
   }
 
   private static Restriction held(String reason) {
@@ -125,6 +128,11 @@ final class PlanMachine implements Enforcer {
       return Status.SUCCESS;
     }
     return Status.unresolvable("the placement plan has no room for the pod on node " + node);
+  }
+
+  @Override
+  public PermitDecision permit(PodInfo pod) {
+    return plannedFirst.permit(pod);
   }
 
   @Override

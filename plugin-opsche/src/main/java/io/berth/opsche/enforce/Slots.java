@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -129,6 +130,25 @@ final class Slots {
   /** Returns the moves whose slots are vacant. */
   List<Step> withoutReplacement() {
     return unfinished.stream().filter(slot -> slot.holder == null && slot.step.isMove()).map(slot -> slot.step).toList();
+  }
+
+  /**
+   * Returns the selected pods that have yet to arrive and go before this pod, with their nodes. A replacement goes before any other pod of
+   * no higher priority, and a planned pod before such a pod outside of the plan.
+   */
+  List<PodInfo> aheadOf(PodInfo pod, Predicate<PodInfo> selected) {
+    Slot own = byHolder.get(pod.uid());
+    return unfinished.stream()
+        .filter(slot -> !slot.reserved && selected.test(slot.planned()) && slot.planned().priority() >= pod.priority())
+        .filter(slot -> own == null || (own.step.isPlacement() && slot.step.isMove()))
+        .filter(slot -> slot.holder == null || LivePods.isPending(handle, slot.holder))
+        .map(slot -> (slot.holder == null ? standIn(slot) : slot.holder).withNodeName(slot.step.to()))
+        .toList();
+  }
+
+  /** Returns the victims that still exist. */
+  List<PodInfo> remainingVictims() {
+    return plan.victims().stream().flatMap(step -> Stream.ofNullable(LivePods.latest(handle, step.pod().info()))).toList();
   }
 
   boolean touches(String node) {

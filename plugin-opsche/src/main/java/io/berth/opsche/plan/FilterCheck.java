@@ -3,7 +3,11 @@ package io.berth.opsche.plan;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Code;
+import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.CustomLimits;
+import io.berth.framework.disruption.internal.SearchFailures;
+import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.planning.Trial;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.Pods;
@@ -18,16 +22,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One run of a plan through the PreFilter and Filter plugins, which turns their rejections into cuts. */
+/** One run of a plan through the steps of the {@link StartCheck}, job after job. It turns their rejections into cuts. */
 final class FilterCheck {
+  private final Handle handle;
   private final Trial trial;
   private final PlanSnapshot snapshot;
   private final Plan plan;
   private final Set<SnapshotPod> removed = new HashSet<>();
+  private final Set<String> admittedGangs = new HashSet<>();
 
-  FilterCheck(Trial trial, PlanSnapshot snapshot, Plan plan) {
+  FilterCheck(Handle handle, Trial trial, PlanSnapshot snapshot, Plan plan) {
+    this.handle = handle;
     this.trial = trial;
     this.snapshot = snapshot;
     this.plan = plan;
@@ -37,12 +45,11 @@ final class FilterCheck {
   Verdict run() {
     plan.steps().forEach(step -> remove(step.pod()));
     List<Step> accepted = new ArrayList<>(plan.evictions());
-    // Gangs arrive last, each as one.
-    List<Step> waiting = plan.arrivals().stream().sorted(Comparator.comparing(step -> requireNonNullElse(step.pod().gang(), ""))).toList();
+    List<Step> waiting = inOrderOfArrival();
     while (!waiting.isEmpty()) {
       Map<Step, Status> rejected = new LinkedHashMap<>();
       for (Step step : waiting) {
-        Status status = trial.place(step.pod().replacement(), step.to());
+        Status status = start(step);
         if (status.isSuccess()) {
           accepted.add(step);
         } else {
@@ -55,6 +62,49 @@ final class FilterCheck {
       waiting = List.copyOf(rejected.keySet());
     }
     return new Verdict.Valid(Plan.of(accepted));
+  }
+
+  /** Replacements come first where a custom plugin may have a quota, so that a pending pod is refused instead. Gangs come last, each as one. */
+  private List<Step> inOrderOfArrival() {
+    CustomLimits limits = CustomLimits.of(handle);
+    Comparator<Step> replacementsFirst = Comparator.comparing(step -> !(step.isMove() && limits.applyTo(step.pod().info())));
+    return plan.arrivals().stream().sorted(replacementsFirst.thenComparing(step -> requireNonNullElse(step.pod().gang(), ""))).toList();
+  }
+
+  private Status start(Step step) {
+    Status gate = admit(step.pod());
+    Status status = gate.isSuccess() ? trial.place(step.pod().replacement(), step.to()) : gate;
+    if (status.isError() && step.isPlacement()) {
+      SearchFailures.of(handle).searchFailed(step.pod().info(), status.message());
+    }
+    return status;
+  }
+
+  /** The members of a gang pass PreEnqueue together, before the first takes its node. */
+  private Status admit(SnapshotPod pod) {
+    String gang = pod.gang();
+    if (gang == null) {
+      return StartCheck.admit(trial, List.of(pod.replacement()));
+    }
+    if (admittedGangs.contains(gang)) {
+      return Status.SUCCESS;
+    }
+    Status status = StartCheck.admit(trial,
+        plan.placements().stream().map(Step::pod).filter(member -> gang.equals(member.gang())).map(SnapshotPod::info).toList());
+    if (status.isSuccess()) {
+      admittedGangs.add(gang);
+    }
+    return status;
+  }
+
+  /** Returns the verdict for each node. A refusal at PreEnqueue holds for all of them. */
+  private Map<String, Status> fits(SnapshotPod pod, Set<String> nodes) {
+    Status gate = admit(pod);
+    return gate.isSuccess() ? trial.fits(pod.replacement(), nodes) : onAll(nodes, gate);
+  }
+
+  private static Map<String, Status> onAll(Set<String> nodes, Status status) {
+    return nodes.stream().collect(Collectors.toMap(node -> node, node -> status));
   }
 
   private void remove(SnapshotPod pod) {
@@ -84,7 +134,9 @@ final class FilterCheck {
 
   /** Cuts all nodes on which the same plugin objects, or a large cluster would take one round per node. */
   private Stream<Cut> cutsOnAllNodes(SnapshotPod pod, Status rejection, Map<String, List<String>> staying) {
-    Map<String, Status> statuses = trial.fits(pod.replacement(), staying.keySet());
+    Map<String, Status> statuses = rejection.isError()
+        ? onAll(staying.keySet(), rejection) // it may come from the placement itself, which Filter does not show
+        : fits(pod, staying.keySet());
     return staying.entrySet().stream().flatMap(node -> Stream.ofNullable(statuses.get(node.getKey()))
         .filter(status -> isFromSamePlugin(status, rejection))
         .map(status -> new Cut(pod.uid(), node.getKey(), status.code() == Code.UNSCHEDULABLE ? node.getValue() : List.of())));
@@ -102,7 +154,7 @@ final class FilterCheck {
         byNode.putIfAbsent(step.to(), status);
       }
     });
-    Map<String, Status> own = byNode.isEmpty() ? Map.of() : trial.fits(pod.info(), byNode.keySet());
+    Map<String, Status> own = byNode.isEmpty() ? Map.of() : fits(pod, byNode.keySet());
     return byNode.entrySet().stream()
         .filter(node -> isFromSamePlugin(own.getOrDefault(node.getKey(), Status.SUCCESS), node.getValue()))
         .map(Map.Entry::getValue)
@@ -116,7 +168,7 @@ final class FilterCheck {
   /** Returns whether other victims on the destination could help. Leaves the trial without that node's movable pods. */
   private boolean fitsAfterClearing(Step step) {
     movable(Objects.requireNonNull(snapshot.node(step.to()))).toList().forEach(this::remove);
-    return trial.fits(step.pod().replacement(), step.to()).isSuccess();
+    return admit(step.pod()).isSuccess() && trial.fits(step.pod().replacement(), step.to()).isSuccess();
   }
 
   private Stream<SnapshotPod> movable(SnapshotNode node) {

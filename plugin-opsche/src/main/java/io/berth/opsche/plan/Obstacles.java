@@ -88,7 +88,7 @@ public final class Obstacles {
 
   private <T> T afterPlan(Function<Trial, T> question) {
     return handle.planning().trial(trial -> {
-      new FilterCheck(trial, snapshot, plan).run();
+      new FilterCheck(handle, trial, snapshot, plan).run();
       return question.apply(trial);
     });
   }

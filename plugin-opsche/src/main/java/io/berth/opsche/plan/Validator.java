@@ -70,7 +70,7 @@ public final class Validator {
         .or(() -> check("V8", exceededBudgets(current.victims().stream().map(Step::pod).toList(), fresh)))
         .or(() -> new VictimCheck(handle.room(), fresh).check(current, goal))
         .or(() -> objectionOfQueues(current, fresh))
-        .orElseGet(() -> handle.planning().trial(trial -> withGangs(new FilterCheck(trial, fresh, current).run(), trial)));
+        .orElseGet(() -> handle.planning().trial(trial -> withGangs(new FilterCheck(handle, trial, fresh, current).run(), trial)));
   }
 
   /** Asks each gang whether its group cycle would accept the members' nodes. The trial has the whole plan applied. */

@@ -1,5 +1,6 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.Status;
 import io.berth.framework.disruption.VictimRules;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,13 +48,14 @@ public record Pin(String name, String description) {
   public static final Pin NON_PREEMPTIBLE = new Pin("non-preemptible", "is non-preemptible in its queue");
   public static final Pin OPERATOR_MANAGED =
       new Pin("operator-managed", "has a controller of an unknown kind, and neither a disruption budget nor safe-to-evict=true");
+  public static final Pin SESSION = new Pin("sessions", "is a notebook or another session, whose state a move would destroy");
   static final Pin RAY_HEAD = new Pin(OPERATOR_MANAGED.name, "is the head of a Ray cluster, whose jobs would not survive a move");
   static final Pin LEADER_OR_WORKER = new Pin(OPERATOR_MANAGED.name, "is in a LeaderWorkerSet, whose whole group would restart");
   static final Pin KUEUE = new Pin(OPERATOR_MANAGED.name, "is managed by Kueue, so its replacement would have to queue for quota");
 
   /** The reasons that an option can lift. Lifting one also lifts the other reasons of the same name. */
   public static final List<Pin> LIFTABLE =
-      List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE, SYSTEM, OPERATOR_MANAGED);
+      List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE, SYSTEM, OPERATOR_MANAGED, SESSION);
 
   /** Returns the reason for an answer of the victim rules. */
   static Pin ofRefusal(String reason) {
@@ -61,6 +63,10 @@ public record Pin(String name, String description) {
       return NO_DISRUPTION;
     }
     return reason.equals(VictimRules.NON_PREEMPTIBLE) ? NON_PREEMPTIBLE : new Pin(VICTIM_RULES, "may not move: " + reason);
+  }
+
+  static Pin ofBlockedReplacement(Status refusal) {
+    return new Pin("replacement-blocked", "would get a replacement that plugin " + refusal.plugin() + " holds back: " + refusal.message());
   }
 
   /** Returns whether a plugin, a pod group or the brake gave this reason, and no option lifts it. */

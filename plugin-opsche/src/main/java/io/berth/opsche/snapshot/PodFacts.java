@@ -1,5 +1,6 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param protectedUntil the end of the period that Karpenter's annotation gives
  * @param ordinal the ordinal of a StatefulSet's pod, or {@link OrderedSets#NONE}
  */
-record PodFacts(PodInfo pod, @Nullable OwnerReference controller, List<Pin> pins, Instant protectedUntil, int ordinal) {
+record PodFacts(PodInfo pod, @Nullable OwnerReference controller, List<Pin> pins, Instant protectedUntil, int ordinal, boolean session) {
   /** The facts of the latest version of each pod. Owned by the scheduler's thread. */
   static final class Cache {
     private final Map<String, PodFacts> byUid = new HashMap<>();
@@ -27,7 +28,8 @@ record PodFacts(PodInfo pod, @Nullable OwnerReference controller, List<Pin> pins
       if (known == null || !known.pod.equals(pod)) {
         OwnerReference controller = OwnerReferences.controllerOf(pod.pod());
         int ordinal = controller != null && "StatefulSet".equals(controller.getKind()) ? OrderedSets.ordinal(pod) : OrderedSets.NONE;
-        known = new PodFacts(pod, controller, pod.nodeName().isEmpty() ? List.of() : Pods.pins(pod), Pods.protectedUntil(pod), ordinal);
+        known = new PodFacts(pod, controller, pod.nodeName().isEmpty() ? List.of() : Pods.pins(pod), Pods.protectedUntil(pod), ordinal,
+            LongRunning.isSession(pod));
         byUid.put(pod.uid(), known);
       }
       return known;

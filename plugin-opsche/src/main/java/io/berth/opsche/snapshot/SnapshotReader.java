@@ -9,6 +9,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.internal.volumes.Storage;
@@ -60,6 +61,7 @@ public final class SnapshotReader {
   private final DeviceReader devices;
   private final PodFacts.Cache facts = new PodFacts.Cache();
   private final Owners owners;
+  private final SearchFailures failures;
   private final Map<String, Storage> storageByProfile;
 
   /**
@@ -86,6 +88,7 @@ public final class SnapshotReader {
     this.lifted = lifted.stream().map(Pin::name).collect(Collectors.toUnmodifiableSet());
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
+    failures = SearchFailures.of(handle);
     devices = new DeviceReader(handle);
     storageByProfile = Storage.byProfile(handle);
     owners = new Owners(handle, facts, lifted.contains(Pin.JOB));
@@ -98,7 +101,7 @@ public final class SnapshotReader {
         .map(PodWait::pod)
         .filter(pod -> pod.schedulingGates().isEmpty())
         .filter(pod -> ownScheduler.test(pod.schedulerName()) && !pod.terminating() && !Pods.isProtected(pod))
-        .filter(pod -> !isServedOtherwise(pod))
+        .filter(pod -> !isServedOtherwise(pod) && failures.ofNomination(pod) == null)
         .toList();
   }
 
@@ -201,6 +204,7 @@ public final class SnapshotReader {
     private final Instant now;
     private final OrderedSets orderedSets;
     private final VolumeReader volumes;
+    private final Map<String, Pin> blocked;
     private final Set<String> holders = new HashSet<>();
     private final Map<String, Integer> jobSizes = new HashMap<>();
     /** The evictions that each budget allows. A Job's retries count as one, if it has fewer of them than running pods. */
@@ -214,6 +218,8 @@ public final class SnapshotReader {
       volumes = new VolumeReader(storageByProfile, nodes);
       List<PodInfo> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
       orderedSets = new OrderedSets(owners, facts, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
+      Stream<PodInfo> candidates = nodes.stream().flatMap(node -> node.pods().stream().filter(pod -> ownPin(pod, node) == null));
+      blocked = BlockedReplacements.among(candidates, owners, handle);
       if (lifted.contains(Pin.JOB.name())) {
         running.forEach(pod -> jobSizes.merge(String.valueOf(Pods.workload(pod)), 1, Integer::sum));
       }
@@ -243,6 +249,7 @@ public final class SnapshotReader {
       Owners.Prediction next = owners.predict(pod);
       List<Pin> pins = new ArrayList<>(volumes.refine(next.pins(), next.replacement()));
       handle.room().refusalsToMove(pod, node).forEach(refusal -> pins.add(Pin.ofRefusal(refusal.reason())));
+      Optional.ofNullable(blocked.get(pod.uid())).ifPresent(pins::add);
       if (pins.removeIf(ElasticGroups.NEEDED::equals)) {
         elastic.noteNeeded(pod);
       }
@@ -263,6 +270,9 @@ public final class SnapshotReader {
       if (!expectsEviction && !movesAsJob && owners.isOfUnknownKind(pod) && !lifted.contains(Pin.OPERATOR_MANAGED.name())) {
         return pinned(pod, Pin.OPERATOR_MANAGED);
       }
+      if (facts.of(pod).session() && !isRestartRequested(pod)) {
+        return pinned(pod, Pin.SESSION);
+      }
       String budget = covering.isEmpty() || !covering.get(0).chargesEvictionOf(pod.pod()) ? null : covering.get(0).key();
       int retriesLeft = Owners.retriesLeft(pod, next.owner());
       if (retriesLeft < Integer.MAX_VALUE) {
@@ -279,6 +289,13 @@ public final class SnapshotReader {
       return new SnapshotPod(pod, next.replacement(), null, budget, Pods.moveCost(pod, now), orderedSets.position(pod),
           system || pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod),
           volumes.refine(facts.of(pod).pins(), pod).contains(Pin.VOLUME_CLAIM));
+    }
+
+    /** An operator's sessions, such as the pods of a Ray cluster, also move with the other pods of operators. */
+    private boolean isRestartRequested(PodInfo session) {
+      boolean ofOperator = owners.isOfUnknownKind(session) || !Pods.operatorPins(session.labels()).isEmpty();
+      return lifted.contains(Pin.SESSION.name()) || Pods.isSafeToEvict(session)
+          || (ofOperator && lifted.contains(Pin.OPERATOR_MANAGED.name()));
     }
 
     private @Nullable Pin ownPin(PodInfo pod, NodeInfo node) {

@@ -4,14 +4,17 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.enforce.Enforcer;
+import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Starts runs that can achieve something: not for a state that is already solved, and not soon after a failure. The backoff matters
@@ -116,12 +120,20 @@ final class Launcher {
           remember(fingerprint);
         }
         case NO_PLAN, DISCARDED -> remember(fingerprint);
-        case FAILED, TIMED_OUT -> resumeAt = timers.nanoTime() + (firstBackoff.toNanos() << Math.min(failures++, MAX_DOUBLINGS));
+        case FAILED, TIMED_OUT -> backOff(snapshot, event);
         default -> {
         }
       }
       progress.changed(event);
     });
+  }
+
+  /** A pod whose nomination has failed is left out of the next snapshot, so the other pods need not wait. */
+  private void backOff(PlanSnapshot snapshot, PlanEvent failure) {
+    Stream<SnapshotPod> pending = Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream));
+    if (!failure.plan().isEmpty() || pending.allMatch(pod -> SearchFailures.of(handle).ofNomination(pod.info()) == null)) {
+      resumeAt = timers.nanoTime() + (firstBackoff.toNanos() << Math.min(failures++, MAX_DOUBLINGS));
+    }
   }
 
   private void remember(long fingerprint) {

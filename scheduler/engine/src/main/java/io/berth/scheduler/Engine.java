@@ -11,6 +11,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.disruption.internal.CustomLimits;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.OwnerEvents;
 import io.berth.framework.disruption.internal.Takeover;
@@ -158,6 +159,7 @@ final class Engine {
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
+    plugins.addTo(CustomLimits.of(parts.roomHandles().get(name)), name);
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices()));
     requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), ActivatingGate.plainGatesFirst(plugins.preEnqueue())));
     return handles.values();

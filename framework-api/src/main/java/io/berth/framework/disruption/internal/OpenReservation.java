@@ -261,6 +261,9 @@ final class OpenReservation implements Reservation {
     Status status = handle.planning().nominate(pod, slot.placement.node(), leavingFrom(slot));
     slot.pinned = owner != Owner.POD && status.isSuccess();
     slot.wasAssumed = false;
+    if (status.isError()) {
+      SearchFailures.of(handle).nominationFailed(pod, status.message());
+    }
     return status;
   }
 

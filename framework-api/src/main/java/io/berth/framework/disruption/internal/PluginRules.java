@@ -62,7 +62,7 @@ final class PluginRules implements VictimRules {
     this.signatures = SignatureCheck.of(room.handle());
     for (PreemptionExtensions plugin : plugins) {
       VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin),
-          failure -> (pod, victim, node) -> refusal(failure));
+          failure -> (pod, victim, node) -> failed(failure));
       if (victims != VictimEligibility.ALL) {
         rules.add(new Rule(plugin, victims));
       }
@@ -73,6 +73,11 @@ final class PluginRules implements VictimRules {
     return requireNonNull(plugin.victimsOf(preemptor, cause), "victimsOf returned null").forCause(cause);
   }
 
+  private PreemptionEligibility.NotEligible failed(PluginExceptions.Failure failure) {
+    SearchFailures.of(room.handle()).searchFailed(preemptor, failure.message());
+    return refusal(failure);
+  }
+
   static PreemptionEligibility.NotEligible refusal(PluginExceptions.Failure failure) {
     return new PreemptionEligibility.NotEligible(failure.message(), failure.plugin());
   }
@@ -81,7 +86,7 @@ final class PluginRules implements VictimRules {
   public PreemptionEligibility mayPreempt() {
     for (PreemptionExtensions plugin : plugins) {
       PreemptionEligibility answer =
-          PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.mayPreempt(preemptor, cause), PluginRules::refusal);
+          PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.mayPreempt(preemptor, cause), this::failed);
       if (answer instanceof PreemptionEligibility.NotEligible not) {
         return noted(plugin, not);
       }
@@ -137,7 +142,7 @@ final class PluginRules implements VictimRules {
       }
       return answer;
     } catch (Exception e) {
-      return refusal(PluginExceptions.report(rule.plugin.name(), EVICTION_RULE, e));
+      return failed(PluginExceptions.report(rule.plugin.name(), EVICTION_RULE, e));
     }
   }
 
@@ -148,7 +153,7 @@ final class PluginRules implements VictimRules {
       return probeRank(victim);
     }
     refusedBy.add(failure.plugin());
-    return refusal(failure);
+    return failed(failure);
   }
 
   private PreemptionEligibility probeRank(PodInfo pod) {
@@ -156,7 +161,7 @@ final class PluginRules implements VictimRules {
       try {
         plugin.rankOf(pod);
       } catch (Exception e) {
-        return noted(plugin, refusal(PluginExceptions.report(plugin.name(), EVICTION_RULE, e)));
+        return noted(plugin, failed(PluginExceptions.report(plugin.name(), EVICTION_RULE, e)));
       }
     }
     return PreemptionEligibility.ELIGIBLE;

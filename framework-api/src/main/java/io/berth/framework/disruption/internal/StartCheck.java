@@ -1,5 +1,6 @@
 package io.berth.framework.disruption.internal;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
@@ -27,6 +28,9 @@ public final class StartCheck {
     /** Runs the PreEnqueue plugins of the pod's profile, up to the first refusal. */
     Status preEnqueue(PodInfo pod);
 
+    /** Puts a pod that only the {@link CustomLimits} have judged on the node which it names. It gets no devices or volumes. */
+    Status placeForCustomPlugins(CycleState state, PodInfo placed);
+
     /** Frees the claims and volumes of a pod that has left the node which it names. */
     void release(PodInfo departed);
 
@@ -50,7 +54,7 @@ public final class StartCheck {
         return trial.fits(first, first.nodeName());
       }
       job.forEach(trial::remove); // the members' own nominations are not in their way
-      Status gate = trial instanceof EngineTrial engine ? all(job, pod -> engine.preEnqueue(pod.withNodeName(""))) : Status.SUCCESS;
+      Status gate = admit(trial, job);
       if (!gate.isSuccess()) {
         return gate;
       }
@@ -79,6 +83,11 @@ public final class StartCheck {
       leaving.forEach(await);
     }
     return wouldStart(handle, job, Stream.concat(victims.stream(), leaving.stream()).toList());
+  }
+
+  /** Returns success if each pod of the job passes PreEnqueue in the trial, or else the first refusal. */
+  public static Status admit(Trial trial, List<PodInfo> job) {
+    return trial instanceof EngineTrial engine ? all(job, pod -> engine.preEnqueue(pod.withNodeName(""))) : Status.SUCCESS;
   }
 
   /** Takes the pods out of a trial, with the resources that outlast those which have left already. */

@@ -2,10 +2,12 @@ package io.berth.scheduler.internal.planning;
 
 import io.berth.framework.Code;
 import io.berth.framework.CycleState;
+import io.berth.framework.Plugin;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
+import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -25,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -166,18 +169,27 @@ final class CacheTrial implements SearchTrial {
   public Status place(PodInfo pod, String nodeName) {
     CycleState state = new CycleState();
     Status status = prepare(state, pending(pod)).apply(nodeName);
-    return status.isSuccess() ? put(state, pod.withNodeName(nodeName), false) : status;
+    return status.isSuccess() ? put(state, pod.withNodeName(nodeName), false, plugin -> true) : status;
   }
 
   @Override
   public Status reserve(CycleState state, PodInfo placed) {
-    return put(state, placed, true);
+    return put(state, placed, true, plugin -> true);
+  }
+
+  @Override
+  public Status placeForCustomPlugins(CycleState state, PodInfo placed) {
+    return put(state, placed, false, BuiltInPlugins::isCustom);
   }
 
   /** Adds the pod to its node, and takes it back if a plugin fails or Reserve refuses. */
-  private Status put(CycleState state, PodInfo placed, boolean reserves) {
+  private Status put(CycleState state, PodInfo placed, boolean reserves, Predicate<Plugin> told) {
     int mark = mark();
-    Consumer<TrialExtensions> announce = plugin -> plugin.placedInTrial(state, placed);
+    Consumer<TrialExtensions> announce = plugin -> {
+      if (told.test(plugin)) {
+        plugin.placedInTrial(state, placed);
+      }
+    };
     draft.add(placed);
     record(placed, announce, reserves ? state : null);
     Status status = tellPlugins(announce);

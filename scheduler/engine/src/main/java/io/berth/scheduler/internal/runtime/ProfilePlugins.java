@@ -20,6 +20,7 @@ import io.berth.framework.ReservePlugin;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.VictimExtensions;
+import io.berth.framework.disruption.internal.CustomLimits;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import java.util.ArrayList;
@@ -164,6 +165,11 @@ public final class ProfilePlugins {
   /** Those that may keep a pod out of the active queue. */
   public List<PreEnqueuePlugin> preEnqueue() {
     return preEnqueue;
+  }
+
+  /** Registers the plugins that can refuse a pod as those of the named profile. */
+  public void addTo(CustomLimits limits, String profile) {
+    limits.addProfile(profile, preEnqueue, preFilter, filter);
   }
 
   /** The one that orders the queue. */
