@@ -22,17 +22,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** A scheduler at work on a real cluster, with all that it needs; closing it ends everything in the opposite order. */
 final class RunningScheduler implements AutoCloseable {
-  /** A scheduler that does not come to a task of ours for so long is stuck. */
+  /** How long the scheduler may take to close. */
   private static final long PATIENCE_SECONDS = 10;
 
   private final Deque<Runnable> closing = new ArrayDeque<>();
@@ -106,7 +102,7 @@ final class RunningScheduler implements AutoCloseable {
 
   private String listen(Endpoint endpoint, KubernetesClient client) throws UnusableException {
     var waiting = new WaitingPodsEndpoint(scheduler, waitingJobs);
-    var answers = new Endpoints.Answers(this::problem, this::notReadyReason, registry::scrape, waiting::answer);
+    var answers = new Endpoints.Answers(scheduler::problem, this::notReadyReason, registry::scrape, waiting::answer);
     var authorization = DelegatedAuthorization.of(client);
     try {
       Endpoints endpoints =
@@ -126,7 +122,7 @@ final class RunningScheduler implements AutoCloseable {
 
   /** Why the scheduler can never do its work again, if so. */
   Optional<String> end() {
-    return scheduler.problem();
+    return scheduler.healthy() ? Optional.empty() : scheduler.problem();
   }
 
   /** Returns how the Lease was lost, if it was. Throws if the Lease cannot be used at all. */
@@ -138,30 +134,12 @@ final class RunningScheduler implements AutoCloseable {
     return leadership == null ? scheduler.notReadyReason() : leadership.notReadyReason(scheduler);
   }
 
-  /** Why it cannot do its work, if it cannot. */
-  private Optional<String> problem() {
-    return end().or(() -> onItsThread(Optional::empty));
-  }
-
   /** Returns when the watches have ended. While a write is in flight, the Lease is left to expire. */
   private void closeScheduler() {
     scheduler.close();
     CompletableFuture<Boolean> ended = scheduler.closed().thenApply(nothing -> true).toCompletableFuture();
     if (ended.completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS).join() && leadership != null) {
       leadership.release();
-    }
-  }
-
-  private Optional<String> onItsThread(Supplier<Optional<String>> question) {
-    try {
-      return CompletableFuture.supplyAsync(question, scheduler.schedulingExecutor()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
-      return Optional.of("the scheduler's thread has not answered for " + PATIENCE_SECONDS + " s");
-    } catch (ExecutionException | RejectedExecutionException e) {
-      return Optional.of("the scheduler's thread does not work: " + e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.of("interrupted");
     }
   }
 

@@ -96,8 +96,8 @@ final class Engine {
   private boolean standby = true;
   private boolean tookOver;
 
-  Engine(SchedulerBuilder builder) {
-    parts = EngineParts.of(builder);
+  Engine(SchedulerBuilder builder, EngineParts parts) {
+    this.parts = parts;
     options = builder.options;
     List<ProfileHandle> handles = new ArrayList<>();
     for (Profile profile : builder.profiles.values()) {
@@ -144,7 +144,6 @@ final class Engine {
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
     List<Plugin> plugins = profiles.values().stream().flatMap(runner -> runner.plugins().all().stream()).toList();
-    plugins.forEach(parts.lifecycle()::add);
     watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, LoggerFactory.getLogger(Scheduler.class)::warn);
     parts.thread().afterTask(this::beginCycleIfReady);
     parts.thread().onError(parts.health()::taskDied);
@@ -155,7 +154,8 @@ final class Engine {
     String name = profile.schedulerName();
     Map<String, ProfileHandle> handles = new LinkedHashMap<>();
     profile.plugins().forEach(plugin -> handles.put(plugin.name(), new ProfileHandle(name, plugin.name(), parts)));
-    ProfilePlugins plugins = withPodGroups(profile, ProfilePlugins.load(profile, handles::get), handles);
+    ProfilePlugins plugins = withPodGroups(profile, ProfilePlugins.load(profile, handles::get, parts.lifecycle()::add), handles);
+    plugins.all().forEach(parts.lifecycle()::add);
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
@@ -484,9 +484,16 @@ final class Engine {
     return profiles;
   }
 
+  Optional<String> problem() {
+    return Optional.ofNullable(parts.health().problem()).or(watchdog::stuck);
+  }
+
   void close() {
     parts.health().closed();
-    parts.lifecycle().close(parts.cluster(), this::stop, this::releaseResources);
+    parts.lifecycle().close(parts.cluster(), this::stop, parts::releaseResources);
+    if (parts.ownThreads() != null) {
+      parts.ownThreads().interruptStuckTasks(parts.thread(), parts.lifecycle()::isEnding);
+    }
   }
 
   private void stop() {
@@ -498,12 +505,5 @@ final class Engine {
     }
     parts.waitingPods().close();
     queue.close();
-  }
-
-  private void releaseResources() {
-    parts.metrics().schedulerClosed();
-    if (parts.ownThreads() != null) {
-      parts.ownThreads().close();
-    }
   }
 }

@@ -74,6 +74,7 @@ record EngineParts(
     @Nullable OwnThreads ownThreads) {
 
   static EngineParts of(SchedulerBuilder builder) {
+    EffectiveRequests requests = builder.requests(); // it may throw, so it comes before all that must be closed
     boolean allGiven = builder.timers != null && builder.schedulingExecutor != null && builder.workExecutor != null;
     OwnThreads own = allGiven ? null : new OwnThreads();
     Timers timers = builder.timers == null ? Objects.requireNonNull(own).timers() : builder.timers;
@@ -99,6 +100,7 @@ record EngineParts(
       refusals.podChanged(pod);
     });
     var lifecycle = new Lifecycle(thread);
+    thread.measureBy(timers);
     thread.onException(new FailureLog(timers, lifecycle::thrower, builder.observer, LoggerFactory.getLogger(Scheduler.class)::error));
     SchedulingObserver observer = builder.observer.equals(SchedulingObserver.NONE)
         ? SchedulingObserver.NONE
@@ -106,7 +108,7 @@ record EngineParts(
     return new EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,
-        builder.requests(),
+        requests,
         metrics,
         observer,
         timers,
@@ -142,5 +144,12 @@ record EngineParts(
   /** Returns services that measure nothing and leave no trace. */
   RunnerServices quietServices() {
     return new RunnerServices(nominator, runnerServices().room().quiet(), waitingPods, thread, timers, SchedulerMetrics.NONE);
+  }
+
+  void releaseResources() {
+    metrics.schedulerClosed();
+    if (ownThreads != null) {
+      ownThreads.close();
+    }
   }
 }

@@ -28,6 +28,7 @@ final class Lifecycle implements Executor {
   private boolean activated; // guarded by this
   private boolean released; // guarded by this
   private volatile boolean closed;
+  private volatile boolean ending;
   private boolean pluginsStarted; // confined to the scheduler's thread
 
   Lifecycle(Executor thread) {
@@ -122,6 +123,17 @@ final class Lifecycle implements Executor {
     }
   }
 
+  /** Closes, on the caller's thread, what a failed build has made. */
+  void abandon(ClusterSession session, Runnable releaseResources) {
+    markClosed();
+    end(session, () -> {}, releaseResources);
+  }
+
+  /** Returns whether the task that closes the plugins has begun. */
+  boolean isEnding() {
+    return ending;
+  }
+
   private synchronized boolean markClosed() {
     boolean first = !closed;
     closed = true;
@@ -129,6 +141,7 @@ final class Lifecycle implements Executor {
   }
 
   private void end(ClusterSession session, Runnable stopEngine, Runnable releaseResources) {
+    ending = true;
     CompletionStage<Void> writesEnded = session.stopWrites();
     try {
       stopEngine.run();

@@ -3,6 +3,8 @@ package io.berth.scheduler;
 import io.berth.framework.RealTime;
 import io.berth.framework.Timers;
 import io.berth.scheduler.internal.cycle.UnseededRandom;
+import io.berth.scheduler.internal.runtime.SchedulingThread;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -11,12 +13,19 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /** The machine's own clock, threads and chance, for schedulers that were given none. The only place of this module that makes any. */
 final class OwnThreads implements AutoCloseable {
   private static final int WORKERS = 16;
   private static final int IDLE_SECONDS = 30;
+
+  /** How long a task may go on after the scheduler is closed. */
+  private static final Duration GRACE = Duration.ofMillis(250);
+
+  /** How long the plugins may take to close. */
+  private static final Duration CLOSING_GRACE = Duration.ofSeconds(30);
 
   /** What comes after the end is of no interest to anybody. */
   private static final RejectedExecutionHandler DISCARD = new ThreadPoolExecutor.DiscardPolicy();
@@ -60,11 +69,30 @@ final class OwnThreads implements AutoCloseable {
     return new RealTime(clock);
   }
 
-  /** Ends the threads when they have done what they are doing. */
+  /** Interrupts each task that keeps a closed scheduler from its end, unless it runs on an executor of the application. */
+  void interruptStuckTasks(SchedulingThread thread, BooleanSupplier closingPlugins) {
+    timers().schedule(GRACE, () -> {
+      if (scheduling.getActiveCount() > 0) {
+        thread.interruptAfter(closingPlugins.getAsBoolean() ? CLOSING_GRACE : GRACE);
+      }
+      interruptStuckTasks(thread, closingPlugins);
+    });
+  }
+
+  /** Ends the threads. Blocking calls that outlast a short grace period are interrupted. */
   @Override
   public void close() {
     clock.shutdownNow();
     scheduling.shutdown();
     work.shutdown();
+    try {
+      if (!work.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
+        work.shutdownNow();
+        work.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      work.shutdownNow();
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -85,9 +85,12 @@ public final class Scheduler implements AutoCloseable {
     return engine.parts().health().isHealthy();
   }
 
-  /** What is wrong when the scheduler is not healthy. Any thread. */
+  /**
+   * Returns the answer for a liveness probe: why the scheduler is not {@linkplain #healthy healthy}, or that one task has occupied its thread
+   * for ten seconds. The latter ends if the task does. Any thread.
+   */
   public Optional<String> problem() {
-    return Optional.ofNullable(engine.parts().health().problem());
+    return engine.problem();
   }
 
   /**
@@ -185,7 +188,8 @@ public final class Scheduler implements AutoCloseable {
 
   /**
    * Stops the scheduler, and returns without waiting. No cycle begins and no further write is sent; writes in flight may still take effect
-   * until {@link #closed()} completes. The cluster and its client stay open. Idempotent. Any thread.
+   * until {@link #closed()} completes. Calls that still block a thread of the scheduler are interrupted.
+   * The cluster and its client stay open. Idempotent. Any thread.
    */
   @Override
   public void close() {

@@ -147,7 +147,7 @@ public final class SchedulerBuilder {
   }
 
   /**
-   * The scheduler, with its plugins made and nothing started.
+   * The scheduler, with its plugins made and nothing started. If that fails, the plugins and threads made so far are closed.
    *
    * @throws IllegalArgumentException naming everything that is missing or wrong
    */
@@ -162,7 +162,17 @@ public final class SchedulerBuilder {
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(String.join("; ", problems));
     }
-    return new Scheduler(new Engine(this));
+    EngineParts parts = EngineParts.of(this);
+    boolean built = false;
+    try {
+      var scheduler = new Scheduler(new Engine(this, parts));
+      built = true;
+      return scheduler;
+    } finally {
+      if (!built) {
+        parts.lifecycle().abandon(parts.cluster(), parts::releaseResources);
+      }
+    }
   }
 
   EffectiveRequests requests() {

@@ -8,9 +8,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ public final class BlockedThreadWatchdog {
   private static final Pattern CLASS_LOADING = Pattern.compile("<clinit>|loadClass|linkCallSite");
 
   private static final Duration QUIET_TIME = Duration.ofMinutes(1);
+  private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
 
   private final SchedulingThread thread;
   private final Timers timers;
@@ -60,6 +63,18 @@ public final class BlockedThreadWatchdog {
     if (timer != null) {
       timer.cancel();
     }
+  }
+
+  /** Returns the message for a liveness probe while one task has run for ten seconds. It needs no samples. Any thread. */
+  public Optional<String> stuck() {
+    Thread busy = thread.busyThread();
+    Duration time = thread.busyFor();
+    if (busy == null || time.compareTo(STUCK_AFTER) < 0) {
+      return Optional.empty();
+    }
+    String culprit = Stream.of(busy.getStackTrace()).map(plugins::pluginOf).filter(name -> !name.isEmpty()).findFirst()
+        .map(name -> "; it is stuck in plugin " + name).orElse("");
+    return Optional.of("the scheduler's thread has not answered for " + time.toSeconds() + " s" + culprit);
   }
 
   private synchronized void sample() {

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -83,6 +84,11 @@ public final class ProfilePlugins {
    * @throws IllegalArgumentException naming everything that is wrong with the profile
    */
   public static ProfilePlugins load(Profile profile, Function<String, Handle> handleOfPlugin) {
+    return load(profile, handleOfPlugin, plugin -> {});
+  }
+
+  /** As {@link #load(Profile, Function)}. The consumer gets each plugin at once, so that it can close them if a later one fails. */
+  public static ProfilePlugins load(Profile profile, Function<String, Handle> handleOfPlugin, Consumer<Plugin> created) {
     Map<String, Plugin> byName = new LinkedHashMap<>();
     List<String> problems = new ArrayList<>();
     for (Profile.EnabledPlugin enabled : profile.plugins()) {
@@ -91,6 +97,7 @@ public final class ProfilePlugins {
         problems.add("plugin " + enabled.name() + " is null; its factory must make it");
         continue;
       }
+      created.accept(plugin);
       if (!enabled.name().equals(plugin.name())) {
         problems.add("plugin " + enabled.name() + " calls itself " + plugin.name() + "; enable it under that name");
       }

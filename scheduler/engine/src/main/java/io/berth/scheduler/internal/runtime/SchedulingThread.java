@@ -1,7 +1,9 @@
 package io.berth.scheduler.internal.runtime;
 
+import io.berth.framework.Timers;
 import io.berth.framework.guard.ThreadConfinement;
 import io.berth.framework.internal.PluginExceptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,8 @@ public final class SchedulingThread implements Executor {
   private final ThreadConfinement confinement = new ThreadConfinement();
   private final AtomicLong tasksStarted = new AtomicLong();
   private volatile @Nullable Thread busyThread;
+  private volatile long taskStart;
+  private LongSupplier nanoTime = () -> 0;
   private Runnable afterTask = () -> {};
   private Consumer<Error> onError = error -> {};
   private Consumer<PluginExceptions.Failure> onException = PluginExceptions.listener();
@@ -72,6 +77,7 @@ public final class SchedulingThread implements Executor {
   public void run(Runnable task) {
     confinement.claim();
     tasksStarted.incrementAndGet();
+    taskStart = nanoTime.getAsLong();
     busyThread = Thread.currentThread();
     try {
       PluginExceptions.reportingTo(onException, task);
@@ -97,6 +103,25 @@ public final class SchedulingThread implements Executor {
   /** Returns the tracker of the thread that runs the tasks. */
   public ThreadConfinement confinement() {
     return confinement;
+  }
+
+  /** Sets the clock of {@link #busyFor}, before the first task. */
+  public void measureBy(Timers timers) {
+    nanoTime = timers::nanoTime;
+  }
+
+  /** Returns how long the current task has run, or zero between tasks. Any thread. */
+  public Duration busyFor() {
+    long now = nanoTime.getAsLong();
+    return busyThread == null ? Duration.ZERO : Duration.ofNanos(Math.max(0, now - taskStart));
+  }
+
+  /** Interrupts the current task if it has run for this long. Any thread. */
+  public void interruptAfter(Duration patience) {
+    Thread busy = busyThread;
+    if (busy != null && busyFor().compareTo(patience) >= 0) {
+      busy.interrupt();
+    }
   }
 
   long tasksStarted() {
