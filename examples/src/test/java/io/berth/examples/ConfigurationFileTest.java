@@ -5,9 +5,14 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.fit.FitCheck;
 import io.berth.fit.FitQuestion;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.preemption.DefaultPreemption;
+import io.berth.preemption.DefaultPreemptionArgs;
+import io.berth.preemption.PreemptionRules;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
 import io.berth.scenario.Scenario;
@@ -17,14 +22,20 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ConfigurationFileTest {
   private final Path file = Path.of("config/gpu-cluster.yaml");
@@ -78,5 +89,45 @@ final class ConfigurationFileTest {
     assertThat(Backfill.factory(Map.of("holdAfter", Duration.ofMinutes(1)))).isNotNull();
     assertThatIllegalArgumentException().isThrownBy(() -> Backfill.factory(Map.of("holdAfter", Duration.ofMinutes(-1))))
         .withMessageContaining("holdAfter");
+  }
+
+  private static Path write(Path folder, String fields) throws IOException {
+    return Files.writeString(folder.resolve("scheduler.yaml"),
+        "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n" + fields);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      leaderElection: {leaderElect: true}                                          | leaderElect has no effect
+      delayCacheUntilActive: true                                                  | delayCacheUntilActive has no effect
+      clientConnection: {kubeconfig: other}                                        | kubeconfig has no effect
+      clientConnection: {burst: 5}                                                 | qps and burst have no effect
+      enableProfiling: true                                                        | enableProfiling is not supported
+      profiles: [{plugins: {multiPoint: {disabled: [{name: Maintenance}]}}}]       | plugin Maintenance was given
+      profiles: [{plugins: {multiPoint: {disabled: [{name: DefaultPreemption}]}}}] | drops the eviction rules
+      """)
+  void eachSettingPluginOrRuleWithoutEffectGetsOneWarning(String fields, String warning, @TempDir Path folder) throws IOException {
+    PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> PreemptionEligibility.notEligible("never"));
+    PluginRegistry plugins = PluginRegistry.builtIn()
+        .with("Maintenance", args -> handle -> new MyScheduler())
+        .with(DefaultPreemption.NAME, args -> DefaultPreemption.factory(DefaultPreemptionArgs.from(args), rules));
+    List<String> warnings = new ArrayList<>();
+
+    SchedulerConfiguration.load(write(folder, fields), plugins, warnings::add);
+
+    assertThat(warnings).singleElement().asString().contains("scheduler.yaml", warning);
+  }
+
+  @Test
+  void aStrictScenarioOnlyWarnsOfAPluginThatItsFileDrops(@TempDir Path folder) throws IOException {
+    PrintStream original = System.err;
+    var printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try {
+      Scenario.withNodes(node("n1")).strict().using(new MyScheduler()).withConfiguration(write(folder, "")).arrives(pod("p")).run();
+    } finally {
+      System.setErr(original);
+    }
+    assertThat(printed.toString(StandardCharsets.UTF_8)).containsOnlyOnce("withConfiguration drops").contains("plugin Maintenance");
   }
 }

@@ -1,5 +1,6 @@
 package io.berth.framework;
 
+import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.RequestRule;
 import java.util.ArrayList;
@@ -167,6 +168,9 @@ public final class Profile {
      * @throws IllegalArgumentException if no plugin of this name is enabled
      */
     public Builder replace(String name, PluginFactory factory) {
+      if (!(factory instanceof FactoryWithRules)) {
+        warnIfRulesAreDropped(name);
+      }
       plugins.put(name, new EnabledPlugin(name, factory, enabled(name).weight()));
       return this;
     }
@@ -201,6 +205,7 @@ public final class Profile {
 
     /** Takes out a plugin and those {@linkplain PluginFactory#isDisabledWith disabled with it}. Logs a warning if none is enabled. */
     public Builder disable(String name) {
+      warnIfRulesAreDropped(name);
       boolean others = plugins.values().removeIf(plugin -> plugin.factory().isDisabledWith(name));
       if (plugins.remove(name) == null && !others) {
         warnNotEnabled("disable", name);
@@ -273,6 +278,12 @@ public final class Profile {
             "Profile {}: a plugin named {} is already enabled and is replaced. Choose another name, or call replace if this is intended.",
             schedulerName,
             plugin.name());
+      }
+    }
+
+    private void warnIfRulesAreDropped(String name) {
+      if (isEnabled(name) && enabled(name).factory() instanceof FactoryWithRules) {
+        LOG.warn("{}", FactoryWithRules.droppedFrom(schedulerName, name));
       }
     }
 

@@ -11,6 +11,7 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.PreemptorEligibility;
 import io.berth.framework.Profile;
 import io.berth.framework.RelevancePlugin;
 import io.berth.framework.Status;
@@ -18,6 +19,7 @@ import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
@@ -86,7 +88,9 @@ public final class DefaultPreemption
     Objects.requireNonNull(args, "args");
     Objects.requireNonNull(rules, "rules");
     Objects.requireNonNull(observer, "observer");
-    return handle -> new DefaultPreemption(handle, args, rules, observer);
+    PluginFactory factory = handle -> new DefaultPreemption(handle, args, rules, observer);
+    boolean hasRules = !rules.victim().equals(VictimEligibility.ALL) || !rules.preemptor().equals(PreemptorEligibility.ALL);
+    return hasRules ? (FactoryWithRules) factory::create : factory;
   }
 
   @Override

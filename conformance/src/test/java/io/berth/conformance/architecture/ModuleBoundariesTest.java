@@ -50,7 +50,7 @@ final class ModuleBoundariesTest {
       "io.berth.framework.internal", Set.of(
           "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
           "resize-accounting", "simulator", "cluster-fabric8", "admission-webhook", "manifests", "whatif", "app", "testkit",
-          "scenario-core", "api-defaults", "fit-check", "conformance"));
+          "scenario-core", "api-defaults", "fit-check", "config", "conformance"));
 
   /** For each other module, the modules that may use its internal packages. */
   private static final Map<String, Set<String>> FRIENDS = Map.of(

@@ -19,8 +19,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -60,6 +65,7 @@ public final class Scenario {
   private final List<Node> nodes = new ArrayList<>();
   private final List<Pod> running = new ArrayList<>();
   private final List<Consumer<Stage>> steps = new ArrayList<>();
+  private final Set<PluginFactory> givenFactories = new HashSet<>();
   private final PluginFaults faults = new PluginFaults();
   private WorldSettings settings = WorldSettings.defaults().withSeed(Long.getLong(SeededCases.SEED_PROPERTY, 1));
   private boolean shuffled = true;
@@ -143,13 +149,27 @@ public final class Scenario {
 
   /**
    * Replaces the profile with those of a {@code KubeSchedulerConfiguration}, and takes its options. Pods choose a profile by their
-   * {@code schedulerName}. Later calls of {@code using}, {@code without} and {@code profile} change the file's first profile.
+   * {@code schedulerName}. Later calls of {@code using}, {@code without} and {@code profile} change the file's first profile. Plugins of
+   * earlier calls are dropped, with a warning.
    *
    * @throws IllegalArgumentException if the file is missing or invalid
    */
   public Scenario withConfiguration(Path file) {
+    return withConfiguration(file, Map.of());
+  }
+
+  /**
+   * As {@link #withConfiguration(Path)}, for a file that names your own plugins. As in {@code Berth.command()}, each is enabled in every
+   * profile unless the file disables it, and replaces a built-in plugin of its name. New plugins follow the others in the order of their names.
+   *
+   * @param plugins for each name, a function from the plugin's {@code args} in the file to its factory
+   */
+  public Scenario withConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins) {
     SchedulerOptions.Builder options = settings.options().toBuilder();
-    List<Profile> profiles = ManifestSupport.load().readConfiguration(file, options);
+    List<Profile> profiles = ManifestSupport.load().readConfiguration(file, new TreeMap<>(plugins), options, Scenario::warn);
+    settings.profile().plugins().stream().filter(plugin -> givenFactories.contains(plugin.factory()))
+        .forEach(plugin -> warn("withConfiguration drops plugin " + plugin.name() + " as it was given before. Give it after that call, "
+            + "or in the second argument."));
     settings = settings.withProfile(profiles.get(0)).withOptions(options.build());
     furtherProfiles = profiles.subList(1, profiles.size());
     return this;
@@ -157,7 +177,9 @@ public final class Scenario {
 
   /** Changes the profile, which starts as the default one. */
   public Scenario profile(UnaryOperator<Profile.Builder> change) {
+    List<PluginFactory> before = factories();
     settings = settings.withProfile(change.apply(settings.profile().toBuilder()).build());
+    factories().stream().filter(factory -> !before.contains(factory)).forEach(givenFactories::add);
     return this;
   }
 
@@ -272,6 +294,15 @@ public final class Scenario {
       });
     }
     return new Outcome(key, sights);
+  }
+
+  private List<PluginFactory> factories() {
+    return settings.profile().plugins().stream().map(Profile.EnabledPlugin::factory).toList();
+  }
+
+  /** Tests often have no logger. */
+  private static void warn(String message) {
+    System.err.println("Scenario: " + message);
   }
 
   void checkThatItRan() {

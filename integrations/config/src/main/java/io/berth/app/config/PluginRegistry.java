@@ -4,6 +4,7 @@ import io.berth.dynamicresources.GpuPacking;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.framework.config.InvalidArgsException;
+import io.berth.framework.internal.FactoryWithRules;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.profile.DefaultProfile;
@@ -115,6 +116,24 @@ public final class PluginRegistry {
     Profile.Builder profile = Profile.builder(schedulerName);
     defaults().forEach(name -> profile.enable(name, factory(name, Map.of()), weight(name)));
     return profile.build();
+  }
+
+  /** Returns a warning for each plugin that the program has added as a default, and that none of the profiles has. */
+  List<String> droppedPlugins(List<Profile> profiles) {
+    List<String> builtIn = builtIn().names();
+    return defaults().stream().filter(name -> !builtIn.contains(name) && profiles.stream().noneMatch(profile -> has(profile, name)))
+        .map(name -> "plugin " + name + " was given, but every profile disables it; list it under plugins.multiPoint.enabled").toList();
+  }
+
+  /** Returns a warning for each profile that disables the plugin with the program's eviction rules. */
+  List<String> droppedRules(List<Profile> profiles) {
+    String name = "DefaultPreemption";
+    return profiles.stream().filter(profile -> !has(profile, name) && factory(name, Map.of()) instanceof FactoryWithRules)
+        .map(profile -> FactoryWithRules.droppedFrom(profile.schedulerName(), name)).toList();
+  }
+
+  private static boolean has(Profile profile, String plugin) {
+    return profile.plugins().stream().anyMatch(enabled -> enabled.name().equals(plugin));
   }
 
   private Registration get(String name) {

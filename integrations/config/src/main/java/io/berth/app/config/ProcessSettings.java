@@ -60,6 +60,26 @@ public final class ProcessSettings {
     return warnings;
   }
 
+  /** Returns a message for each field that a scheduler in an application does not obey, because the process is the application's. */
+  List<String> warningsForLibrary() {
+    List<String> all = new ArrayList<>();
+    if (leaderElection.leaderElect().orElse(false)) {
+      all.add("leaderElection.leaderElect has no effect in an embedded scheduler, so two replicas would both bind pods; "
+          + "elect a leader with LeaderElection, or run one replica");
+    }
+    if (leaderElection.delayCacheUntilActive()) {
+      all.add("delayCacheUntilActive has no effect in an embedded scheduler; leave out the call of startStandby()");
+    }
+    if (kubeconfig != null) {
+      all.add("clientConnection.kubeconfig has no effect in an embedded scheduler; configure the client that you pass in");
+    }
+    if (qps > 0) {
+      all.add("clientConnection.qps and burst have no effect in an embedded scheduler; limit the client that you pass in");
+    }
+    all.addAll(warnings);
+    return all;
+  }
+
   /** Reads the fields from the top level of a file; errors are added to the reader's problems. */
   static ProcessSettings read(ArgsReader file) {
     var warnings = new ArrayList<String>();

@@ -68,7 +68,8 @@ public record SchedulerConfiguration(
   }
 
   /**
-   * Reads a file with Berth's own plugins, and logs its warnings. Feature gates are not part of a file; see {@link #withGates}.
+   * Reads a file with Berth's own plugins, and logs its warnings. That includes the settings that only {@code berth run} carries out,
+   * such as {@code leaderElect}. Feature gates are not part of a file; see {@link #withGates}.
    *
    * @throws IllegalArgumentException with all errors, if the file is missing or invalid
    */
@@ -78,12 +79,21 @@ public record SchedulerConfiguration(
 
   /** Reads a file that may name any plugin of the registry, as {@link #load(Path)} does. */
   public static SchedulerConfiguration load(Path file, PluginRegistry plugins) {
+    return load(file, plugins, warning -> LoggerFactory.getLogger(SchedulerConfiguration.class).warn("{}", warning));
+  }
+
+  /** As {@link #load(Path, PluginRegistry)}, but passes the warnings to the consumer instead of the log. */
+  public static SchedulerConfiguration load(Path file, PluginRegistry plugins, Consumer<String> warnings) {
     var problems = new Problems();
-    SchedulerConfiguration configuration = read(file, plugins, problems, unused -> {}, new UnknownParts(false, UnknownParts.FOR_PROGRAMS));
+    List<String> ignored = new ArrayList<>();
+    SchedulerConfiguration configuration = read(file, plugins, problems, process -> ignored.addAll(process.warningsForLibrary()),
+        new UnknownParts(false, UnknownParts.FOR_PROGRAMS));
     if (configuration == null || problems.hasErrors()) {
       throw new IllegalArgumentException(String.join("\n", problems.errors()));
     }
-    problems.warnings().forEach(warning -> LoggerFactory.getLogger(SchedulerConfiguration.class).warn("{}", warning));
+    ignored.addAll(plugins.droppedPlugins(configuration.profiles));
+    problems.warnings().forEach(warnings);
+    ignored.forEach(warning -> warnings.accept(file + ": " + warning));
     return configuration;
   }
 
@@ -170,6 +180,7 @@ public record SchedulerConfiguration(
       profiles.add(profile.read(sections.size() == 1));
       profile.warnings().forEach(warning -> problems.warning(warning, Problem.ofFile(file, warning, "")));
     }
+    plugins.droppedRules(profiles).forEach(warning -> problems.warning(warning, Problem.ofFile(file, warning, "")));
     RequestRule rule = readRequestRule(reader);
     if (rule != null) {
       profiles.replaceAll(profile -> profile.toBuilder().requestRule(rule).build());

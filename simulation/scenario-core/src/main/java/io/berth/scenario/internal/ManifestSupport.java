@@ -1,5 +1,6 @@
 package io.berth.scenario.internal;
 
+import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.scenario.WorldSettings;
 import io.berth.scheduler.SchedulerOptions;
@@ -7,7 +8,10 @@ import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The parts of a scenario that need the reader of manifests. That reader depends on the plugins for queues and plans, whose own tests are
@@ -32,7 +36,8 @@ public interface ManifestSupport {
    *
    * @throws IllegalArgumentException if the file is missing or invalid
    */
-  List<Profile> readConfiguration(Path file, SchedulerOptions.Builder options);
+  List<Profile> readConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins,
+      SchedulerOptions.Builder options, Consumer<String> warnings);
 
   /**
    * Returns the running and pending pods of a workload.

@@ -1,6 +1,8 @@
 package io.berth.scenario.internal.manifests;
 
+import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
+import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.scenario.WorldSettings;
 import io.berth.scenario.internal.ManifestCluster;
@@ -11,6 +13,9 @@ import io.berth.whatif.internal.input.WorkloadNames;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Reads manifests and resolves the names of workloads as {@code berth simulate} does. */
 public final class WhatIfManifestSupport implements ManifestSupport {
@@ -29,8 +34,13 @@ public final class WhatIfManifestSupport implements ManifestSupport {
   }
 
   @Override
-  public List<Profile> readConfiguration(Path file, SchedulerOptions.Builder options) {
-    SchedulerConfiguration read = SchedulerConfiguration.load(file);
+  public List<Profile> readConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins,
+      SchedulerOptions.Builder options, Consumer<String> warnings) {
+    PluginRegistry registry = PluginRegistry.builtIn();
+    for (var plugin : plugins.entrySet()) {
+      registry = registry.with(plugin.getKey(), plugin.getValue());
+    }
+    SchedulerConfiguration read = SchedulerConfiguration.load(file, registry, warnings);
     options.percentageOfNodesToScore(read.percentageOfNodesToScore()).podInitialBackoff(read.podInitialBackoff())
         .podMaxBackoff(read.podMaxBackoff());
     return read.profiles();
