@@ -5,6 +5,8 @@ import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Handle;
 import io.berth.framework.PermitDecision;
 import io.berth.framework.PermitPlugin;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Status;
 import io.berth.framework.WaitingPod;
 import io.berth.framework.event.ActionType;
@@ -16,13 +18,18 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** Binds a pod labelled {@code approval=required} only after a service has answered {@code GET url/namespace/name} with 200. */
-public final class Approval implements PermitPlugin, EnqueueExtensions {
+public final class Approval implements PermitPlugin, PreemptionExtensions, EnqueueExtensions {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Status ASKING = Status.unschedulable("asking the approval service");
+  private static final Status NO_SERVICE = Status.unresolvable("no approval service is configured; set url in the args of Approval");
 
   /** The plugin's {@code args}: the service's address, and when to ask again after a refusal (default: one minute). */
   public record Args(Optional<URI> url, Optional<Duration> retryAfter) {
@@ -38,6 +45,8 @@ public final class Approval implements PermitPlugin, EnqueueExtensions {
 
   private final Handle handle;
   private final Args args;
+  /** The recent answers for pods that want to preempt, by UID. */
+  private final Map<String, Status> answers = new HashMap<>();
   private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   public Approval(Handle handle, Args args) {
@@ -50,20 +59,57 @@ public final class Approval implements PermitPlugin, EnqueueExtensions {
     return "Approval";
   }
 
+  private static boolean needsApproval(PodInfo pod) {
+    return "required".equals(pod.labels().get("approval"));
+  }
+
   @Override
   public PermitDecision permit(CycleState state, PodInfo pod, String nodeName) {
-    if (!"required".equals(pod.labels().get("approval"))) {
+    if (!needsApproval(pod)) {
       return PermitDecision.allow();
     }
     if (args.url().isEmpty()) {
-      return PermitDecision.reject(Status.unresolvable("no approval service is configured; set url in the args of Approval"));
+      return PermitDecision.reject(NO_SERVICE);
     }
-    URI uri = URI.create(args.url().get().toString().replaceFirst("/?$", "/") + pod.key());
-    handle.explainWait(pod, name(), "asking the approval service");
-    handle.blocking(() -> ask(uri)) // Runs on a worker; the following steps run on the scheduler's thread.
-        .exceptionally(failure -> Status.unschedulable("the approval service failed: " + failure.getCause()))
-        .thenAccept(answer -> decide(pod, answer));
+    handle.explainWait(pod, name(), ASKING.message());
+    askService(pod).thenAccept(answer -> decide(pod, answer));
     return PermitDecision.waitAtMost(TIMEOUT.multipliedBy(3));
+  }
+
+  private CompletionStage<Status> askService(PodInfo pod) {
+    URI uri = URI.create(args.url().orElseThrow().toString().replaceFirst("/?$", "/") + pod.key());
+    return handle.blocking(() -> ask(uri)) // Runs on a worker; the following steps run on the scheduler's thread.
+        .exceptionally(failure -> Status.unschedulable("the approval service failed: " + failure.getCause()));
+  }
+
+  /** Permit comes after the evictions. Without this rule, a pod that is refused there would evict again at each attempt. */
+  @Override
+  public PreemptionEligibility mayPreempt(PodInfo pod) {
+    Status answer = needsApproval(pod) ? recentAnswer(pod) : Status.SUCCESS;
+    return answer.isSuccess() ? PreemptionEligibility.ELIGIBLE : PreemptionEligibility.notEligible(answer.message());
+  }
+
+  private Status recentAnswer(PodInfo pod) {
+    if (args.url().isEmpty()) {
+      return NO_SERVICE;
+    }
+    if (answers.putIfAbsent(pod.uid(), ASKING) == null) {
+      askService(pod).thenAccept(answer -> {
+        keepUntilRetry(pod, answer);
+        handle.activate(pod);
+      });
+    }
+    return answers.getOrDefault(pod.uid(), ASKING);
+  }
+
+  private void keepUntilRetry(PodInfo pod, Status answer) {
+    answers.put(pod.uid(), answer);
+    handle.timers().schedule(args.retryAfter().orElse(Duration.ofMinutes(1)), () -> handle.schedulingExecutor().execute(() -> {
+      answers.remove(pod.uid());
+      if (!answer.isSuccess()) {
+        handle.activate(pod);
+      }
+    }));
   }
 
   private Status ask(URI uri) throws Exception {
@@ -84,8 +130,7 @@ public final class Approval implements PermitPlugin, EnqueueExtensions {
     if (answer.isSuccess()) {
       waiting.allow(name());
     } else if (waiting.reject(name(), answer.message())) {
-      Duration delay = args.retryAfter().orElse(Duration.ofMinutes(1));
-      handle.timers().schedule(delay, () -> handle.schedulingExecutor().execute(() -> handle.activate(pod)));
+      keepUntilRetry(pod, answer);
     }
   }
 

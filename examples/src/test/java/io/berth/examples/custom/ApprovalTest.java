@@ -47,6 +47,19 @@ final class ApprovalTest {
   }
 
   @Test
+  void anUrgentPodPreemptsOnlyOnceItIsApproved() {
+    scenario().running(pod("low").cpu("4").on("n1"))
+        .arrives(pod("p").label("approval", "required").priority(10).cpu("4"))
+        .after(Duration.ofMinutes(5))
+        .then(stage -> assertThat(stage.pod("p")).isPendingBecause("not approved (HTTP 403)"))
+        .then(stage -> assertThat(stage.pod("low")).isOn("n1"))
+        .when("it is approved", stage -> service.approved.add("default/p"))
+        .after(Duration.ofMinutes(2))
+        .then(stage -> assertThat(stage.pod("p")).isOn("n1").evictsExactly("low"))
+        .run();
+  }
+
+  @Test
   void aFailingServiceApprovesNothing() {
     assertThat(scenario().schedule(pod("unanswered").label("approval", "required"))).isPendingBecause("the approval service failed");
   }

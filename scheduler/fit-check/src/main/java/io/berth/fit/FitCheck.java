@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers whether pods would fit into a cluster, by the plugins of a scheduler's profile. It reads the cluster once and keeps its indexes,
- * so a question costs about as much as scheduling its pods. It writes nothing and reserves nothing.
+ * so a question costs about as much as scheduling its pods. It writes nothing and holds no room. A plugin's Reserve is called
+ * for each pod of a question, and undone by Unreserve.
  *
  * <p>Thread-safe. Questions are answered one after the other on a thread of the check, between the cluster's events. Close it when it is no
  * longer needed.
