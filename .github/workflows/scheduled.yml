@@ -19,3 +19,28 @@ jobs:
           java-version: 25
           cache: maven
       - run: .ci/scheduled
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {os: macos-latest, language: en_US.UTF-8}
+          - {os: ubuntu-latest, language: de_DE.UTF-8}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - run: git config --global core.autocrlf true
+      - if: runner.os == 'Linux'
+        run: sudo apt-get update && sudo apt-get install -y language-pack-de
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/readme
+        env:
+          LANG: ${{ matrix.language }}
+          LC_ALL: ${{ matrix.language }}

@@ -23,12 +23,21 @@
         <include>NOTICE</include>
         <include>CHANGELOG.md</include>
         <include>charts/**</include>
-        <include>examples/changes/**</include>
-        <include>examples/config/**</include>
-        <include>examples/manifests/**</include>
-        <include>examples/scripts/**</include>
+        <include>examples/**</include>
       </includes>
+      <excludes>
+        <exclude>**/target/**</exclude>
+        <exclude>examples/pom.xml</exclude>
+        <exclude>examples/solvers/**</exclude>
+        <!-- It builds from a clone. -->
+        <exclude>examples/custom-scheduler/team-scheduler</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>${berth.root}/examples/solvers</directory>
+      <outputDirectory>examples/solvers</outputDirectory>
+      <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
       <directory>${project.build.directory}</directory>

@@ -24,7 +24,7 @@ class ComparisonTest {
   private String program(String name, String... lines) throws IOException {
     Path calls = folder.resolve(name + ".calls");
     Files.writeString(calls, "");
-    StringBuilder script = new StringBuilder("#!/bin/sh\necho \"$@\" >> " + calls + "\ncase $(wc -l < " + calls + ") in\n");
+    StringBuilder script = new StringBuilder("#!/bin/sh\necho \"$@\" >> " + calls + "\ncase $(grep -c ^ " + calls + ") in\n");
     for (int i = 0; i < lines.length; i++) {
       script.append("*").append(i + 1).append(") echo '").append(lines[i]).append("' ;;\n");
     }

@@ -2,6 +2,7 @@ package io.berth.app.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.berth.app.config.ProcessSettings;
 import io.berth.app.config.SchedulerConfiguration;
@@ -9,6 +10,7 @@ import io.berth.app.manifest.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -141,11 +143,12 @@ final class ClusterAccessTest {
       port = free.getLocalPort();
     }
     Path file = MockApiServer.kubeconfig(folder, port);
+    String refused = catchThrowable(() -> new Socket(InetAddress.getLoopbackAddress(), port).close()).getMessage(); // in the system's language
 
     assertThatThrownBy(() -> ClusterAccess.connect(file, Map.of()))
         .isInstanceOf(UnusableException.class)
         .hasMessage(
-            "http://127.0.0.1:" + port + "/: the API server cannot be used: Connection refused; "
+            "http://127.0.0.1:" + port + "/: the API server cannot be used: " + refused + "; "
                 + "check the server's address in the kubeconfig, and that it is running");
   }
 

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +137,8 @@ final class WebServerTest {
   void reportsAPortThatIsInUse() throws IOException {
     server = builder.start();
 
-    assertThatIOException().isThrownBy(() -> WebServer.on(LOOPBACK, server.port()).start()).withMessageContaining("in use");
+    String inUse = catchThrowable(() -> new ServerSocket(server.port(), 1, LOOPBACK).close()).getMessage(); // in the system's language
+    assertThatIOException().isThrownBy(() -> WebServer.on(LOOPBACK, server.port()).start()).withMessageContaining(inUse);
   }
 
   @Test
