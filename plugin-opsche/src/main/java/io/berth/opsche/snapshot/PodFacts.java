@@ -1,6 +1,5 @@
 package io.berth.opsche.snapshot;
 
-import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -29,7 +28,7 @@ record PodFacts(PodInfo pod, @Nullable OwnerReference controller, List<Pin> pins
         OwnerReference controller = OwnerReferences.controllerOf(pod.pod());
         int ordinal = controller != null && "StatefulSet".equals(controller.getKind()) ? OrderedSets.ordinal(pod) : OrderedSets.NONE;
         known = new PodFacts(pod, controller, pod.nodeName().isEmpty() ? List.of() : Pods.pins(pod), Pods.protectedUntil(pod), ordinal,
-            LongRunning.isSession(pod));
+            Pods.isSession(pod));
         byUid.put(pod.uid(), known);
       }
       return known;

@@ -2,6 +2,7 @@ package io.berth.opsche.snapshot;
 
 import io.berth.framework.config.GoDurations;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -98,6 +99,12 @@ public final class Pods {
       return List.of(Pin.LEADER_OR_WORKER);
     }
     return "true".equals(labels.get("kueue.x-k8s.io/managed")) ? List.of(Pin.KUEUE) : List.of();
+  }
+
+  /** A Ray cluster survives the move of a worker, so a worker counts as a session only if it is annotated as one. */
+  static boolean isSession(PodInfo pod) {
+    boolean rayWorker = "worker".equals(pod.labels().get("ray.io/node-type")) && annotation(pod, AnnotationKeys.SESSION).isEmpty();
+    return !rayWorker && LongRunning.isSession(pod);
   }
 
   /** Berth neither counts nor allocates such shares, so it could not give a replacement one. */

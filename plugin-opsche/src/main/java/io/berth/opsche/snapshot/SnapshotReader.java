@@ -291,7 +291,7 @@ public final class SnapshotReader {
           volumes.refine(facts.of(pod).pins(), pod).contains(Pin.VOLUME_CLAIM));
     }
 
-    /** An operator's sessions, such as the pods of a Ray cluster, also move with the other pods of operators. */
+    /** An operator's sessions, such as the head of a Ray cluster, also move with the other pods of operators. */
     private boolean isRestartRequested(PodInfo session) {
       boolean ofOperator = owners.isOfUnknownKind(session) || !Pods.operatorPins(session.labels()).isEmpty();
       return lifted.contains(Pin.SESSION.name()) || Pods.isSafeToEvict(session)
