@@ -39,6 +39,11 @@ final class PluginFaults {
     if (strict) {
       throw new AssertionError(message);
     }
+    warn(message);
+  }
+
+  /** Prints a warning, since tests often have no logger. */
+  static void warn(String message) {
     System.err.println("Scenario: " + message);
   }
 }

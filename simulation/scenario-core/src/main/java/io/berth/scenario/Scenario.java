@@ -166,10 +166,10 @@ public final class Scenario {
    */
   public Scenario withConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins) {
     SchedulerOptions.Builder options = settings.options().toBuilder();
-    List<Profile> profiles = ManifestSupport.load().readConfiguration(file, new TreeMap<>(plugins), options, Scenario::warn);
+    List<Profile> profiles = ManifestSupport.load().readConfiguration(file, new TreeMap<>(plugins), options, PluginFaults::warn);
     settings.profile().plugins().stream().filter(plugin -> givenFactories.contains(plugin.factory()))
-        .forEach(plugin -> warn("withConfiguration drops plugin " + plugin.name() + " as it was given before. Give it after that call, "
-            + "or in the second argument."));
+        .forEach(plugin -> PluginFaults.warn("withConfiguration drops plugin " + plugin.name() + " as it was given before. "
+            + "Give it after that call, or in the second argument."));
     settings = settings.withProfile(profiles.get(0)).withOptions(options.build());
     furtherProfiles = profiles.subList(1, profiles.size());
     return this;
@@ -298,11 +298,6 @@ public final class Scenario {
 
   private List<PluginFactory> factories() {
     return settings.profile().plugins().stream().map(Profile.EnabledPlugin::factory).toList();
-  }
-
-  /** Tests often have no logger. */
-  private static void warn(String message) {
-    System.err.println("Scenario: " + message);
   }
 
   void checkThatItRan() {
