@@ -1,6 +1,8 @@
 package io.berth.resize.queues;
 
 import io.fabric8.kubernetes.api.model.Node;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +28,14 @@ public final class NodePools {
   public static final String DEFAULT = "";
 
   private static final String KAI_LABEL = "kai.scheduler/node-pool";
+  private static final int GPU_DECIMALS = 6;
 
   private final QueueTree tree;
   private final Map<String, Map<String, String>> labelsByNode = new HashMap<>();
   private final Map<String, Integer> nodesByValue = new HashMap<>();
   private final Map<String, String> valueByQueue = new HashMap<>();
   private final Map<String, Set<String>> poolsOfLeaves = new HashMap<>();
+  private final Map<String, QueueTree> treesByPool = new HashMap<>();
   private long leavesVersion = -1;
   private Set<String> named = Set.of();
   private String label = "";
@@ -62,15 +67,58 @@ public final class NodePools {
 
   /** Returns the pools of the leaves at or below a queue. */
   public Set<String> ofLeaves(String queue) {
+    followTree();
+    return poolsOfLeaves.getOrDefault(queue, Set.of(DEFAULT));
+  }
+
+  private void followTree() {
     if (leavesVersion != tree.version()) {
       leavesVersion = tree.version();
       poolsOfLeaves.clear();
+      treesByPool.clear();
       for (QueueInfo leaf : tree.queues().stream().filter(each -> tree.children(each.name()).isEmpty()).toList()) {
         String pool = ofQueue(leaf.name());
         tree.path(leaf.name()).forEach(level -> poolsOfLeaves.computeIfAbsent(level.name(), unused -> new TreeSet<>()).add(pool));
       }
     }
-    return poolsOfLeaves.getOrDefault(queue, Set.of(DEFAULT));
+  }
+
+  /**
+   * Returns the queues with the quotas that they have in a pool; do not read usage from this tree. The quota of a parent is divided among
+   * its pools by the quotas of its leaves. For example, a department with a quota of 24 has a team with 8 in one pool and a team with 4 in
+   * another. It has 16 in the first pool and 8 in the second.
+   */
+  public QueueTree quotasIn(String pool) {
+    if (named.isEmpty()) {
+      return tree;
+    }
+    followTree();
+    return treesByPool.computeIfAbsent(pool, unused -> {
+      var divided = new QueueTree(new QueueListener() {});
+      for (QueueInfo queue : tree.queues()) {
+        divided.set(queue.name(), ofLeaves(queue.name()).equals(Set.of(pool)) || tree.defect(queue.name()) != null
+            ? queue
+            : new QueueInfo(queue, (resource, quota) -> partOfQuota(pool, queue, resource, quota)));
+      }
+      return divided;
+    });
+  }
+
+  /** A leaf with an unlimited quota weighs as much as the parent's quota. If no leaf has a quota, each pool gets the whole. */
+  private BigDecimal partOfQuota(String pool, QueueInfo parent, QueueResource resource, BigDecimal quota) {
+    List<QueueInfo> leaves = leavesBelow(parent).toList();
+    Function<QueueInfo, BigDecimal> weight =
+        leaf -> Objects.requireNonNullElse(leaf.bound(Bound.QUOTA, resource), quota).max(BigDecimal.ZERO);
+    BigDecimal all = leaves.stream().map(weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+    BigDecimal here =
+        leaves.stream().filter(leaf -> ofQueue(leaf.name()).equals(pool)).map(weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+    return all.signum() == 0 ? quota
+        : quota.multiply(here).divide(all, resource == QueueResource.GPU ? GPU_DECIMALS : 0, RoundingMode.FLOOR);
+  }
+
+  private Stream<QueueInfo> leavesBelow(QueueInfo queue) {
+    List<QueueInfo> children = tree.children(queue.name());
+    return children.isEmpty() ? Stream.of(queue) : children.stream().flatMap(this::leavesBelow);
   }
 
   /** Returns the part of a queue's usage that its leaves in this pool have. */

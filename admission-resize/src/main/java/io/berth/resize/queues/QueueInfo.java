@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link KaiQueue}, read once into exact amounts. Immutable. */
@@ -43,6 +44,20 @@ public final class QueueInfo {
     hasLimits = !limits.isEmpty();
     reportedUsage = read(queue.getStatus());
     created = instant(queue.getMetadata().getCreationTimestamp());
+  }
+
+  /** Creates a copy in which a function has replaced each quota that is not unlimited. */
+  QueueInfo(QueueInfo whole, BiFunction<QueueResource, BigDecimal, BigDecimal> quota) {
+    ref = whole.ref;
+    name = whole.name;
+    labels = whole.labels;
+    spec = whole.spec;
+    limits.putAll(whole.limits);
+    quotas.putAll(whole.quotas);
+    quotas.replaceAll(quota);
+    hasLimits = whole.hasLimits;
+    reportedUsage = whole.reportedUsage;
+    created = whole.created;
   }
 
   private static Instant instant(@Nullable String text) {
