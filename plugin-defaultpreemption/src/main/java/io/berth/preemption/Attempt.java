@@ -2,23 +2,28 @@ package io.berth.preemption;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Snapshot;
 import io.berth.framework.VictimOrder;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.GroupLosses;
+import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.LossEstimates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a pod to preempt: which pods it may evict from a node, and in which units. */
@@ -27,6 +32,9 @@ final class Attempt {
 
   final PodInfo preemptor;
   final VictimRules rules;
+  private final Handle handle;
+  private final LossEstimates.@Nullable Estimate losses;
+  private final Map<Unit, Loss> lossByUnit = new IdentityHashMap<>(0);
   private final PreemptionEvaluator.PossibleVictims possible;
   private final VictimOrder order;
   private final Snapshot snapshot;
@@ -40,7 +48,7 @@ final class Attempt {
    * node. The elastic members go whenever their core does.
    *
    * @param pods the most important first
-   * @param level 0 for a pod, 1 for a core, 2 for the core of a composite group
+   * @param level 0 for a pod or a spare subgroup, 1 for a core, 2 for the core of a composite group
    */
   record Unit(List<PodInfo> pods, String group, int level) {
     static Unit of(PodInfo pod, String group) {
@@ -56,8 +64,10 @@ final class Attempt {
     }
   }
 
-  Attempt(PodInfo preemptor, VictimRules rules, PreemptionEvaluator.PossibleVictims possible, VictimOrder order, Snapshot snapshot,
-      LowestRanks lowest) {
+  Attempt(Handle handle, PodInfo preemptor, VictimRules rules, PreemptionEvaluator.PossibleVictims possible, VictimOrder order,
+      Snapshot snapshot, LowestRanks lowest) {
+    this.handle = handle;
+    this.losses = order.equals(VictimOrder.UPSTREAM) ? LossEstimates.of(handle).forPreemptor(preemptor, rules).orElse(null) : null;
     this.preemptor = preemptor;
     this.rules = rules;
     this.possible = possible;
@@ -70,7 +80,31 @@ final class Attempt {
   /** Returns what the choice of victims depends on beside the node and the preemptor's priority, or {@code null} if that is unknown. */
   @Nullable Object signature() {
     boolean byPriority = order.equals(VictimOrder.UPSTREAM) && possible.equals(PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY);
-    return byPriority && !preemptor.resizeDeferred() ? rules.signature() : null;
+    return byPriority && !ranksByLoss() && !preemptor.resizeDeferred() ? rules.signature() : null;
+  }
+
+  /** Returns whether the preemptor's queue ranks victims of equal priority. A user's own order comes before that. */
+  boolean ranksByLoss() {
+    return losses != null;
+  }
+
+  Loss lossOf(List<PodInfo> victims) {
+    return losses == null ? Loss.NONE : losses.of(victims);
+  }
+
+  /** Returns a negative number if the first unit has the higher priority, or else the greater loss. */
+  int compareLosses(Unit a, Unit b) {
+    int byPriority = Integer.compare(rules.rankOf(b.pods.get(0)).priority(), rules.rankOf(a.pods.get(0)).priority());
+    return byPriority != 0 || !ranksByLoss() ? byPriority : lossOfUnit(b).compareTo(lossOfUnit(a));
+  }
+
+  private Loss lossOfUnit(Unit unit) {
+    return lossByUnit.computeIfAbsent(unit, unused -> lossOf(unit.pods));
+  }
+
+  /** Returns the victims, and the members of their groups that cannot run without them. */
+  List<PodInfo> withDependents(List<PodInfo> victims) {
+    return GroupLosses.of(handle, rules, victims);
   }
 
   /** Returns whether the node of the last call of {@link #units} has a member of a group. */
@@ -124,21 +158,34 @@ final class Attempt {
     VictimGroup group = requireNonNull(rules.groupOf(here.get(0)));
     here.sort(Comparator.comparing((PodInfo pod) -> !group.isLeader(pod)).thenComparing(this::compareImportance));
     int needed = here.size();
-    while (needed > 0 && !group.isBrokenWithout(here.subList(needed - 1, here.size()))) {
+    while (needed > 0 && canShrinkBy(group, here.subList(needed - 1, here.size()))) {
       needed--;
     }
-    List<PodInfo> elastic = here.subList(needed, here.size());
-    elastic.forEach(pod -> units.add(Unit.of(pod, group.name())));
+    Set<String> apart = new HashSet<>();
+    for (PodInfo pod : here.subList(needed, here.size())) {
+      List<PodInfo> spare = GroupLosses.of(handle, group, List.of(pod)).stream().filter(member -> apart.add(member.uid())).toList();
+      if (!spare.isEmpty()) {
+        units.add(new Unit(spare, group.name(), 0));
+      }
+    }
     if (needed == 0) {
       return;
     }
     if (mayLeaveWhole.computeIfAbsent(group.name(), name -> group.members().stream().allMatch(this::isVictimOnItsNode))) {
-      Set<String> apart = elastic.stream().map(PodInfo::uid).collect(Collectors.toSet());
       List<PodInfo> core = group.members().stream().filter(pod -> !apart.contains(pod.uid())).sorted(this::compareImportance).toList();
       units.add(Unit.core(core, group));
     } else {
       vetoes.add("a group cannot be evicted as a whole");
     }
+  }
+
+  /** Returns whether the group runs on without these allowed victims, and the rest of their subgroups may leave too. */
+  private boolean canShrinkBy(VictimGroup group, List<PodInfo> victims) {
+    if (!group.isBrokenWithout(victims)) {
+      return true;
+    }
+    List<PodInfo> lost = GroupLosses.of(handle, group, victims);
+    return lost.size() < group.members().size() && lost.stream().allMatch(this::isVictimOnItsNode);
   }
 
   NodeInfo nodeOf(PodInfo member) {
@@ -169,6 +216,10 @@ final class Attempt {
 
   /** Among equal ranks, a higher level and then more pods are more important. A user's order sees only the first pods. */
   int compareImportance(Unit a, Unit b) {
+    int byLoss = ranksByLoss() ? compareLosses(a, b) : 0;
+    if (byLoss != 0) {
+      return byLoss;
+    }
     if ((a.isCore() || b.isCore()) && order.equals(VictimOrder.UPSTREAM) && rules.rankOf(a.pods.get(0)).equals(rules.rankOf(b.pods.get(0)))
         && (a.level != b.level || a.pods.size() != b.pods.size())) {
       return a.level != b.level ? b.level - a.level : b.pods.size() - a.pods.size();

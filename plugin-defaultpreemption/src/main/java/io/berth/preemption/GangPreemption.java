@@ -22,12 +22,14 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.Attempt.Unit;
+import io.berth.framework.disruption.internal.Prefixes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,17 +47,24 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes room for a pod group. It searches nodes in a trial without all possible victims, and then reprieves as many of them as it can. No
  * pod is evicted unless the whole core then fits, and the room of all members is held as one reservation. A group that puts its core first
  * gets room for the core alone, in the cheapest placement; any other group gets upstream's choice.
  *
+ * <p>For a gang of a tenant queue, the choice of nodes must not decide which jobs are lost. Its first search therefore leaves all but the
+ * cheapest victims in place, and it then searches nodes again without each victim. For example, two gangs run on two nodes each. An urgent
+ * gang that has first taken one node of each finds that either of them is enough.
+ *
  * <p>Source: pkg/scheduler/framework/preemption/podgrouppreemption.go, v1.38.0-rc.0.
  */
 final class GangPreemption {
   private static final String PREFIX = "pod group preemption: ";
   private static final Duration RETRY = Duration.ofSeconds(5);
+  /** The most victims without which a gang searches its nodes again. */
+  private static final int MOST_FURTHER_SEARCHES = 8;
 
   /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
   private static final long VIOLATION = 1L << 36;
@@ -93,7 +102,7 @@ final class GangPreemption {
     }
     handle.metrics().preemptionAttempt();
     Snapshot snapshot = handle.planning().currentSnapshot();
-    var attempt = new Attempt(weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order, snapshot, lowestRanks);
+    var attempt = new Attempt(handle, weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order, snapshot, lowestRanks);
     int priority = ranks.rankOf(weakest).priority(); // the victims may outrank a weaker member
     return new Search(group, members.stream().filter(member -> ranks.rankOf(member).priority() >= priority).toList(), attempt).run();
   }
@@ -111,6 +120,9 @@ final class GangPreemption {
   private static PostFilterResult result(Code code, String message, Set<String> waitsFor) {
     return new PostFilterResult(Status.of(code, PREFIX + message), NominatingInfo.NOOP, waitsFor);
   }
+
+  /** The members with their nodes, and the pods that must be gone for them. */
+  private record Choice(List<PodInfo> placed, List<PodInfo> gone) {}
 
   /** A search for one group. Its sets of pods hold possible victims, and pods that are leaving anyway. */
   private final class Search {
@@ -135,25 +147,79 @@ final class GangPreemption {
 
     PostFilterResult run() {
       findRemovable();
-      PodGroupFit fit = removable.isEmpty() ? null : handle.planning().trial(trial -> {
-        pods(removable).forEach(trial::remove);
-        List<Unit> victims = removable.stream().filter(unit -> !leaving.contains(unit.pods().get(0).uid())).toList();
-        if (!group.root().putsCoreFirst()) {
-          return group.searchRanked(trial, members, new VictimRanking(victims, overBudget, attempt)::order);
-        }
-        Map<String, Long> costs = nodeCosts(pods(victims));
-        return group.search(trial, members, node -> costs.getOrDefault(node, 0L));
-      });
+      PodGroupFit fit = removable.isEmpty() ? null : placeWithout(removable);
       if (fit != null && fit.status().isError()) {
         return new PostFilterResult(fit.status(), NominatingInfo.NOOP);
       }
       if (fit == null || !fit.status().isSuccess()) {
         return noVictims();
       }
+      Choice choice = attempt.ranksByLoss() ? chooseByLoss(fit) : choose(fit, removable);
+      return choice == null ? noVictims() : open(choice);
+    }
+
+    private PodGroupFit placeWithout(List<Unit> units) {
+      return handle.planning().trial(trial -> {
+        pods(units).forEach(trial::remove);
+        List<Unit> victims = units.stream().filter(unit -> !isLeaving(unit)).toList();
+        if (!group.root().putsCoreFirst()) {
+          return group.searchRanked(trial, members, new VictimRanking(victims, overBudget, attempt)::order);
+        }
+        Map<String, Long> costs = nodeCosts(pods(victims));
+        return group.search(trial, members, node -> costs.getOrDefault(node, 0L));
+      });
+    }
+
+    private boolean isLeaving(Unit unit) {
+      return leaving.contains(unit.pods().get(0).uid());
+    }
+
+    /** Returns those of the units that the members need on the nodes of a search, or {@code null} if the members do not fit there. */
+    private @Nullable Choice choose(PodGroupFit fit, List<Unit> units) {
       placed = fit.placed();
       membersOn = placed.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()));
-      List<PodInfo> gone = reprieve();
-      return fitsWithout(gone, placed) ? open(gone) : noVictims();
+      List<PodInfo> gone = reprieve(units);
+      return fitsWithout(gone, placed) ? new Choice(placed, gone) : null;
+    }
+
+    /** Returns the cheapest choice that places as many members as the search without all possible victims. */
+    private @Nullable Choice chooseByLoss(PodGroupFit withoutAll) {
+      Predicate<PodGroupFit> isAsGood = fit -> fit.status().isSuccess() && fit.placed().size() >= withoutAll.placed().size();
+      List<List<Unit>> cheapest = Prefixes.shortest(tiers(), tiers -> isAsGood.test(placeWithout(lastUnits(tiers))));
+      List<Unit> units = cheapest == null ? removable : lastUnits(cheapest);
+      Choice choice = choose(units.size() == removable.size() ? withoutAll : placeWithout(units), units);
+      if (choice == null) {
+        return choose(withoutAll, removable);
+      }
+      for (Unit spared : unitsOf(choice).filter(unit -> !isLeaving(unit)).limit(MOST_FURTHER_SEARCHES).toList()) {
+        List<Unit> others = unitsOf(choice).filter(unit -> !unit.equals(spared)).toList();
+        PodGroupFit fit = placeWithout(others);
+        choice = isAsGood.test(fit) ? requireNonNullElse(choose(fit, others), choice) : choice;
+      }
+      return choice;
+    }
+
+    /** Returns the removable units in runs of equal priority and loss, the cheapest first. */
+    private List<List<Unit>> tiers() {
+      List<List<Unit>> tiers = new ArrayList<>();
+      int end = removable.size();
+      for (int i = end - 1; i >= 0; i--) {
+        if (i == 0 || isLeaving(removable.get(i)) || attempt.compareLosses(removable.get(i - 1), removable.get(i)) != 0) {
+          tiers.add(removable.subList(i, end));
+          end = i;
+        }
+      }
+      return tiers;
+    }
+
+    private List<Unit> lastUnits(List<List<Unit>> cheapestTiers) {
+      return removable.subList(removable.size() - cheapestTiers.stream().mapToInt(List::size).sum(), removable.size());
+    }
+
+    /** Returns the victims of a choice, and all pods that are leaving anyway. */
+    private Stream<Unit> unitsOf(Choice choice) {
+      Set<String> gone = choice.gone.stream().map(PodInfo::uid).collect(Collectors.toSet());
+      return removable.stream().filter(unit -> isLeaving(unit) || gone.contains(unit.pods().get(0).uid()));
     }
 
     private PostFilterResult noVictims() {
@@ -189,7 +255,8 @@ final class GangPreemption {
         }).contains(pod.uid());
       });
       removable.addAll(units(victims));
-      removable.sort(Comparator.comparingInt((Unit unit) -> -attempt.rules.rankOf(unit.pods().get(0)).priority())
+      Comparator<Unit> byLoss = attempt::compareLosses;
+      removable.sort(byLoss
           .thenComparingInt(unit -> -unit.level()).thenComparingInt(unit -> -weight(unit.pods().get(0)))
           .thenComparing(attempt::compareImportance));
       DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
@@ -199,19 +266,25 @@ final class GangPreemption {
       going.forEach(pod -> leaving.add(pod.uid()));
     }
 
-    /** A group without a surplus is one unit. */
+    /** A group that cannot shrink is one unit. */
     private List<Unit> units(List<PodInfo> victims) {
       List<Unit> units = new ArrayList<>();
       Set<String> seen = new HashSet<>();
+      Map<String, Boolean> canShrink = new HashMap<>();
       for (PodInfo pod : victims) {
         VictimGroup others = attempt.rules.groupOf(pod);
-        if (others == null || others.surplus() > 0) {
+        if (others == null || canShrink.computeIfAbsent(others.name(), name -> canShrink(others))) {
           units.add(Unit.of(pod, others == null ? "" : others.name()));
         } else if (seen.add(others.name())) {
           units.add(Unit.core(others.members().stream().sorted(attempt::compareImportance).toList(), others));
         }
       }
       return units;
+    }
+
+    private boolean canShrink(VictimGroup others) {
+      return others.surplus() > 0
+          || (others.composite() && others.members().stream().anyMatch(pod -> weight(pod) < others.members().size()));
     }
 
     /** A trial frees the devices of every pod. Without a hold on them, the gang could lose them and would evict again. */
@@ -229,7 +302,7 @@ final class GangPreemption {
     /** Returns the number of pods that leave with this one, if it is the first of its group. */
     private int weight(PodInfo pod) {
       VictimGroup others = attempt.rules.groupOf(pod);
-      return others == null || !others.isBrokenWithout(List.of(pod)) ? 1 : others.members().size();
+      return others == null ? 1 : GroupLosses.of(handle, others, List.of(pod)).size();
     }
 
     private Map<String, Long> nodeCosts(List<PodInfo> victims) {
@@ -244,14 +317,14 @@ final class GangPreemption {
     }
 
     /** Returns the pods that must leave. A group that falls below its minimum frees more, so the others get a second chance. */
-    private List<PodInfo> reprieve() {
-      List<Unit> near = removable.stream().filter(unit -> !memberNodes(unit).isEmpty()).toList();
-      List<Unit> needed = fewest(fitsWithout(pods(near), placed) ? near : removable, List.of());
+    private List<PodInfo> reprieve(List<Unit> units) {
+      List<Unit> near = units.stream().filter(unit -> !memberNodes(unit).isEmpty()).toList();
+      List<Unit> needed = fewest(fitsWithout(pods(near), placed) ? near : units, List.of());
       List<PodInfo> whole = pods(needed.stream().filter(unit -> !unit.isCore() && !unit.group().isEmpty()).toList()).stream()
           .collect(Collectors.groupingBy(pod -> requireNonNull(attempt.rules.groupOf(pod)).name(), TreeMap::new, Collectors.toList()))
           .values().stream().flatMap(lost -> {
             VictimGroup others = requireNonNull(attempt.rules.groupOf(lost.get(0)));
-            return others.isBrokenWithout(lost) ? others.members().stream() : Stream.<PodInfo>empty();
+            return others.isBrokenWithout(lost) ? GroupLosses.of(handle, others, lost).stream() : Stream.<PodInfo>empty();
           }).toList();
       Set<String> lost = whole.stream().map(PodInfo::uid).collect(Collectors.toSet());
       List<Unit> rest = needed.stream().filter(unit -> !lost.contains(unit.pods().get(0).uid())).toList();
@@ -306,10 +379,10 @@ final class GangPreemption {
       });
     }
 
-    private PostFilterResult open(List<PodInfo> gone) {
+    private PostFilterResult open(Choice choice) {
       RoomRequest.Builder builder = RoomRequest.builder(ownRules.name(), EvictionCause.PREEMPTION).allOrNothing(true);
-      placed.forEach(pod -> builder.place(pod.withNodeName(""), pod.nodeName()));
-      for (PodInfo pod : gone) {
+      choice.placed.forEach(pod -> builder.place(pod.withNodeName(""), pod.nodeName()));
+      for (PodInfo pod : choice.gone) {
         if (leaving.contains(pod.uid())) {
           builder.await(pod);
         } else {
@@ -321,7 +394,7 @@ final class GangPreemption {
         return result(Code.UNSCHEDULABLE, refused.status().message(), Set.of());
       }
       handle.metrics().preemptionVictims(request.victims().size());
-      if (gone.isEmpty()) { // this search has found room that the cycle missed, so no deletion will wake the members
+      if (choice.gone.isEmpty()) { // this search has found room that the cycle missed, so no deletion will wake the members
         handle.timers().schedule(RETRY, () -> handle.schedulingExecutor().execute(() -> handle.activator().activate(members)));
       }
       return result(Code.SUCCESS, "found a placement for podgroup, preempting " + request.victims().size() + " victims", Set.of());

@@ -32,6 +32,7 @@ final class NodeTrial {
   private final NodeInfo node;
   private final NodeInfo.Edit edit;
   private final List<PodInfo> victims = new ArrayList<>();
+  private final List<Attempt.Unit> spared = new ArrayList<>();
   private Status failure = Status.SUCCESS;
   private boolean lasting = true;
   private boolean ranFilter;
@@ -121,6 +122,27 @@ final class NodeTrial {
         }
       }
     }
+    Result result = reprieveInOrder(potential, protectedPods);
+    return attempt.ranksByLoss() && result instanceof Result.Fits fits && victims.size() > 1
+        ? cheaperOfBoth(fits, potential, protectedPods)
+        : result;
+  }
+
+  /** Several small victims may together lose more than the large one that was spared first. So they get the first chance to stay. */
+  private Result cheaperOfBoth(Result.Fits first, List<Attempt.Unit> potential, Set<PodInfo> protectedPods) {
+    for (Attempt.Unit unit : spared) {
+      if (!remove(unit)) {
+        return new Result.Not(failure);
+      }
+    }
+    potential.sort(Comparator.comparingInt((Attempt.Unit unit) -> attempt.rules.rankOf(unit.pods().get(0)).priority()).reversed()
+        .thenComparing(spared::contains));
+    victims.clear();
+    return reprieveInOrder(potential, protectedPods) instanceof Result.Fits second && second.cost.isBelow(first.cost)
+        && second.cost.loss().compareTo(first.cost.loss()) < 0 ? second : first;
+  }
+
+  private Result reprieveInOrder(List<Attempt.Unit> potential, Set<PodInfo> protectedPods) {
     if (!protectedPods.isEmpty()) {
       potential.sort(Comparator.comparing(unit -> Collections.disjoint(unit.pods(), protectedPods)));
     }
@@ -133,10 +155,13 @@ final class NodeTrial {
     if (victims.isEmpty()) {
       return new Result.Not(NO_VICTIMS);
     }
+    if (attempt.sawGroups()) { // spare members may together take their subgroup below its minimum
+      attempt.withDependents(victims).stream().skip(victims.size()).forEach(victims::add);
+    }
     victims.sort(attempt::compareImportance);
     int violations = protectedPods.isEmpty() ? 0 : (int) victims.stream().filter(protectedPods::contains).count();
     var candidate = new Candidate(node.name(), victims, violations);
-    return new Result.Fits(candidate, PreemptionCost.of(candidate, attempt.rules));
+    return new Result.Fits(candidate, PreemptionCost.of(candidate, attempt.rules, attempt.lossOf(victims)));
   }
 
   /** Puts each unit back that leaves the preemptor enough; the others become victims. False when something failed. */
@@ -147,6 +172,7 @@ final class NodeTrial {
         if (!add(unit)) {
           return false;
         } else if (filter().isSuccess()) {
+          spared.add(unit);
           continue;
         } else if (!remove(unit)) {
           return false;

@@ -116,7 +116,7 @@ public final class PreemptionEvaluator {
     }
     EvictionCause cause = EvictionCause.ofPreemptor(latest);
     VictimRules rules = ownRules == null ? handle.room().victimRules(cause, latest) : handle.room().victimRules(cause, latest, ownRules);
-    var attempt = new Attempt(latest, rules, possibleVictims, order, handle.snapshot(), lowestRanks);
+    var attempt = new Attempt(handle, latest, rules, possibleVictims, order, handle.snapshot(), lowestRanks);
     if (preemptors.eligible(attempt, statuses) instanceof PreemptionEligibility.NotEligible not) {
       Set<String> waitsFor = not.plugin() == null ? rules.refusedBy() : Set.of(not.plugin());
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);

@@ -14,17 +14,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The groups of running pods, as plugins report them. Each group is read once, so this is valid for one decision. */
-final class Groups {
+public final class Groups {
   private final List<PreemptionExtensions> plugins;
   private final Map<String, VictimGroup> byMember = new HashMap<>();
   private final Map<String, PluginExceptions.Failure> failures = new HashMap<>();
 
-  Groups(List<PreemptionExtensions> plugins) {
+  public Groups(List<PreemptionExtensions> plugins) {
     this.plugins = plugins;
   }
 
   /** Returns the group of the first plugin that lists the pod as a member, or {@code null}. */
-  @Nullable VictimGroup of(PodInfo pod) {
+  public @Nullable VictimGroup of(PodInfo pod) {
     for (int i = 0; i < plugins.size() && !byMember.containsKey(pod.uid()); i++) {
       try {
         VictimGroup group = plugins.get(i).groupOf(pod);

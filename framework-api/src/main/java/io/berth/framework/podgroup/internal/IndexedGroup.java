@@ -72,6 +72,11 @@ public final class IndexedGroup implements PodGroupState {
     return source.name();
   }
 
+  /** Returns the name that a node of the tree has as a group of victims. */
+  public String nameOf(PodGroupInfo node) {
+    return sourceName() + " " + node;
+  }
+
   @Override
   public PodGroupInfo root() {
     return root;

@@ -109,7 +109,7 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     return group.pathOf(pod).stream().filter(node -> node.disruptionMode() != PodGroupInfo.DisruptionMode.SINGLE).findFirst().orElse(null);
   }
 
-  /** In a tree the oldest members of each leaf are the leaders, so that only the surplus of a leaf can leave alone. */
+  /** In a tree the oldest members of each leaf are the leaders, which is safe for any search. {@code GroupLosses} has the exact rule. */
   private @Nullable VictimGroup victimGroup(IndexedGroup group, PodGroupInfo unit, boolean whole) {
     List<PodInfo> running =
         group.placed().stream().filter(pod -> group.pathOf(pod).contains(unit) && !handle.room().isVictim(pod)).toList();
@@ -127,7 +127,7 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     }
     boolean lastOfSeveral = minimum == 1 && unit.minPods() > 1; // the others have succeeded
     return minimum > (whole ? 0 : 1) || leaders > 0 || lastOfSeveral
-        ? new VictimGroup(group.sourceName() + " " + unit, List.copyOf(ordered), minimum, leaders, !unit.children().isEmpty())
+        ? new VictimGroup(group.nameOf(unit), List.copyOf(ordered), minimum, leaders, !unit.children().isEmpty())
         : null;
   }
 

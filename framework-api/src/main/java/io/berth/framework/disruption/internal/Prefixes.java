@@ -1,0 +1,45 @@
+package io.berth.framework.disruption.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The searches for how many, and which, of an ordered list of pods must leave. */
+public final class Prefixes {
+  private Prefixes() {}
+
+  /** Returns the shortest prefix that passes the test, or {@code null}. It doubles and then bisects, since long probes cost most. */
+  public static <T> @Nullable List<T> shortest(List<T> pods, Predicate<List<T>> test) {
+    int tooFew = -1;
+    int enough = 0;
+    while (!test.test(pods.subList(0, enough))) {
+      if (enough == pods.size()) {
+        return null;
+      }
+      tooFew = enough;
+      enough = Math.min(Math.max(1, 2 * enough), pods.size());
+    }
+    while (enough - tooFew > 1) {
+      int middle = (tooFew + enough) / 2;
+      if (test.test(pods.subList(0, middle))) {
+        enough = middle;
+      } else {
+        tooFew = middle;
+      }
+    }
+    return pods.subList(0, enough);
+  }
+
+  /** Returns the pods that are enough, without each pick that the others can do without. The last pick is tried first. */
+  public static <T> List<T> spareEach(List<T> picks, List<T> enough, Predicate<List<T>> suffices) {
+    List<T> kept = enough;
+    for (int i = picks.size() - 1; i >= 0; i--) {
+      List<T> fewer = new ArrayList<>(kept);
+      if (fewer.remove(picks.get(i)) && suffices.test(fewer)) {
+        kept = fewer;
+      }
+    }
+    return kept;
+  }
+}
