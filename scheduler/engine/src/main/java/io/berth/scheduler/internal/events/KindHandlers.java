@@ -4,6 +4,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 
 /**
  * Keeps the stores of all kinds but pods and nodes, and tells the queue.
@@ -22,6 +23,10 @@ public final class KindHandlers {
 
   <T extends HasMetadata> Feed.ObjectHandler<T> of(ObjectStore<T> store) {
     return new KindHandler<>(store);
+  }
+
+  private static boolean holdsDevices(HasMetadata object) {
+    return object instanceof ResourceClaim claim && claim.getStatus() != null && claim.getStatus().getAllocation() != null;
   }
 
   private final class KindHandler<T extends HasMetadata> implements Feed.ObjectHandler<T> {
@@ -50,6 +55,9 @@ public final class KindHandlers {
       long start = meter.start();
       store.put(newObject);
       queue.moveAllToActiveOrBackoffQueue(update, oldObject, newObject, null);
+      if (holdsDevices(oldObject) && !holdsDevices(newObject)) {
+        queue.devicesReleased();
+      }
       meter.handled(update, start);
     }
 

@@ -187,8 +187,14 @@ final class Places {
     return popFromBackoff && pod.mayPopEarly();
   }
 
+  /** Returns whether a gang in its backoff may lose released room to a pod that comes later in the order of tenant queues. */
+  boolean mayGangBeOvertaken() {
+    return gangsBackOff && active instanceof GroupedQueue;
+  }
+
   /** Ends the backoff of all pods that an event has woken, gangs included. */
   void endBackoffOfRejected() {
+    gangsBackOff = false;
     for (QueuedPod pod : backoff.sorted()) {
       if (pod.hasRejectors() && backoff.remove(pod)) {
         moveToActive(pod, QueueEvents.POP_FROM_BACKOFF_Q, true);
