@@ -255,7 +255,23 @@ final class BackfillRun implements ThemeRun, WorldObserver {
         || hold.placements().stream().anyMatch(member -> ThemeRun.areSiblings(others, pod.pod(), member.pod().pod())));
     boolean mayOwn = others.stream().anyMatch(theme -> theme.mayBeOwnerAgainst(pod, membersOf(hold)));
     return against(pod.pod()).anyMatch(hold::equals) && !mayOwn && !mayBeOfHeldGang && !winners.contains(pod.uid())
-        && prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod.pod()) <= priority);
+        && prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod.pod()) <= priority) && !mayGoFirst(pod.pod(), hold);
+  }
+
+  /** At equal priority, a turn yields to a gang with running members, and to an earlier job of the same queue and size. */
+  private boolean mayGoFirst(Pod pod, JobHold hold) {
+    if (isForLostMember(hold) || prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod) < priority)) {
+      return false;
+    }
+    return known().pods().stream().anyMatch(other -> PodStates.hasNode(other) && ThemeRun.areSiblings(others, pod, other))
+        || membersOf(hold).stream().map(PodInfo::pod).anyMatch(member -> mayBeEarlier(pod, member)
+            && NaivePod.of(pod).takes().equals(NaivePod.of(member).takes())
+            && others.stream().noneMatch(theme -> theme.separates(pod, member)));
+  }
+
+  private boolean mayBeEarlier(Pod pod, Pod other) {
+    return pod.getMetadata().getCreationTimestamp().compareTo(other.getMetadata().getCreationTimestamp()) < 0
+        || others.stream().anyMatch(theme -> theme.mayInheritAge(pod));
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.PendingPod;
+import io.berth.whatif.internal.plan.Question;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -231,6 +232,17 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   }
 
   /** The pod's queues are judged by the least that they can be charged, and the job's by the most. */
+  @Override
+  public boolean separates(Pod one, Pod other) {
+    var queues = new NaiveQueues(Seen.by(requireNonNull(requireNonNull(world).known())), List.of(), requireNonNull(reader));
+    return !queues.queueOf(one).equals(queues.queueOf(other));
+  }
+
+  @Override
+  public boolean mayInheritAge(Pod pod) {
+    return savesWork && reclaims != null && reclaims.mayReplaceAVictim(pod);
+  }
+
   @Override
   public boolean mayBeOwnerAgainst(PodInfo pod, List<PodInfo> job) {
     KnownCluster known = requireNonNull(requireNonNull(world).known());

@@ -310,6 +310,10 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     return rest.isQuiet();
   }
 
+  boolean mayReplaceAVictim(Pod pod) {
+    return rest.mayReplaceAVictim(pod);
+  }
+
   boolean hasReclaimOlderThan(Duration age) {
     return open.values().stream().anyMatch(reclaim -> requireNonNull(openedAt.get(reclaim)).plus(age).isBefore(world.time().now()));
   }

@@ -49,6 +49,16 @@ public interface ThemeRun {
     return themes.stream().flatMapToInt(theme -> theme.jobPriority(pod).stream()).findFirst().orElse(PodStates.priority(pod));
   }
 
+  /** Returns whether the theme has put the two pods into different queues. */
+  default boolean separates(Pod one, Pod other) {
+    return false;
+  }
+
+  /** Returns whether the pod may have the age of an evicted pod that it replaces. */
+  default boolean mayInheritAge(Pod pod) {
+    return false;
+  }
+
   /** Returns whether both pods are members of one gang. */
   static boolean areSiblings(List<ThemeRun> themes, Pod one, Pod other) {
     String gang = gangOf(themes, one);

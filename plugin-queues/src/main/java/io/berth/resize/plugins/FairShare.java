@@ -20,6 +20,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.RelevancePlugin;
+import io.berth.framework.ReservePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
@@ -77,6 +78,7 @@ public final class FairShare
       PreFilterPlugin,
       FilterPlugin,
       PostFilterPlugin,
+      ReservePlugin,
       PostBindPlugin,
       PodGroupPostFilterPlugin,
       PreemptionExtensions,
@@ -237,6 +239,23 @@ public final class FairShare
     }
     Refusal refusal = shared.args.reclaim() ? shared.serveAtOnce(pods) : Refusal.NOT_NEEDED;
     return refusal.isNeeded() ? PostFilterResult.unschedulable("reclaim: " + refusal.clause()) : PostFilterResult.unschedulable();
+  }
+
+  /** Keeps a borrower off a node for up to a second, while a job within its quota waits for its first round of reclaims. */
+  @Override
+  public Status reserve(CycleState state, PodInfo pod, String nodeName) {
+    return shared.newOwners.ownerBefore(pod, nodeName)
+        .map(queue -> Status.unschedulable("queue " + queue + " is about to reclaim its quota"))
+        .orElse(Status.SUCCESS);
+  }
+
+  /** Does nothing: {@link #reserve} keeps no record of a pod that it admits. */
+  @Override
+  public void unreserve(CycleState state, PodInfo pod, String nodeName) {}
+
+  @Override
+  public boolean reservesInPodGroupSearch() {
+    return false;
   }
 
   /** Does nothing: a reclaim ends when the watch shows the binding. */

@@ -74,11 +74,11 @@ class SeveralTurnsScenarioTest {
   }
 
   @ParameterizedTest(name = "limit {0}")
-  @ValueSource(ints = {-1, 8000})
-  void jobsUnderOneLimitCompete(int limit) {
+  @ValueSource(ints = {-1, 3999, 4000})
+  void jobsCompeteForALimitThatCannotHoldBoth(int limit) {
     pools(2).using(QueueCapacity.NAME, QueueCapacity.factory()).with(KaiQueue.of("team", "").withLimit("cpu", limit))
         .arrives(largeIn(0, "a").label("kai.scheduler/queue", "team"), largeIn(1, "b").label("kai.scheduler/queue", "team")).after(DUE)
-        .then(limit < 0 ? turnsOf("a", "b") : turnsOf("a")).run();
+        .then(limit == 3999 ? turnsOf("a") : turnsOf("a", "b")).run();
   }
 
   @Test
@@ -92,7 +92,7 @@ class SeveralTurnsScenarioTest {
 
   @Test
   void jobsNoLongerCompeteOnceTheirLimitIsLifted() {
-    pools(2).using(QueueCapacity.NAME, QueueCapacity.factory()).with(KaiQueue.of("team", "").withLimit("cpu", 8000))
+    pools(2).using(QueueCapacity.NAME, QueueCapacity.factory()).with(KaiQueue.of("team", "").withLimit("cpu", 3000))
         .arrives(largeIn(0, "a").label("kai.scheduler/queue", "team"), largeIn(1, "b").label("kai.scheduler/queue", "team")).after(DUE)
         .then(turnsOf("a")).when("the limit is lifted", stage -> stage.update(KaiQueue.of("team", ""))).after(SETTLE)
         .then(turnsOf("a", "b")).run();

@@ -98,7 +98,7 @@ final class NodePoolsScenarioTest {
 
   @Test
   void aDepartmentThatFillsOnePoolPassesABorrowersTurnInAnother() {
-    departments(1, 2).using(Backfill.NAME, Backfill.factory()).running(SharedCluster.in("a", "a-old", 2).restartPolicy("Never").on("h100"))
+    departments(1, 4).using(Backfill.NAME, Backfill.factory()).running(SharedCluster.in("a", "a-old", 2).restartPolicy("Never").on("h100"))
         .arrives(SharedCluster.in("a", "large", 3)).after(Duration.ofMinutes(6))
         .then(stage -> assertThat(stage.pod("large")).isPendingBecause("room is held for this job"))
         .arrives(many("b", 2)).after(Duration.ofMinutes(1)).then(runs("b", 2, "h100")).then(evicted()).run();

@@ -50,13 +50,18 @@ public final class PlacedPods {
     return section(queue, true).lowerKey(priority) != null;
   }
 
+  /** Returns the queues that run preemptible pods, by name. */
+  public Stream<String> queuesWithPreemptible() {
+    return keys.keySet().stream().filter(Section::preemptible).map(Section::queue).sorted();
+  }
+
   /** Returns the queue's own preemptible pods of a lower priority. */
   public Stream<QueuePod> below(String queue, int priority) {
     return pods(section(queue, true).headMap(priority, false));
   }
 
   /** Returns the queue's own pods that are preemptible, or those that are not. */
-  Stream<QueuePod> in(String queue, boolean preemptible) {
+  public Stream<QueuePod> in(String queue, boolean preemptible) {
     return pods(section(queue, preemptible));
   }
 

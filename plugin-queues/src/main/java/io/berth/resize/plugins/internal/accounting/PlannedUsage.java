@@ -136,6 +136,11 @@ public final class PlannedUsage {
     return winner != null && winner.pod().uid().equals(pod.uid());
   }
 
+  /** Returns whether a search counts running pods as leaving just now. */
+  public boolean hasAssumedVictims() {
+    return !assumedVictims.isEmpty();
+  }
+
   /** Counts a running pod as leaving during a search, or takes that back. */
   public void assumeVictim(PodInfo pod, boolean leaves) {
     assumedVictims.compute(pod.uid(), (uid, before) -> leaves ? pod : null);

@@ -67,7 +67,7 @@ public final class RunningJobs {
   /** Returns the end of the job's minimum run time, or {@code null} if that is over. */
   public @Nullable Instant protectedUntil(Job job, Duration minimum) {
     Instant end = job.started.plus(minimum);
-    return minimum.compareTo(Duration.ZERO) > 0 && end.isAfter(now) ? end : null;
+    return minimum.compareTo(Duration.ZERO) > 0 && end.isAfter(now) && end.isAfter(queues.horizon()) ? end : null;
   }
 
   public Duration runTime(PodInfo pod) {

@@ -3,14 +3,19 @@ package io.berth.resize.plugins.internal.accounting;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
+import io.berth.framework.Status;
 import io.berth.framework.VictimOrder;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.LossEstimates;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
@@ -39,15 +44,18 @@ import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +78,7 @@ public final class SchedulerQueues implements QueueListener {
   private final Map<String, Boolean> hasLeader = new HashMap<>();
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final LostPods lost;
+  private final EndedPods ended;
   private final OrphanPods orphans;
   private final GroupWarnings warnings;
   private final Batch unqueued;
@@ -81,7 +90,8 @@ public final class SchedulerQueues implements QueueListener {
   private final List<QueueListener> subscribers = new ArrayList<>();
   private long version;
   private boolean suspended;
-  private boolean hasPlaceholders;
+  private boolean savesWork;
+  private Instant horizon = Instant.MIN;
 
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
@@ -90,6 +100,7 @@ public final class SchedulerQueues implements QueueListener {
     planned.onChange(queue -> version++);
     queues = handle.informer(KaiQueue.KIND);
     lost = new LostPods(handle, this);
+    ended = new EndedPods(handle);
     orphans = new OrphanPods(handle, this);
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
@@ -112,6 +123,9 @@ public final class SchedulerQueues implements QueueListener {
     books.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     NodeConfinement.of(handle).provide(this::nodePoolOf);
+    LossEstimates.of(handle).provide((pod, rules) -> checkedProfiles.contains(pod.schedulerName()) && usesQueues(pod)
+        ? Optional.of(new Losses(this, handle, rules::groupOf))
+        : Optional.empty());
   }
 
   public static SchedulerQueues of(Handle handle) {
@@ -133,6 +147,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public PlacedPods placed() {
     return placed;
+  }
+
+  public EndedPods ended() {
+    return ended;
   }
 
   public LostPods lost() {
@@ -229,16 +247,16 @@ public final class SchedulerQueues implements QueueListener {
   }
 
   /** Returns the order of victims in a queue, the least important first. */
-  public Comparator<PodInfo> victimOrder() {
+  Comparator<PodInfo> victimOrder() {
     return Comparator.comparing(this::rank, VictimRank.MOST_IMPORTANT_FIRST).thenComparing(VictimOrder.UPSTREAM::compare)
         .thenComparing(PodInfo::key).reversed();
   }
 
-  /** Returns the placed, preemptible pods of the pod's queue that have a lower priority, the least important first. */
-  public List<PodInfo> lowerInQueueOf(PodInfo pod) {
+  /** Returns the placed, preemptible pods of the pod's queue that have a lower priority, the cheapest victim first. */
+  public List<PodInfo> lowerInQueueOf(PodInfo pod, Losses losses) {
     int priority = priority(pod);
     return placed.below(job(pod).membership().queue(), priority).map(this::info).filter(other -> priority(other) < priority)
-        .sorted(victimOrder()).toList();
+        .sorted(losses.cheapestFirst()).toList();
   }
 
   /** Returns whether queues charge or hold the latest version of a pod. */
@@ -247,14 +265,34 @@ public final class SchedulerQueues implements QueueListener {
     return known != null && accounting.job(known.key()).usesQueues();
   }
 
-  /** Makes the pods of negative priority that have no queue yield to those of queues. Call it while plugins are created. */
-  public void enablePlaceholders() {
-    hasPlaceholders = true;
+  /** Turns on the rules of {@code leastLostWork}. Call it while plugins are created. */
+  public void saveWork() {
+    savesWork = true;
   }
 
-  /** Returns whether the pod is such a pod, like those with which an autoscaler keeps spare nodes. */
+  public boolean savesWork() {
+    return savesWork;
+  }
+
+  /** Runs a search that ignores the minimum run times which end by this time. */
+  public <T> T lookingAheadTo(Instant time, Supplier<T> search) {
+    Instant outer = horizon;
+    horizon = time;
+    try {
+      return search.get();
+    } finally {
+      horizon = outer;
+    }
+  }
+
+  /** Returns the time to which the present search looks ahead, or {@link Instant#MIN}. */
+  public Instant horizon() {
+    return horizon;
+  }
+
+  /** Returns whether the pod yields to all pods of queues, like those with which an autoscaler keeps spare nodes. */
   public boolean isPlaceholder(PodInfo pod) {
-    return hasPlaceholders && pod.priority() < 0 && !usesQueues(pod) && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet");
+    return savesWork && pod.priority() < 0 && !usesQueues(pod) && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet");
   }
 
   /** Returns the accounting's entry for this very pod, or {@code null}. */
@@ -286,14 +324,27 @@ public final class SchedulerQueues implements QueueListener {
     return version;
   }
 
-  /** Runs a trial that is only about nodes: the accounting does not follow its steps, and bounds are not checked. */
+  /**
+   * Runs a trial that is only about nodes: the accounting does not follow its steps, and bounds are not checked. The devices of
+   * {@linkplain EndedPods ended pods} are free in it.
+   */
   public <T> T nodeTrial(Function<Trial, T> steps) {
     suspended = true;
     try {
-      return handle.planning().trial(steps);
+      return handle.planning().trial(trial -> {
+        StartCheck.vacate(handle, trial, ended.all());
+        return steps.apply(trial);
+      });
     } finally {
       suspended = false;
     }
+  }
+
+  /** Returns whether the job would start without its victims, and has its request await all other pods that it counts on. */
+  public Status wouldStart(Handle profile, List<PodInfo> job, List<PodInfo> victims, RoomRequest.Builder request) {
+    List<PodInfo> releasing = ended.onNodesOf(job);
+    releasing.forEach(request::await);
+    return StartCheck.wouldStartAfterLeaving(profile, job, Stream.concat(victims.stream(), releasing.stream()).toList(), request::await);
   }
 
   public boolean isSuspended() {
@@ -339,6 +390,9 @@ public final class SchedulerQueues implements QueueListener {
       accounting.putPod(after.key());
     } else if (before != null) {
       accounting.removePod(before.key());
+      if (!handle.planning().isInTrial() && RoomTracker.latest(handle, before.pod()) == null) {
+        ended.podGone(before.pod());
+      }
     }
   }
 

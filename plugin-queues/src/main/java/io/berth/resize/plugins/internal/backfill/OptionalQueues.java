@@ -7,21 +7,26 @@ import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Limits;
-import io.berth.resize.plugins.internal.limits.QuotaStanding;
 import io.berth.resize.plugins.internal.limits.WaitingJob;
 import io.berth.resize.plugins.internal.reclaim.SharedFairShare;
 import io.berth.resize.plugins.internal.reclaim.Shares;
+import io.berth.resize.queues.Breach;
+import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.PodJob;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.QueueUsage;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Consumer;
@@ -75,13 +80,13 @@ public final class OptionalQueues {
 
   /** Returns how the queues of a gang stand to their quotas once its lost members are back. */
   QuotaStanding standingOf(JobRoom lost) {
-    return queues == null ? QuotaStanding.WITHOUT_QUEUE : QuotaStanding.of(lost, queues);
+    return limits == null ? QuotaStanding.WITHOUT_QUEUE : limits.gangs().standingOf(lost);
   }
 
   /** Returns whether the pod's job stays within its quota, and a job that room is held for does not. */
   boolean isOwnerAgainst(PodInfo pod, Supplier<QuotaStanding> held) {
     QuotaStanding own = standingOf(pod);
-    return own.borrowing().size() < own.path().size() && own.isOwnerAgainst(held.get());
+    return own.ownsAnyLevel() && own.isOwnerAgainst(held.get());
   }
 
   /** Must be called when holds may admit these pods, although they keep out pods that were equal to them. */
@@ -104,6 +109,46 @@ public final class OptionalQueues {
   int priorityOfDeparted(PodInfo pod) {
     PodJob job = queues == null || pod.isSystemCritical() ? null : queues.job(pod);
     return job != null && job.usesQueues() ? job.priority() : pod.priority();
+  }
+
+  /** Returns whether the usage of queues includes the assumptions of a trial or of a search for victims. */
+  boolean isUsageAssumed() {
+    return handle.planning().isInTrial() || (queues != null && queues.planned().hasAssumedVictims());
+  }
+
+  /** Returns the pods whose devices are free in a {@link #nodeTrial}, although they are not released yet. */
+  List<PodInfo> endedPods() {
+    return queues == null ? List.of() : queues.ended().all();
+  }
+
+  /** Returns a value that is equal for pods of one queue and size whose jobs have the same minimum, and do not have it yet. */
+  Object shapeOf(PodInfo pod) {
+    PodGroupState gang = handle.podGroups().of(pod);
+    int minimum = gang == null ? 1 : gang.hasMinimum() ? 0 : gang.root().minPods();
+    List<Object> shape = List.of(minimum, pod.resources().onNode());
+    QueuePod counted = queues == null ? null : queues.counted(pod);
+    return queues == null || counted == null
+        ? shape
+        : List.of(shape, queues.job(pod).membership().queue(), queues.accounting().demand(counted, ""));
+  }
+
+  private QueueAmounts demandOfJob(PodInfo pod, SchedulerQueues all) {
+    PodGroupState gang = handle.podGroups().of(pod);
+    List<PodInfo> core = gang == null ? List.of(pod) : gang.neededWith(pod);
+    return all.accounting().demandTogether(core.stream().flatMap(member -> Stream.ofNullable(all.counted(member)))
+        .map(member -> member.withNode("")).toList());
+  }
+
+  /** Returns whether a limit, or a quota of non-preemptible pods, cannot hold the jobs of both pods. */
+  boolean competeForBound(PodInfo one, PodInfo other) {
+    SchedulerQueues all = queues;
+    if (all == null) {
+      return false;
+    }
+    Membership first = all.job(one).membership();
+    Membership second = all.job(other).membership();
+    return all.boundsOf(first).stream().filter(all.boundsOf(second)::contains).anyMatch(queue -> !Breach.ofPlacement(
+        queue, QueueUsage.placed(demandOfJob(one, all), first.preemptible()), demandOfJob(other, all), second.preemptible()).isEmpty());
   }
 
   <T> T nodeTrial(Function<Trial, T> steps) {
@@ -139,6 +184,9 @@ public final class OptionalQueues {
   boolean leavesOthersTheirShares(WaitingJob job) {
     QueueShare own = shareOf(job.head());
     if (fairShare == null || own == null) {
+      return true;
+    }
+    if (fairShare.args.savesWork() && standingOf(job.head()).borrowing().isEmpty()) {
       return true;
     }
     ShareAmounts demand = fairShare.demandOf(job.head());

@@ -7,13 +7,13 @@ import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.Prefixes;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.internal.formats.MinResources;
-import io.berth.resize.plugins.internal.limits.Prefixes;
 import io.berth.resize.plugins.internal.limits.WaitingJob;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
@@ -66,7 +66,7 @@ final class SoonestRoom {
 
   /** Prepares the search. The departed pods have just ended, and their devices and volumes count as free. */
   SoonestRoom(Handle handle, PodEnds ends, OptionalQueues queues, WaitingJob job, List<PodInfo> departed) {
-    this.departed = departed;
+    this.departed = Stream.concat(departed.stream(), queues.endedPods().stream()).toList();
     this.handle = handle;
     this.ends = ends;
     this.queues = queues;

@@ -13,15 +13,17 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.DecisionLog;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.resource.Resources;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
-import io.berth.resize.plugins.internal.limits.QuotaStanding;
 import io.berth.resize.plugins.internal.limits.WaitingJob;
 import io.berth.resize.plugins.internal.reasons.TurnNotice;
 import io.berth.resize.plugins.internal.reasons.TurnRefusals;
@@ -74,6 +76,7 @@ final class Turn {
   /** The pods that were placed during the turn and are still there, by UID. */
   private final Map<String, PodInfo> placedSince = new LinkedHashMap<>();
   private Set<String> members = Set.of();
+  private Set<Object> shapes = Set.of();
   /** The pods whose refusals show this turn. */
   private List<PodInfo> notified = List.of();
   private Choice choice;
@@ -90,6 +93,7 @@ final class Turn {
   private State state = State.DRAINING;
   private Instant obstructedAt;
   private final Instant began;
+  private final Instant waitsSince;
   private final Instant announceAt;
   private boolean announced;
 
@@ -123,6 +127,7 @@ final class Turn {
     lastEndAt = progressAt;
     obstructedAt = progressAt;
     began = progressAt;
+    waitsSince = choice.nodes.placed().stream().map(PodAges.of(handle)::since).min(Comparator.naturalOrder()).orElseThrow();
     announceAt = progressAt.plus(ANNOUNCED_AFTER);
   }
 
@@ -174,14 +179,14 @@ final class Turn {
   }
 
   private boolean sharesBoundWith(PodInfo pod) {
-    return !Collections.disjoint(queues.boundsOf(choice.nodes.placed().get(0)), queues.boundsOf(pod));
+    return queues.competeForBound(choice.nodes.placed().get(0), pod);
   }
 
   private List<String> nodes() {
     return Stream.concat(choice.nodes.placed().stream().map(PodInfo::nodeName), choice.later.keySet().stream()).distinct().toList();
   }
 
-  /** Returns whether another job is under a bound of this job's queues, or could run on one of the nodes that this one has chosen. */
+  /** Returns whether another job competes with this one for a bound, or could run on one of the nodes that this one has chosen. */
   boolean isWantedBy(WaitingJob other) {
     if (sharesBoundWith(other.head())) {
       return true;
@@ -203,9 +208,9 @@ final class Turn {
         || !standing().equals(reviewedStanding);
   }
 
-  /** The trials of other jobs do not change whether this one borrows. */
+  /** The searches of other jobs do not change whether this one borrows. */
   private QuotaStanding standing() {
-    if (!handle.planning().isInTrial()) {
+    if (!queues.isUsageAssumed()) {
       standing = queues.standingOf(choice.nodes.placed().get(0));
     }
     return standing;
@@ -349,6 +354,7 @@ final class Turn {
     choice = next;
     reviewedStanding = standing();
     members = uids(job.pods());
+    shapes = job.core().stream().map(queues::shapeOf).collect(Collectors.toSet());
     queues.admissionChanged(job.pods());
     awaited.clear();
     pods.forEach(pod -> awaited.put(pod.uid(), pod));
@@ -392,12 +398,23 @@ final class Turn {
     Instant start = hold.start();
     return pod -> {
       if (own.contains(pod.uid()) || queues.priority(pod) > queues.priority(lowest) || parts.lostMembers.isReplacement(pod)
-          || parts.laterPods.isFor(pod)
+          || parts.laterPods.isFor(pod) || (queues.priority(pod) == queues.priority(lowest) && yieldsTo(pod))
           || (start != null && requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start))) {
         return JobRoom.Access.OPEN;
       }
       return queues.isOwnerAgainst(pod, this::standing) ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
     };
+  }
+
+  /**
+   * Returns whether the pod's job would start before this one without any hold, at equal priority. That is so for a broken gang whose
+   * survivors run, and for an earlier job of the same queue and shape, which has been evicted or has lost its turn.
+   */
+  boolean yieldsTo(PodInfo pod) {
+    if (handle.podGroups().of(pod) instanceof IndexedGroup gang && gang.isBroken()) {
+      return true;
+    }
+    return PodAges.of(handle).since(pod).isBefore(waitsSince) && shapes.contains(queues.shapeOf(pod));
   }
 
   private static List<PodInfo> existingPods(JobHold hold) {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the first waiting job its {@link Turn}, for all profiles. Later jobs have their turns at the same time if they do not compete. Two
- * jobs compete if one queue bounds both, or if one could run on a node that is chosen for the other.
+ * jobs compete if a bound of their queues cannot hold both, or if one could run on a node that is chosen for the other.
  *
  * <pre>
  *  waiting --first in order, and room can come free--&gt; its turn --placed, deleted, or wins room by evictions--&gt; over
@@ -178,7 +178,9 @@ public final class Turns implements HeldRoom.TurnGiver {
   /** Holds admit a pod by its priority and its end, unless they are for its own job. A job is activated when its turn begins. */
   @Override
   public @Nullable Object admissionKey(PodInfo pod) {
-    return turnOf(pod) != null || lostMembers.isReplacement(pod) || parts.laterPods().isFor(pod) ? null : ends.deadlinesOf(pod);
+    boolean isUnique = turns.stream().anyMatch(turn -> turn.isFor(pod) || turn.yieldsTo(pod)) || lostMembers.isReplacement(pod)
+        || parts.laterPods().isFor(pod);
+    return isUnique ? null : ends.deadlinesOf(pod);
   }
 
   private void reviewIfMember(PodInfo pod) {

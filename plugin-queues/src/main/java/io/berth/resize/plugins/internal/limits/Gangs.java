@@ -4,15 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
+import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.MinResources;
-import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
@@ -76,7 +79,30 @@ public final class Gangs {
   public QuotaStanding standingOf(PodInfo pod) {
     PodGroupState group = handle.podGroups().of(pod);
     invalidateIfOutdated();
-    return standings.computeIfAbsent(pod.uid(), uid -> QuotaStanding.of(pod, group, queues));
+    return standings.computeIfAbsent(pod.uid(), uid -> standingWith(pod, unchargedPartOf(pod, group)));
+  }
+
+  /** Returns the standing with the pods that a hold keeps room for. */
+  public QuotaStanding standingOf(JobRoom hold) {
+    PodInfo first = hold.arriving().get(0).pod();
+    return standingWith(first, queues.jobRoom().demandOf(hold, queues.job(first).membership().queue()));
+  }
+
+  /** Returns the demand of the pod and the rest of its gang's core, without the members that are placed or have won their room. */
+  private QueueAmounts unchargedPartOf(PodInfo pod, @Nullable PodGroupState group) {
+    Stream<PodInfo> siblings = Stream.ofNullable(group).flatMap(gang -> gang.neededWith(pod).stream());
+    return queues.demandOf(Stream.concat(Stream.of(pod), siblings.filter(other -> !other.uid().equals(pod.uid())))
+        .filter(member -> Stream.ofNullable(queues.counted(member)).noneMatch(queues.planned()::isReserved)).toList());
+  }
+
+  private QuotaStanding standingWith(PodInfo pod, QueueAmounts uncharged) {
+    String leaf = queues.job(pod).membership().queue();
+    NodePools pools = NodePools.of(queues.accounting());
+    String pool = pools.ofQueue(leaf);
+    QueuePod counted = queues.counted(pod);
+    QueueAmounts job = uncharged.isZero() && counted != null ? queues.accounting().demand(counted, pod.nodeName()) : uncharged;
+    return QuotaStanding.of(pools.quotasIn(pool).path(leaf),
+        queue -> ShareAmounts.of(pools.partIn(pool, queue, queues.planned()::of).allocated().plus(uncharged)), ShareAmounts.of(job));
   }
 
   /** Returns why the pod, or else its gang, has no room in its queues; or {@code null}. */
@@ -171,15 +197,10 @@ public final class Gangs {
       QueueInfo theirs = member == null ? null : tree.queue(member.queue());
       return theirs != null && !theirs.equals(own) && Stream.of(QueueResource.values()).anyMatch(resource -> {
         BigDecimal used = tree.usage(theirs.name()).allocated().get(resource);
-        return amounts.get(resource).signum() > 0 && isAboveQuota(theirs, resource, used)
-            && (!isAboveQuota(own, resource, after.get(resource)) || after.get(resource).compareTo(used) <= 0);
+        return amounts.get(resource).signum() > 0 && QuotaStanding.isAbove(theirs, resource, used)
+            && (!QuotaStanding.isAbove(own, resource, after.get(resource)) || after.get(resource).compareTo(used) <= 0);
       });
     };
-  }
-
-  static boolean isAboveQuota(QueueInfo queue, QueueResource resource, BigDecimal amount) {
-    BigDecimal quota = queue.bound(Bound.QUOTA, resource);
-    return quota != null && amount.compareTo(quota) > 0;
   }
 
   /** Returns the demand of the missing core of the pod's gang, or {@code null} if the pod is placed alone. */

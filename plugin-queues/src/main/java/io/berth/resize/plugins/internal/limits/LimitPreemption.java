@@ -143,8 +143,9 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     remedies.searchBegins(pod);
-    LimitSearch.Result found = remedies.searchInQueue(job, pod);
-    if (found == null || remedies.ownerAgainst(found) != null
+    LimitSearch search = remedies.searchInQueue(pod);
+    LimitSearch.Result found = search.find(job);
+    if (found == null || remedies.objectionToVictims(job, pod, found, search.losses) != null
         || !remedies.open(found, "Preempted by " + job.name() + " at a limit of queue " + queue)) {
       refused.add(shape);
     }

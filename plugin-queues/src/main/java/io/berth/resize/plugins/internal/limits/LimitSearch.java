@@ -10,10 +10,15 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.GroupLosses;
+import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.plugins.internal.accounting.Losses;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,23 +43,32 @@ public final class LimitSearch {
   private final PodInfo preemptor;
   private final VictimRules rules;
   private final Snapshot snapshot;
+  final Losses losses;
   private final List<PodInfo> leaving;
   private final List<PodInfo> candidates;
 
   /** The pods that get room, each with its node, and those that leave for them. */
   record Result(List<PodInfo> placed, List<PodInfo> victims) {}
 
-  /** The pods are those of lower priority, least important first. Pods that a disruption budget protects are taken last. */
-  public LimitSearch(Handle handle, DisruptionBudgets budgets, PodInfo preemptor, VictimRules rules, List<PodInfo> lower) {
+  /**
+   * Prepares a search among the lower priorities of the preemptor's queue that pass a test.
+   *
+   * @param budgets {@code null} if no queue plugin may read them. Pods that a budget protects are taken last
+   */
+  public LimitSearch(Handle handle, @Nullable DisruptionBudgets budgets, PodInfo preemptor, VictimRules rules, Predicate<PodInfo> among) {
+    SchedulerQueues queues = SchedulerQueues.of(handle);
+    this.losses = new Losses(queues, handle, rules::groupOf);
+    List<PodInfo> lower = queues.lowerInQueueOf(preemptor, losses).stream().filter(among).toList();
     this.handle = handle;
     this.preemptor = preemptor;
     this.rules = rules;
     this.snapshot = handle.planning().currentSnapshot();
-    this.leaving = Stream.concat(lower.stream().filter(handle.room()::isLeaving), Remedies.leavingSoon(handle).stream()).toList();
-    DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
+    this.leaving = Stream.of(lower.stream().filter(handle.room()::isLeaving).toList(), Remedies.leavingSoon(handle), queues.ended().all())
+        .flatMap(List::stream).toList();
+    DisruptionBudgets.Account account = budgets == null ? null : budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
     Map<Boolean, List<PodInfo>> byProtection = lower.stream().filter(pod -> !pod.terminating() && !handle.room().isVictim(pod))
         .filter(this::isAllowed)
-        .collect(Collectors.partitioningBy(pod -> account.take(pod) != null));
+        .collect(Collectors.partitioningBy(pod -> account != null && account.take(pod) != null));
     this.candidates = Stream.of(false, true).flatMap(last -> requireNonNull(byProtection.get(last)).stream()).toList();
   }
 
@@ -65,8 +79,17 @@ public final class LimitSearch {
         && rules.mayEvict(pod, node) instanceof PreemptionEligibility.Eligible;
   }
 
-  /** Returns the node and the victims, or {@code null}. There are no victims if pods that are leaving release enough. */
-  @Nullable Result find() {
+  boolean hasMoreCandidatesThan(LimitSearch other) {
+    return candidates.size() > other.candidates.size();
+  }
+
+  /** Returns the nodes and the victims, or {@code null}. There are no victims if pods that are leaving release enough. */
+  @Nullable Result find(WaitingJob job) {
+    PodGroupState gang = job.gang();
+    return gang == null ? findForPod() : findForGang(gang, job.core());
+  }
+
+  private @Nullable Result findForPod() {
     List<String> nodes = snapshot.nodes().stream().map(NodeInfo::name).toList();
     if (fitting(candidates, nodes).isEmpty()) {
       return null;
@@ -75,16 +98,17 @@ public final class LimitSearch {
     Set<String> vacated = Stream.concat(picks.stream(), leaving.stream()).map(PodInfo::nodeName).collect(Collectors.toSet());
     return fitting(picks, nodes).stream().sorted(Comparator.comparing(node -> !vacated.contains(node))).limit(COMPARED_NODES)
         .map(node -> new Result(List.of(preemptor.withNodeName(node)), withGroups(spare(picks, node))))
-        .min(Comparator.comparingInt(result -> result.victims.size())).orElse(null);
+        .min(Comparator.comparing((Result result) -> losses.of(result.victims)).thenComparingInt(result -> result.victims.size()))
+        .orElse(null);
   }
 
-  /** As {@link #find}, for members that need their gang's search. They take the nodes of the victims first, so that fewer are needed. */
-  @Nullable Result findFor(PodGroupState gang, List<PodInfo> core) {
+  /** The members take the nodes of the victims first, so that fewer are needed. */
+  private @Nullable Result findForGang(PodGroupState gang, List<PodInfo> core) {
     Function<List<PodInfo>, PodGroupFit> search = picks -> {
       List<PodInfo> gone = Stream.concat(leaving.stream(), withGroups(picks).stream()).toList();
       Set<String> vacated = gone.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
       return handle.planning().trial(trial -> {
-        gone.forEach(trial::remove);
+        StartCheck.vacate(handle, trial, gone);
         return gang.search(trial, core, node -> vacated.contains(node) ? 0 : 1);
       });
     };
@@ -133,7 +157,8 @@ public final class LimitSearch {
     Map<String, PodInfo> victims = new LinkedHashMap<>();
     for (PodInfo pick : picks) {
       VictimGroup group = rules.groupOf(pick);
-      List<PodInfo> together = group == null ? List.of(pick) : group.leavingWith(pick, pod -> victims.containsKey(pod.uid()));
+      List<PodInfo> together =
+          group == null ? List.of(pick) : GroupLosses.leavingWith(handle, group, pick, pod -> victims.containsKey(pod.uid()));
       if (!victims.containsKey(pick.uid()) && (group == null || together.stream().allMatch(this::isAllowed))) {
         together.forEach(pod -> victims.put(pod.uid(), pod));
       }
@@ -144,7 +169,7 @@ public final class LimitSearch {
   private List<String> fitting(List<PodInfo> picks, List<String> nodes) {
     List<PodInfo> victims = withGroups(picks);
     Map<String, Status> statuses = handle.planning().trial(trial -> {
-      leaving.forEach(trial::remove);
+      StartCheck.vacate(handle, trial, leaving);
       victims.forEach(trial::remove);
       return trial.fits(preemptor, nodes);
     });

@@ -10,10 +10,8 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
-import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.TimedRefusals;
@@ -24,8 +22,10 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
+import io.berth.resize.plugins.internal.accounting.Losses;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
  * The order of remedies for a pod of a queue: room that is already coming free, a reclaim, a preemption, a plan. Each waits for the refusal
  * of the earlier ones. A round of reclaims looks for room that is coming free itself, but only for a pod within its share.
  *
- * <p>A preemption can run no trial inside its cycle. So if such room may suffice, or an owner may object, the pod is checked in a task and
- * preempts in its next cycle. For example, a reclaim frees eight GPUs for a pod that needs one. A second pod gets one of the other seven.
+ * <p>A preemption can run no trial inside its cycle. So if such room may suffice, or there may be an objection to its victims, the pod is
+ * checked in a task and preempts in its next cycle.
+ * For example, a reclaim frees eight GPUs for a pod that needs one. A second pod gets one of the other seven.
  */
 public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   private static final String CHECK_FIRST = "room that is coming free, and the quotas of other queues, are checked first";
@@ -90,6 +91,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       keys.forEach(key -> check(key, objectionsByShape));
     });
     RemedyOrder.of(handle).putBeforePlans(this);
+    queues.ended().onRelease(this::checkAllAgain);
   }
 
   public void reclaimWith(Reclaiming rounds, Owners waiting) {
@@ -103,14 +105,14 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return budgets;
   }
 
-  public void ownersChanged() {
+  public void checkAllAgain() {
     uncleared.forEach(checks::add);
   }
 
   /** Answers a preemption in the pod's cycle. A reclaim that has yet to answer refuses it by itself. */
   public PreemptionEligibility mayPreempt(PodInfo pod) {
     if (!hasVictims(pod) || awaitsReclaim(pod) || cleared.remove(pod.key()) || WaitingJob.of(pod, handle) == null
-        || (!mayFitWithoutLeavingPods(pod) && !mayOwnerObject(pod))) {
+        || (!mayFitWithoutLeavingPods(pod) && !mayMeetObjection(pod))) {
       uncleared.remove(pod.key());
       refusals.withdraw(pod, Remedy.PREEMPTION_CHECK);
       if (!awaitsReclaim(pod)) {
@@ -151,6 +153,10 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return reclaiming != null && reclaiming.hasYetToRefuse(pod);
   }
 
+  private boolean mayMeetObjection(PodInfo pod) {
+    return mayOwnerObject(pod) || !queues.ended().all().isEmpty() || CheaperVictims.of(pod, queues, handle).isPresent();
+  }
+
   private boolean mayOwnerObject(PodInfo pod) {
     return owners != null && owners.mayObjectTo(pod);
   }
@@ -184,8 +190,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       handle.activate(pod);
       return;
     }
-    Refusal objection = !mayOwnerObject(pod) ? null : objectionsByShape
-        .computeIfAbsent(job.shape(queues), shape -> Optional.ofNullable(searchInQueue(job, pod)).map(this::ownerAgainst)).orElse(null);
+    Refusal objection = !mayMeetObjection(pod) ? null
+        : objectionsByShape.computeIfAbsent(job.shape(queues), shape -> Optional.ofNullable(objectionToPreemption(job, pod))).orElse(null);
     if (objection == null) {
       cleared.add(key);
     } else {
@@ -197,6 +203,14 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
   }
 
+  private boolean needsOnlyRoomComingFree(WaitingJob job) {
+    if (queues.ended().all().isEmpty() && placeInRoomComingFree(job).isEmpty()) {
+      return false;
+    }
+    List<PodInfo> placed = queues.nodeTrial(trial -> job.search(trial, node -> 0));
+    return placed.isEmpty() ? !placeInRoomComingFree(job).isEmpty() : !queues.ended().onNodesOf(placed).isEmpty();
+  }
+
   private List<PodInfo> placeInRoomComingFree(WaitingJob job) {
     List<PodInfo> leaving = leavingSoon(handle);
     return leaving.isEmpty() ? List.of() : queues.nodeTrial(trial -> {
@@ -205,16 +219,31 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     });
   }
 
-  /** Searches victims among the pods of the job's queue that have a lower priority than this member. */
-  LimitSearch.@Nullable Result searchInQueue(WaitingJob job, PodInfo member) {
-    VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, member);
-    var search = new LimitSearch(handle, requireNonNull(budgets), member, rules, queues.lowerInQueueOf(member));
-    PodGroupState gang = job.gang();
-    return gang == null ? search.find() : search.findFor(gang, job.core());
+  /** Predicts the victims of the job's preemption, and returns why they should stay for now, or {@code null}. */
+  private @Nullable Refusal objectionToPreemption(WaitingJob job, PodInfo member) {
+    LimitSearch search = searchInQueue(member);
+    boolean mayWait = CheaperVictims.of(member, queues, handle)
+        .filter(rule -> rule.atDeadline(() -> searchInQueue(member)).hasMoreCandidatesThan(search)).isPresent();
+    LimitSearch.Result found = mayWait || mayOwnerObject(member) || !queues.ended().all().isEmpty() ? search.find(job) : null;
+    if (found == null) {
+      return null;
+    }
+    // The dry run of a preemption would see these devices as taken.
+    return queues.ended().onNodesOf(found.placed()).isEmpty()
+        ? objectionToVictims(job, member, found, search.losses)
+        : PreemptionRefusals.DEVICES_COMING_FREE;
   }
 
-  @Nullable Refusal ownerAgainst(LimitSearch.Result found) {
-    return owners == null ? null : owners.objectionTo(found.placed(), found.placed(), found.victims());
+  /** Returns a search among the pods of the job's queue that have a lower priority than this member. */
+  LimitSearch searchInQueue(PodInfo member) {
+    return new LimitSearch(handle, budgets, member, handle.room().victimRules(EvictionCause.PREEMPTION, member), any -> true);
+  }
+
+  /** Returns a refusal if the job should wait for cheaper victims, or if an owner would take its room. */
+  @Nullable Refusal objectionToVictims(WaitingJob job, PodInfo member, LimitSearch.Result found, Losses losses) {
+    Refusal wait = CheaperVictims.of(member, queues, handle).map(rule -> rule.insteadOf(found.victims(), losses,
+        () -> Optional.ofNullable(searchInQueue(member).find(job)).map(LimitSearch.Result::victims).orElse(List.of()))).orElse(null);
+    return wait != null || owners == null ? wait : owners.objectionTo(found.placed(), found.placed(), found.victims());
   }
 
   /** Holds the room and evicts the victims, if the job would then start. */
@@ -222,7 +251,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).allOrNothing(found.placed().size() > 1);
     found.placed().forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
     found.victims().forEach(victim -> request.evict(victim, message));
-    boolean opened = StartCheck.wouldStartAfterLeaving(handle, found.placed(), found.victims(), request::await).isSuccess()
+    boolean opened = queues.wouldStart(handle, found.placed(), found.victims(), request).isSuccess()
         && handle.room().open(request.build(), new RoomListener() {}) instanceof RoomService.Opening.Opened;
     if (opened && !found.victims().isEmpty()) {
       handle.metrics().preemptionVictims(found.victims().size());
@@ -265,8 +294,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   public @Nullable String objectionTo(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims) {
     PodInfo first = job.get(0).withNodeName("");
     WaitingJob waiting = queues.counted(first) == null || !handle.planning().isRunning() ? null : WaitingJob.of(first, handle);
-    if (waiting == null || placeInRoomComingFree(waiting).isEmpty()
-        || !queues.nodeTrial(trial -> waiting.search(trial, node -> 0)).isEmpty()) {
+    if (waiting == null || !needsOnlyRoomComingFree(waiting)) {
       Refusal objection = owners == null ? null : owners.objectionTo(job, arriving, victims);
       return objection == null ? null : objection.clause();
     }

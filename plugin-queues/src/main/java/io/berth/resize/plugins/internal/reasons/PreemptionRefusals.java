@@ -7,6 +7,10 @@ import java.time.Instant;
 
 /** The refusals of a preemption within a queue, and those that apply to every eviction. */
 public final class PreemptionRefusals {
+  public static final Refusal DEVICES_COMING_FREE = Refusal.of(RefusalKind.ROOM_COMING_FREE, "claims",
+      "No pod is evicted for the job yet, because the devices of ended pods are being released.")
+      .withClause("the devices of ended pods are being released");
+
   private PreemptionRefusals() {}
 
   public static Refusal minRuntime(Instant until) {
@@ -18,6 +22,17 @@ public final class PreemptionRefusals {
   public static Refusal delayed(String setting, Instant until) {
     return Refusal.of(RefusalKind.EVICTIONS_DELAYED, setting,
         "The job can evict other pods from " + Figures.time(until) + ", when its own " + setting + " ends.").endingAt(until);
+  }
+
+  public static Refusal cheaperVictims(Instant until) {
+    return Refusal.of(RefusalKind.EVICTIONS_DELAYED, Obstacle.POLICY, "The job gets its room by " + Figures.time(until)
+        + ", when the minimum run time has ended for victims that lose much less work.").endingAt(until)
+        .withClause("it waits for victims that lose less work");
+  }
+
+  /** Returns whether this is the answer of a search that has found victims, and only waits for {@linkplain #cheaperVictims cheaper ones}. */
+  public static boolean awaitsCheaperVictims(Refusal refusal) {
+    return refusal.kind() == RefusalKind.EVICTIONS_DELAYED && refusal.subject().equals(Obstacle.POLICY);
   }
 
   /** Returns the refusal to evict for a job whose room this waiting pod would reclaim. */

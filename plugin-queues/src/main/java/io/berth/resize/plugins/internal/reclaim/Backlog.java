@@ -16,6 +16,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.limits.Remedies;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
@@ -81,6 +82,9 @@ public final class Backlog implements Remedies.Reclaiming {
   public boolean add(PodInfo pod) {
     Entry entry = entry(pod);
     Refusal answer = answerTo(pod);
+    if (answer == null && shared.args.reclaim() && !awaitsRoom(pod)) {
+      shared.newOwners.asks(pod);
+    }
     if (answer == null || (entry.refusedWhileHeld && !shared.limits.held().contains(pod))) {
       ask(pod);
     } else if (!answer.isNeeded() && !entry.refusedWhileHeld && !entry.askedAgain) {
@@ -88,7 +92,12 @@ public final class Backlog implements Remedies.Reclaiming {
       entry.askedAgain = true;
     }
     requestRoundFor(pod);
-    return answerTo(pod) != null;
+    return isFinal(answerTo(pod));
+  }
+
+  /** Later remedies wait while a reclaim only waits for cheaper victims. */
+  private static boolean isFinal(@Nullable Refusal answer) {
+    return answer != null && !PreemptionRefusals.awaitsCheaperVictims(answer);
   }
 
   private void ask(PodInfo pod) {
@@ -124,7 +133,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   @Override
   public boolean hasYetToRefuse(PodInfo pod) {
-    return shared.profiles.containsKey(pod.schedulerName()) && answerTo(pod) == null;
+    return shared.profiles.containsKey(pod.schedulerName()) && !isFinal(answerTo(pod));
   }
 
   /** Adds the pod if its cycle leaves it pending, even if another plugin ends PostFilter early. */
@@ -297,7 +306,7 @@ public final class Backlog implements Remedies.Reclaiming {
       entry.askedAgain = false;
       shared.observers.forEach(observer -> observer.refused(pod, refusal.clause()));
     }
-    if (before != null && before.isNeeded() == refusal.isNeeded()) {
+    if (before != null && isFinal(before) && before.isNeeded() == refusal.isNeeded()) {
       return;
     }
     if (entry.refusedWhileHeld) {

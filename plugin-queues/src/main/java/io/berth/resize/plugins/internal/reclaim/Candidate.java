@@ -6,13 +6,8 @@ import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 
-/**
- * A placed, preemptible pod with its queue and the effective requests that it is charged.
- *
- * @param lostWork none for a placeholder, and for all pods under KAI's rules
- * @param losesLittle whether {@code leastLostWork} lets a loan take it
- */
-record Candidate(PodInfo pod, QueuePod counted, QueueShare queue, QueueAmounts charge, LostWork lostWork, boolean losesLittle) {
+/** A placed, preemptible pod with its queue and the effective requests that it is charged. */
+record Candidate(PodInfo pod, QueuePod counted, QueueShare queue, QueueAmounts charge) {
   boolean isPlaceholder() {
     return queue.equals(ReclaimCheck.PLACEHOLDERS);
   }

@@ -1,75 +1,47 @@
 package io.berth.resize.plugins.internal.reclaim;
 
-import static java.util.Objects.requireNonNull;
-
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
-import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.plugins.internal.accounting.Losses;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
-import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An index of the pods that a reclaim might evict, built at most once in a round. */
+/** The pods that a reclaim might evict, for one round. Most rounds refuse every job, so a queue's pods are read only when it may give. */
 final class Candidates {
+  private final SharedFairShare shared;
+  private final SchedulerQueues queues;
+  private final Handle handle;
+  private final Supplier<Snapshot> snapshot;
+  private final Losses losses;
   private final Comparator<Candidate> leastImportantFirst;
-  private final Map<String, Candidate> byUid = new HashMap<>();
-  private final Map<QueueShare, List<Candidate>> byQueue = new LinkedHashMap<>();
-  private final Map<String, QueueShare> orphans = new TreeMap<>();
-  private final @Nullable RunningJobs running;
+  private final Map<String, Optional<Candidate>> byUid = new HashMap<>();
+  private final Map<QueueShare, List<Candidate>> byQueue = new HashMap<>();
+  private final Map<QueueShare, Loanable> loanableByQueue = new HashMap<>();
+  private final Map<String, QueueShare> orphans = new HashMap<>();
 
-  Candidates(Snapshot snapshot, SharedFairShare shared, Handle handle) {
-    SchedulerQueues queues = shared.queues;
-    running = shared.args.savesWork() ? new RunningJobs(queues, handle) : null;
-    leastImportantFirst = Comparator.comparing(Candidate::pod, queues.victimOrder());
-    for (NodeInfo node : snapshot.nodes()) {
-      for (PodInfo pod : node.pods()) {
-        QueuePod counted = queues.counted(pod);
-        if (counted != null && !pod.terminating()) {
-          add(pod, counted, queues.accounting(), shared.shares.byName());
-        } else if (queues.isPlaceholder(pod) && !pod.terminating() && handle.podGroups().of(pod) == null) {
-          QueuePod read = QueuePod.of(pod);
-          add(new Candidate(pod, read, ReclaimCheck.PLACEHOLDERS, queues.accounting().demand(read, pod.nodeName()), LostWork.NONE, true));
-        }
-      }
-    }
-    byQueue.values().forEach(pods -> pods.sort(leastImportantFirst));
-  }
+  /** The pods of a queue that lose little work, and whether it has any others. */
+  record Loanable(List<Candidate> pods, boolean hasOthers) {}
 
-  private void add(PodInfo pod, QueuePod counted, QueueAccounting accounting, Map<String, QueueShare> shares) {
-    Membership member = accounting.membership(counted);
-    QueueShare queue = shares.get(member.queue());
-    if (queue == null && member.preemptible() && !member.queue().isEmpty() && accounting.tree().defect(member.queue()) != null) {
-      queue = orphans.computeIfAbsent(member.queue(), ReclaimCheck::orphan);
-    }
-    if (queue != null && member.preemptible()) {
-      QueueAmounts charge = accounting.demand(counted, pod.nodeName());
-      Duration runTime = running == null ? null : running.runTime(pod);
-      add(runTime == null
-          ? new Candidate(pod, counted, queue, charge, LostWork.NONE, true)
-          : new Candidate(pod, counted, queue, charge, LostWork.of(pod, charge, runTime), LostWork.isLittle(pod, runTime)));
-    }
-  }
-
-  private void add(Candidate candidate) {
-    byUid.put(candidate.pod().uid(), candidate);
-    byQueue.computeIfAbsent(candidate.queue(), unused -> new ArrayList<>()).add(candidate);
+  Candidates(Supplier<Snapshot> snapshot, SharedFairShare shared, Handle handle, Losses losses) {
+    this.snapshot = snapshot;
+    this.shared = shared;
+    this.queues = shared.queues;
+    this.handle = handle;
+    this.losses = losses;
+    leastImportantFirst = Comparator.comparing(Candidate::pod, losses.cheapestFirst());
   }
 
   Comparator<Candidate> leastImportantFirst() {
@@ -77,25 +49,57 @@ final class Candidates {
   }
 
   @Nullable Candidate get(PodInfo pod) {
-    return byUid.get(pod.uid());
+    return byUid.computeIfAbsent(pod.uid(), uid -> Optional.ofNullable(snapshot.get().node(pod.nodeName())).map(node -> node.pod(uid))
+        .filter(placed -> !placed.terminating()).map(this::read)).orElse(null);
   }
 
-  /** Returns the queues that have candidates. */
-  Set<QueueShare> queues() {
-    return byQueue.keySet();
+  private @Nullable Candidate read(PodInfo pod) {
+    QueueAccounting accounting = queues.accounting();
+    QueuePod counted = queues.counted(pod);
+    if (counted == null) {
+      QueuePod placeholder = queues.isPlaceholder(pod) && handle.podGroups().of(pod) == null ? QueuePod.of(pod) : null;
+      return placeholder == null ? null
+          : new Candidate(pod, placeholder, ReclaimCheck.PLACEHOLDERS, accounting.demand(placeholder, pod.nodeName()));
+    }
+    Membership member = accounting.membership(counted);
+    QueueShare queue = member.preemptible() ? shareOf(member.queue()) : null;
+    return queue == null ? null : new Candidate(pod, counted, queue, accounting.demand(counted, pod.nodeName()));
   }
 
-  /** Returns those of the {@link #queues} that are gone or have no root, by name. */
-  Collection<QueueShare> orphanQueues() {
-    return orphans.values();
+  private @Nullable QueueShare shareOf(String queue) {
+    QueueShare share = shared.shares.byName().get(queue);
+    boolean isOrphan = share == null && !queue.isEmpty() && queues.accounting().tree().defect(queue) != null;
+    return isOrphan ? orphans.computeIfAbsent(queue, ReclaimCheck::orphan) : share;
+  }
+
+  /** Returns the queues that run preemptible pods and may give them up, with stand-ins for placeholders and orphans. */
+  List<QueueShare> giversBy(ReclaimCheck check) {
+    Stream<QueueShare> real = queues.placed().queuesWithPreemptible().flatMap(queue -> Stream.ofNullable(shareOf(queue)));
+    return Stream.concat(shared.hasPlaceholders() ? Stream.of(ReclaimCheck.PLACEHOLDERS) : Stream.empty(), real.filter(check::mayTakeFrom))
+        .toList();
   }
 
   /** Returns a queue's own pods, least important first. */
   List<Candidate> of(QueueShare queue) {
-    return byQueue.getOrDefault(queue, List.of());
+    return byQueue.computeIfAbsent(queue, unused -> sorted(podsOf(queue)));
   }
 
-  Comparator<Candidate> order(Map<QueueShare, Integer> donorRanks) {
-    return Comparator.comparing((Candidate pod) -> requireNonNull(donorRanks.get(pod.queue()))).thenComparing(leastImportantFirst);
+  /** Returns those of them that {@code leastLostWork} lets a loan take. */
+  Loanable loanableOf(QueueShare queue) {
+    return loanableByQueue.computeIfAbsent(queue, unused -> {
+      List<PodInfo> all = podsOf(queue);
+      List<PodInfo> little = all.stream().filter(losses::isLittle).toList();
+      return new Loanable(sorted(little), little.size() < all.size());
+    });
+  }
+
+  private List<PodInfo> podsOf(QueueShare queue) {
+    return queue.equals(ReclaimCheck.PLACEHOLDERS)
+        ? snapshot.get().nodes().stream().flatMap(node -> node.pods().stream()).filter(queues::isPlaceholder).toList()
+        : queues.placed().in(queue.name(), true).map(queues::info).toList();
+  }
+
+  private List<Candidate> sorted(List<PodInfo> pods) {
+    return pods.stream().flatMap(pod -> Stream.ofNullable(get(pod))).sorted(leastImportantFirst).toList();
   }
 }

@@ -10,10 +10,9 @@ import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
-import io.berth.resize.plugins.internal.limits.Limits;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,18 +35,37 @@ final class JobReclaim {
   private static final int COMPARED_PLACEMENTS = 8;
 
   private final SchedulerQueues queues;
-  private final Limits limits;
+  private final SharedFairShare shared;
   private final int comparedPlacements;
   private final ReclaimRound round;
   private final AskingJob job;
   private final List<Refusal> reasons = new ArrayList<>();
+  /** The last dry run that has found room for only some members. */
+  private List<ReclaimChoice> partial = List.of();
 
   JobReclaim(SharedFairShare shared, ReclaimRound round, AskingJob job) {
     this.queues = shared.queues;
-    this.limits = shared.limits;
+    this.shared = shared;
     this.comparedPlacements = shared.args.savesWork() ? Integer.MAX_VALUE : COMPARED_PLACEMENTS;
     this.round = round;
     this.job = job;
+  }
+
+  /** As {@link #find}, but the victims of a group are compared with their {@link Alternatives}. */
+  List<ReclaimChoice> findBest() {
+    return job.isSingle() ? find() : Alternatives.best(queues, round, this::attempt);
+  }
+
+  Alternatives.Attempt attempt() {
+    partial = List.of();
+    List<ReclaimChoice> found = find();
+    PodGroupState gang = job.gang();
+    if (!found.isEmpty()) {
+      return new Alternatives.Attempt(found, true);
+    }
+    return victims(partial).findAny().isEmpty() || (gang != null && placeWithoutPossibleVictims(gang).isEmpty())
+        ? Alternatives.Attempt.HOPELESS
+        : new Alternatives.Attempt(partial, false);
   }
 
   /** Returns a reclaim for each missing member, or none. */
@@ -77,7 +95,7 @@ final class JobReclaim {
 
   private boolean fitsAlready(PodGroupState gang) {
     Asker first = job.core().get(0);
-    return limits.gangs().hold(first.pod(), first.counted()) == null
+    return shared.limits.gangs().hold(first.pod(), first.counted()) == null
         && searchWithout(gang, Stream.empty(), node -> 0).status().isSuccess();
   }
 
@@ -89,22 +107,24 @@ final class JobReclaim {
       }
     }
     reasons.add(ReclaimRefusals.NO_PLACEMENT);
-    return options.stream().min(Comparator.comparing(this::lostWork).thenComparingLong(option -> victims(option).count()))
+    return options.stream().min(Alternatives.cheapestFirst(queues, round))
         .orElseGet(() -> gang.root().tree().skip(1).anyMatch(PodGroupInfo::hasTopology) ? onChosenNodes(gang) : List.of());
   }
 
-  private LostWork lostWork(List<ReclaimChoice> reclaims) {
-    return victims(reclaims).map(pod -> requireNonNull(round.candidates().get(pod)).lostWork()).reduce(LostWork.NONE, LostWork::plus);
+  /** Returns the members' nodes by UID as if all possible victims had left, or none. */
+  private Map<String, String> placeWithoutPossibleVictims(PodGroupState gang) {
+    ReclaimCheck check = round.check(job.core().get(0), job.demand(queues));
+    var rules = new ReclaimRules(shared, round, job.core().get(0));
+    List<PodInfo> possible = check.excess() != null ? List.of() : round.candidates().giversBy(check).stream()
+        .flatMap(queue -> rules.affordableIn(queue, check).stream()).map(Candidate::pod).toList();
+    Map<String, Long> victimsByNode = possible.stream().collect(Collectors.groupingBy(PodInfo::nodeName, Collectors.counting()));
+    round.spend(possible.size() / 10);
+    return nodesByUid(searchWithout(gang, Stream.concat(queues.planned().leaving().stream(), possible.stream()),
+        node -> victimsByNode.getOrDefault(node, 0L)));
   }
 
   private List<ReclaimChoice> onChosenNodes(PodGroupState gang) {
-    ReclaimCheck check = round.check(job.core().get(0), job.demand(queues));
-    List<PodInfo> possible = check.excess() != null ? List.of() : round.candidates().queues().stream().filter(check::mayTakeFrom)
-        .flatMap(queue -> round.candidates().of(queue).stream()).map(Candidate::pod).toList();
-    Map<String, Long> victimsByNode = possible.stream().collect(Collectors.groupingBy(PodInfo::nodeName, Collectors.counting()));
-    round.spend(possible.size() / 10);
-    Map<String, String> nodes = nodesByUid(searchWithout(gang, Stream.concat(queues.planned().leaving().stream(), possible.stream()),
-        node -> victimsByNode.getOrDefault(node, 0L)));
+    Map<String, String> nodes = placeWithoutPossibleVictims(gang);
     return nodes.size() < job.missing()
         ? List.of()
         : confirmed(gang, plan(member -> List.of(requireNonNull(nodes.get(member.pod().uid())))));
@@ -139,17 +159,32 @@ final class JobReclaim {
 
   /** Returns reclaims for all missing members, each on one of its nodes if it has a list; or none. */
   private List<ReclaimChoice> plan(Function<Asker, @Nullable List<String>> nodes) {
-    List<ReclaimChoice> planned = round.dryRun(job, nodes, Set.of(), reasons::add);
+    List<ReclaimChoice> planned = round.dryRun(job, nodes, reasons::add);
     if (planned.size() < job.missing()) {
+      partial = planned;
       return List.of();
     }
-    // The last victims may be a large job whose room is enough for the earlier members too.
+    // The last victims may be a large job whose room is enough for all earlier members, or for some of them.
     List<ReclaimChoice> evicting = planned.stream().filter(reclaim -> !reclaim.victims().isEmpty()).toList();
     if (evicting.size() < 2) {
       return planned;
     }
-    List<ReclaimChoice> other = round.dryRun(job, nodes, victimUids(evicting.subList(0, evicting.size() - 1)), reasons::add);
-    return other.size() == job.missing() && victimUids(planned).containsAll(victimUids(other)) ? other : planned;
+    List<PodInfo> earlier = victims(evicting.subList(0, evicting.size() - 1)).toList();
+    planned = spare(earlier, planned, nodes);
+    for (List<PodInfo> victimJob : round.losses().byJob(earlier)) {
+      planned = victimJob.size() < earlier.size() && round.mayRefine() ? spare(victimJob, planned, nodes) : planned;
+    }
+    return planned;
+  }
+
+  /** Returns reclaims that need only the other victims, or else the planned ones. */
+  private List<ReclaimChoice> spare(List<PodInfo> pods, List<ReclaimChoice> planned, Function<Asker, @Nullable List<String>> nodes) {
+    Set<String> others = new HashSet<>(victimUids(planned));
+    if (!others.removeAll(pods.stream().map(PodInfo::uid).collect(Collectors.toSet()))) {
+      return planned;
+    }
+    List<ReclaimChoice> fewer = round.avoiding(pod -> !others.contains(pod.uid()), () -> round.dryRun(job, nodes, refusal -> {}));
+    return fewer.size() == job.missing() && others.containsAll(victimUids(fewer)) ? fewer : planned;
   }
 
   static Stream<PodInfo> victims(List<ReclaimChoice> reclaims) {

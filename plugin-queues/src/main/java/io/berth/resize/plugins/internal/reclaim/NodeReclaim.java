@@ -55,7 +55,7 @@ final class NodeReclaim {
     this.leaving = node.pods().stream().filter(queues.planned()::isLeaving).toList();
     this.requested = queues.planned().requestedOn(node, asker.pod()).plus(PlannedUsage.requests(round.assumedOn(node)));
     QueueAmounts demand = asker.demand(queues, node.name());
-    this.none = VictimSet.empty(round.check(asker, demand));
+    this.none = VictimSet.empty(round.checkOfJob(asker, demand));
     for (QueueShare level : asker.queue().path()) {
       QueueUsage taken = queues.planned().of(level.name()).plus(queues.jobRoom().keptFrom(asker.counted(), level.name()));
       breaches.addAll(Breach.ofPlacement(level.queue(), taken, demand, true));

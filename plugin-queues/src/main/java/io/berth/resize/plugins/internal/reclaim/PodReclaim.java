@@ -4,13 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Code;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.Loss;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
-import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.queues.CapacityCheck;
@@ -20,11 +19,9 @@ import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,26 +41,26 @@ final class PodReclaim {
   private static final int COMPARED_NODES = 8;
   private static final int VICTIMS_ON_OTHER_NODES = 256;
   private static final Comparator<Option> CHEAPER = Comparator.comparingLong(Option::lastResorts).thenComparingInt(Option::lastDonor)
-      .thenComparingInt(Option::highestPriority).thenComparingLong(Option::leaders)
+      .thenComparingInt(Option::highestPriority).thenComparing(Option::loss).thenComparingLong(Option::leaders)
       .thenComparing(option -> option.released(QueueResource.GPU))
       .thenComparingInt(option -> option.victims.uids().size()).thenComparing(option -> option.released(QueueResource.CPU));
   private static final Comparator<Option> LOSES_LESS =
-      Comparator.comparingLong(Option::lastResorts).thenComparingInt(Option::highestPriority).thenComparing(Option::lostWork);
+      Comparator.comparingLong(Option::lastResorts).thenComparingInt(Option::highestPriority).thenComparing(Option::loss);
 
   private final SchedulerQueues queues;
   private final ReclaimRound round;
   private final Asker asker;
   private final ReclaimRules rules;
   private final ReclaimCheck check;
-  private final ClusterTotal total;
+  private final SharedFairShare shared;
   /** Only with {@code leastLostWork}. */
   private final @Nullable VictimPrices prices;
-  /** The queues that may give, numbered in reverse queue order. Queues that are gone or have no root come first. */
-  private final Map<QueueShare, Integer> donors = new LinkedHashMap<>();
+  /** The queues that may give, numbered by their {@link GiverOrder}. */
+  private final Map<QueueShare, Integer> donors;
   private @Nullable List<Candidate> underLimits;
   private boolean fitsAlready;
 
-  record Option(String node, VictimSet victims, long lastResorts, int lastDonor, int highestPriority, long leaders, LostWork lostWork) {
+  record Option(String node, VictimSet victims, long lastResorts, int lastDonor, int highestPriority, long leaders, Loss loss) {
     BigDecimal released(QueueResource resource) {
       return VictimSet.charges(victims.stream()).get(resource);
     }
@@ -74,24 +71,10 @@ final class PodReclaim {
     this.round = round;
     this.asker = asker;
     this.rules = new ReclaimRules(shared, round, asker);
-    this.total = shared.total;
+    this.shared = shared;
     this.prices = shared.args.savesWork() ? new VictimPrices(queues, round, rules, asker) : null;
-    check = round.check(asker, asker.demand(queues, ""));
-    var lastFirst = new PriorityQueue<Map.Entry<QueueShare, List<QueueRank>>>((a, b) -> Shares.comparePaths(b.getValue(), a.getValue()));
-    if (shared.hasPlaceholders()) {
-      donors.put(ReclaimCheck.PLACEHOLDERS, 0);
-    }
-    if (!queues.accounting().tree().orphanUsage().allocated().isZero()) {
-      round.candidates().orphanQueues().forEach(queue -> donors.put(queue, donors.size()));
-    }
-    for (QueueShare queue : shared.shares.byName().values()) {
-      if (check.mayTakeFrom(queue) && !round.candidates().of(queue).isEmpty()) {
-        lastFirst.add(Map.entry(queue, shared.shares.rankPath(queue, ShareAmounts.ZERO)));
-      }
-    }
-    while (!lastFirst.isEmpty()) {
-      donors.put(lastFirst.remove().getKey(), donors.size());
-    }
+    check = round.checkOfJob(asker, asker.demand(queues, ""));
+    donors = GiverOrder.ofQueues(round.candidates().giversBy(check), shared, check);
     round.spend(1 + shared.shares.byName().size() / 10);
   }
 
@@ -188,7 +171,7 @@ final class PodReclaim {
     QueueAmounts staying = node.pods().stream().filter(pod -> !queues.planned().isLeaving(pod))
         .flatMap(pod -> Stream.ofNullable(queues.counted(pod))).map(pod -> queues.accounting().demand(pod, node.name()))
         .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
-    BigDecimal free = total.offeredBy(node.name()).minus(staying).get(QueueResource.GPU).max(BigDecimal.ZERO);
+    BigDecimal free = shared.total.offeredBy(node.name()).minus(staying).get(QueueResource.GPU).max(BigDecimal.ZERO);
     return asker.demand(queues, node.name()).get(QueueResource.GPU).subtract(free);
   }
 
@@ -198,9 +181,11 @@ final class PodReclaim {
 
   /** Runs a search with each order of preference that the policy has. If the first fails, so would the others. */
   private @Nullable Option bestOfOrders(String name, NodeReclaim onNode, Function<List<Candidate>, @Nullable VictimSet> search) {
-    List<Comparator<Candidate>> orders = prices == null ? List.of(round.candidates().order(donors)) : prices.orders();
+    List<Candidate> pods = possibleVictims(name, onNode);
+    Stream<List<Candidate>> orders =
+        prices == null ? Stream.of(pods) : prices.orders().stream().map(order -> pods.stream().sorted(order).toList());
     Option best = null;
-    for (List<Candidate> preferred : orders.stream().map(order -> preferred(name, onNode, order)).distinct().toList()) {
+    for (List<Candidate> preferred : orders.distinct().map(this::lastResortsLast).toList()) {
       VictimSet victims = search.apply(preferred);
       if (victims == null) {
         break;
@@ -211,15 +196,18 @@ final class PodReclaim {
     return best;
   }
 
-  private List<Candidate> preferred(String name, NodeReclaim search, Comparator<Candidate> order) {
-    Stream<Candidate> pods = node(name).pods().stream().flatMap(pod -> Stream.ofNullable(round.candidates().get(pod)))
+  /** Returns the pods of a node in the order of their givers, and then those of other nodes that would ease a limit. */
+  private List<Candidate> possibleVictims(String name, NodeReclaim search) {
+    List<Candidate> here = node(name).pods().stream().flatMap(pod -> Stream.ofNullable(round.candidates().get(pod)))
         .filter(pod -> donors.containsKey(pod.queue()) && !queues.planned().isLeaving(pod.pod()))
-        .filter(pod -> prices == null || prices.isAllowed(pod)).sorted(order);
-    if (search.isOverLimit()) {
-      pods = Stream.concat(pods, underLimits(search).stream().filter(pod -> !pod.pod().nodeName().equals(name)));
-      pods = prices == null ? pods : pods.sorted(order);
-    }
-    Map<Boolean, List<Candidate>> byLastResort = pods.collect(Collectors.partitioningBy(round.newLastResortTest()));
+        .filter(pod -> prices == null || prices.isAllowed(pod)).sorted(round.candidates().leastImportantFirst()).toList();
+    Stream<Candidate> elsewhere =
+        search.isOverLimit() ? underLimits(search).stream().filter(pod -> !pod.pod().nodeName().equals(name)) : Stream.empty();
+    return Stream.concat(GiverOrder.ofPods(here, shared, check).stream(), elsewhere).toList();
+  }
+
+  private List<Candidate> lastResortsLast(List<Candidate> pods) {
+    Map<Boolean, List<Candidate>> byLastResort = pods.stream().collect(Collectors.partitioningBy(round.newLastResortTest()));
     return Stream.of(false, true).flatMap(last -> requireNonNull(byLastResort.get(last)).stream()).toList();
   }
 
@@ -229,7 +217,7 @@ final class PodReclaim {
         victims.stream().mapToInt(pod -> requireNonNull(donors.get(pod.queue()))).max().orElse(0),
         victims.stream().mapToInt(pod -> queues.priority(pod.pod())).max().orElse(Integer.MIN_VALUE),
         victims.stream().filter(pod -> queues.rank(pod.pod()).leader()).count(),
-        prices == null ? LostWork.NONE : prices.of(victims));
+        prices == null ? round.losses().of(victims.stream().map(Candidate::pod).toList()) : prices.of(victims));
   }
 
   private List<Candidate> underLimits(NodeReclaim search) {

@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
@@ -9,6 +10,7 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.internal.Groups;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
@@ -18,11 +20,15 @@ import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.fairshare.internal.ShareExcess;
+import io.berth.resize.plugins.internal.accounting.Losses;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
+import io.berth.resize.plugins.internal.limits.CheaperVictims;
 import io.berth.resize.plugins.internal.limits.PodShape;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueUsage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,24 +52,31 @@ import org.jspecify.annotations.Nullable;
 final class ReclaimRound {
   /** The work after which the other pods wait for the next round. A unit is about one set of victims examined. */
   private static final int MAX_WORK = 20_000;
+  /** The work after which one job stops looking for better victims. */
+  private static final int MAX_WORK_TO_REFINE = 3_000;
 
   private final SharedFairShare shared;
   private final Handle handle;
   private final BiConsumer<PodInfo, Refusal> refusals;
   private final PreemptingReclaim preempting;
+  private final StartingJobs starting;
+  private final Losses losses;
+  private final Candidates candidates;
   /** The reclaims of the earlier members of a group, during its dry run. */
   private final List<ReclaimChoice> assumed = new ArrayList<>();
   private final Map<Object, List<PodReclaim.Option>> guessesByShape = new HashMap<>();
   private int missingMembers = 1;
   private @Nullable Snapshot snapshot;
-  private @Nullable Candidates candidates;
   private Map<Object, Refusal> refusalsByShape = new HashMap<>();
   private Function<Asker, @Nullable List<String>> allowedNodes = asker -> null;
-  private Set<String> spared = Set.of();
+  private @Nullable Predicate<PodInfo> avoided;
+  /** The demand of the members that search after the present one, during a dry run. */
+  private QueueAmounts laterMembers = QueueAmounts.ZERO;
   /** The winner that a trial has started, if the round only looks ahead. */
   @Nullable VictimGroup started;
   private int reclaims;
   private int work;
+  private int workBeforeSearch;
 
   enum Mode {
     RECLAIM,
@@ -79,6 +92,9 @@ final class ReclaimRound {
     AT_RECLAIM
   }
 
+  /** The reclaims of a job, or why it has found none alone and none together with a preemption. */
+  private record Outcome(List<ReclaimChoice> reclaims, Refusal alone, List<Refusal> withPreemption) {}
+
   /** A leaf's pods, ranked when the round had made a number of reclaims. */
   private record Turn(Deque<Asker> askers, List<QueueRank> ranks, int reclaims) {}
 
@@ -87,6 +103,9 @@ final class ReclaimRound {
     this.handle = handle;
     this.refusals = refusals;
     this.preempting = new PreemptingReclaim(shared, this);
+    this.starting = new StartingJobs(shared.queues, handle);
+    this.losses = new Losses(shared.queues, handle, new Groups(handle.runner().preemptionExtensions())::of);
+    this.candidates = new Candidates(this::snapshot, shared, handle, losses);
   }
 
   /** Serves the pods, each leaf's in the given order. */
@@ -120,8 +139,7 @@ final class ReclaimRound {
     while (queue != null && !askers.isEmpty() && !isExhausted()) {
       AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
       Asker first = job.members().get(0);
-      if (check(first, job.demand(shared.queues)).mayTakeFrom(queue)
-          && JobReclaim.victims(new JobReclaim(shared, this, job).find()).anyMatch(this::isStarted)) {
+      if (check(first, QueueAmounts.ZERO).mayTakeFrom(queue) && JobReclaim.victims(searchFor(job).reclaims).anyMatch(this::isStarted)) {
         return Optional.of(first.pod());
       }
     }
@@ -143,20 +161,46 @@ final class ReclaimRound {
     AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
     spend(job.isSingle() ? 0 : askers.size() / 100);
     Asker first = job.members().get(0);
-    var search = new JobReclaim(shared, this, job);
-    List<ReclaimChoice> found = first.heldByOwnQueue() ? List.of() : search.find();
-    if (!found.isEmpty()) {
-      return found;
+    Outcome outcome = searchFor(job);
+    if (!outcome.reclaims.isEmpty() && starting.chargeThoseThatFit(first.queue())) {
+      outcome = searchFor(job);
     }
-    Refusal alone = first.heldByOwnQueue() ? Refusal.NOT_NEEDED : search.refusal();
+    if (outcome.reclaims.isEmpty()) {
+      starting.passed(job);
+      refuse(job, outcome.alone, outcome.withPreemption);
+      return List.of();
+    }
+    return awaitsCheaperVictims(job, outcome.reclaims) ? List.of() : outcome.reclaims;
+  }
+
+  /** Searches a reclaim, and then one together with a preemption. */
+  private Outcome searchFor(AskingJob job) {
+    boolean held = job.members().get(0).heldByOwnQueue();
+    var search = new JobReclaim(shared, this, job);
+    workBeforeSearch = work;
+    List<ReclaimChoice> found = held ? List.of() : search.findBest();
+    Refusal alone = held || !found.isEmpty() ? Refusal.NOT_NEEDED : search.refusal();
     List<Refusal> withPreemption = new ArrayList<>();
-    if (first.heldByOwnQueue() || alone.isNeeded()) {
+    if (held || alone.isNeeded()) {
+      workBeforeSearch = work;
       found = preempting.find(job, withPreemption::add);
     }
-    if (found.isEmpty()) {
-      refuse(job, alone, withPreemption);
+    return new Outcome(found, alone, withPreemption);
+  }
+
+  /** Refuses and charges a job that waits for {@link CheaperVictims}, and returns whether it does. */
+  private boolean awaitsCheaperVictims(AskingJob job, List<ReclaimChoice> found) {
+    Refusal wait = CheaperVictims.of(job.members().get(0).pod(), shared.queues, handle)
+        .map(rule -> rule.insteadOf(JobReclaim.victims(found).toList(), losses,
+            () -> JobReclaim.victims(withOwnRefusals(() -> searchFor(job).reclaims)).toList()))
+        .orElse(null);
+    if (wait != null) {
+      starting.charge(job);
+      shared.ticker.requestAt(requireNonNull(wait.until()));
+      job.members().forEach(member -> refusals.accept(member.pod(), wait));
+      job.members().forEach(shared.owners::add);
     }
-    return found;
+    return wait != null;
   }
 
   /**
@@ -170,7 +214,7 @@ final class ReclaimRound {
         .orElse(atEntry != null && job.isComplete() ? atEntry : alone);
     Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(first.counted()) > 1);
     job.members().forEach(member -> refusals.accept(member.pod(), ofJob));
-    if (alone.isNeeded() && atEntry == null) {
+    if ((alone.isNeeded() && atEntry == null) || !withPreemption.isEmpty()) {
       job.members().forEach(shared.owners::add);
     }
   }
@@ -179,18 +223,21 @@ final class ReclaimRound {
    * Returns the reclaims that the job's core finds, each member beside the earlier ones, and leaves no trace.
    *
    * @param nodes returns the nodes that a member may take, or {@code null} for all
-   * @param sparedUids the pods that must not be victims
    */
-  List<ReclaimChoice> dryRun(AskingJob job, Function<Asker, @Nullable List<String>> nodes, Set<String> sparedUids,
-      Consumer<Refusal> onRefusal) {
+  List<ReclaimChoice> dryRun(AskingJob job, Function<Asker, @Nullable List<String>> nodes, Consumer<Refusal> onRefusal) {
     PlannedUsage planned = shared.queues.planned();
     allowedNodes = nodes;
-    spared = sparedUids;
     missingMembers = job.missing();
     try {
       return withOwnRefusals(() -> {
-        for (int i = 0; i < job.core().size() && assumed.size() < job.missing(); i++) {
-          ReclaimChoice reclaim = search(job.core().get(i), onRefusal);
+        for (int i = 0; i + membersWithoutRoom() <= job.core().size() && assumed.size() < job.missing(); i++) {
+          Asker member = job.core().get(i);
+          List<PodInfo> rest = job.core().stream().skip(i).limit(membersWithoutRoom()).map(Asker::pod).toList();
+          laterMembers = shared.queues.demandOf(rest).minus(shared.queues.demandOf(List.of(member.pod())));
+          ReclaimChoice reclaim = search(member, onRefusal);
+          if (reclaim == null && JobReclaim.victims(assumed).findAny().isPresent() && avoided != null) {
+            reclaim = avoiding(null, () -> search(member, onRefusal));
+          }
           if (reclaim != null) {
             planned.reserve(new RoomRequest.Placement(reclaim.pod(), reclaim.node(), false), true);
             reclaim.victims().forEach(victim -> planned.assumeVictim(victim.pod(), true));
@@ -206,7 +253,7 @@ final class ReclaimRound {
       }
       assumed.clear();
       allowedNodes = asker -> null;
-      spared = Set.of();
+      laterMembers = QueueAmounts.ZERO;
       missingMembers = 1;
     }
   }
@@ -218,12 +265,14 @@ final class ReclaimRound {
 
   /** Returns the guesses for the nodes. Pods of one size and queue share them for the round, in which victims only become scarcer. */
   List<PodReclaim.Option> guessesFor(Asker asker, Supplier<List<PodReclaim.Option>> guess) {
-    Object shape = List.of(asker.queue(), asker.demand(shared.queues, ""), asker.pod().resources().incoming(), missingMembers);
-    return guessesByShape.computeIfAbsent(shape, unused -> guess.get());
+    Object shape = List.of(asker.queue(), asker.demand(shared.queues, ""), asker.pod().resources().incoming(), missingMembers,
+        shared.limits.gangs().standingOf(asker.pod()), shared.queues.horizon());
+    return avoided != null && !guessesByShape.containsKey(shape) ? guess.get()
+        : guessesByShape.computeIfAbsent(shape, unused -> guess.get());
   }
 
   /** Runs a search as if these running pods were leaving. */
-  List<ReclaimChoice> without(List<PodInfo> pods, Supplier<List<ReclaimChoice>> search) {
+  <T> T without(List<PodInfo> pods, Supplier<T> search) {
     pods.forEach(pod -> shared.queues.planned().assumeVictim(pod, true));
     try {
       return withOwnRefusals(search);
@@ -232,8 +281,19 @@ final class ReclaimRound {
     }
   }
 
+  /** Runs a search that takes these pods only for a later member of a group, and only if that finds no other victims. */
+  <T> T avoiding(@Nullable Predicate<PodInfo> pods, Supplier<T> search) {
+    Predicate<PodInfo> outer = avoided;
+    avoided = pods;
+    try {
+      return withOwnRefusals(search);
+    } finally {
+      avoided = outer;
+    }
+  }
+
   /** A refusal under an assumption says nothing about other pods, and the reverse. */
-  private List<ReclaimChoice> withOwnRefusals(Supplier<List<ReclaimChoice>> search) {
+  private <T> T withOwnRefusals(Supplier<T> search) {
     Map<Object, Refusal> outer = refusalsByShape;
     refusalsByShape = new HashMap<>();
     try {
@@ -275,7 +335,7 @@ final class ReclaimRound {
 
   /** Returns a reclaim, or passes on why there is none. Equal pods share a refusal until the next reclaim. */
   @Nullable ReclaimChoice search(Asker asker, Consumer<Refusal> onRefusal) {
-    Refusal refusal = entryRefusal(asker, asker.demand(shared.queues, ""));
+    Refusal refusal = entryRefusal(asker, asker.demand(shared.queues, "").plus(laterMembers));
     if (refusal != null) {
       onRefusal.accept(refusal);
       return null;
@@ -330,13 +390,23 @@ final class ReclaimRound {
     return !new PodReclaim(shared, this, asker).isFutile();
   }
 
+  /** Returns the rules for one member with this demand. They judge the whole job, whose earlier members are charged already. */
+  ReclaimCheck checkOfJob(Asker member, QueueAmounts demand) {
+    return check(member, demand.plus(laterMembers));
+  }
+
   ReclaimCheck check(Asker asker, QueueAmounts demand) {
-    return ReclaimCheck.of(asker.queue(), ShareAmounts.of(demand), asker.preemptible(),
-        shared.shares.inPoolOf(asker.queue(), shared.queues.planned()::of))
-        .withReserved(shared.shares.inPoolOf(asker.queue(), shared.queues.planned()::reserved))
-        .withDonors(queue -> shared.shares.inSamePool(asker.queue(), queue))
-        .withPriorityWithinQuota(shared.args.queuePriorityInQuotaReclaim())
-        .withSaturationMultiplier(shared.args.reclaimerSaturationMultiplier());
+    return checkBeside(QueueAmounts.ZERO, asker, demand);
+  }
+
+  /** Returns the rules as if the preemptible pods of the asker's queue used this much more. */
+  ReclaimCheck checkBeside(QueueAmounts more, Asker asker, QueueAmounts demand) {
+    Function<String, QueueUsage> planned = starting.addedTo(shared.queues.planned()::of);
+    Function<String, QueueUsage> usage = more.isZero() ? planned
+        : queue -> planned.apply(queue)
+            .plus(shared.queues.pathOf(asker.pod()).anyMatch(queue::equals) ? QueueUsage.placed(more, true) : QueueUsage.ZERO);
+    return shared.shares.check(asker.queue(), demand, asker.preemptible(), usage, starting.addedTo(shared.queues.planned()::reserved))
+        .withVisitors(shared.strays.visitorsOf(asker.queue()));
   }
 
   /** Returns a test that charges each pod to its disruption budgets, after the victims so far. It is true if a budget is exhausted. */
@@ -347,14 +417,25 @@ final class ReclaimRound {
     return pod -> account.take(pod) != null;
   }
 
-  /** Returns a budget test that is also true for a pod that an earlier reclaim failed to evict. */
+  /** Returns a budget test that is also true for a pod that an earlier reclaim failed to evict, and for one that does not borrow. */
   Predicate<Candidate> newLastResortTest() {
     Predicate<PodInfo> lastResort = newBudgetTest().or(shared.reclaims::failedToEvict);
-    return candidate -> lastResort.test(candidate.pod());
+    return candidate -> lastResort.test(candidate.pod()) || (shared.args.savesWork() && isWithinQuota(candidate));
   }
 
-  boolean spares(PodInfo pod) {
-    return spared.contains(pod.uid());
+  /** Such a pod may be taken only where the quotas of a parent's children exceed its own. */
+  private boolean isWithinQuota(Candidate pod) {
+    ShareAmounts used = ShareAmounts.of(shared.queues.planned().of(pod.queue().name()).allocated());
+    return !ReclaimCheck.isOrphan(pod.queue())
+        && QuotaStanding.borrowedBy(pod.queue().queue(), used, ShareAmounts.of(pod.charge())) == null;
+  }
+
+  boolean avoids(PodInfo pod) {
+    return avoided != null && avoided.test(pod);
+  }
+
+  Losses losses() {
+    return losses;
   }
 
   /** Returns the earlier members of a group that its dry run has sent to the node. */
@@ -371,14 +452,15 @@ final class ReclaimRound {
   }
 
   Candidates candidates() {
-    if (candidates == null) {
-      candidates = new Candidates(snapshot(), shared, handle);
-    }
     return candidates;
   }
 
   void spend(int units) {
     work += units;
+  }
+
+  boolean mayRefine() {
+    return work - workBeforeSearch < MAX_WORK_TO_REFINE;
   }
 
   boolean isExhausted() {

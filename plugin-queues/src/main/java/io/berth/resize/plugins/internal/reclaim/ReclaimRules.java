@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.model.NodeInfo;
@@ -27,9 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for the victims of one pending pod: those of fair share, and the profile's {@link VictimRules}. */
 final class ReclaimRules {
-  /** A round that looks ahead ignores the minimum run times that end within this time. */
-  private static final Duration SOON = Duration.ofMinutes(10);
-  /** With {@code leastLostWork}, a job is protected this long after its first eviction, and four times as long after each further one. */
+  /** With {@code leastLostWork}, a job is protected this long after its first reclaim, and four times as long after each further one. */
   private static final Duration FIRST_PROTECTION = Duration.ofMinutes(8);
   private static final Duration LONGEST_PROTECTION = Duration.ofHours(2);
 
@@ -55,52 +54,69 @@ final class ReclaimRules {
 
   /** Returns the pods of a queue that may give, without those that have done too much work for this pod to take them. */
   List<Candidate> affordableIn(QueueShare queue, ReclaimCheck check) {
-    List<Candidate> pods = round.candidates().of(queue);
-    return shared.args.savesWork() && check.isLoanFrom(queue) ? pods.stream().filter(this::losesLittle).toList() : pods;
+    if (shared.strays.visitorsOf(asker.queue()).test(queue)) {
+      return round.candidates().of(queue).stream().filter(pod -> shared.strays.runsInPoolOf(asker.queue(), pod.pod())).toList();
+    }
+    if (!shared.args.savesWork() || !check.isLoanFrom(queue)) {
+      return round.candidates().of(queue);
+    }
+    Candidates.Loanable loanable = round.candidates().loanableOf(queue);
+    if (loanable.hasOthers()) {
+      obstacles.add(Obstacle.TOO_MUCH_WORK);
+    }
+    return loanable.pods();
   }
 
   private boolean losesLittle(Candidate pod) {
-    if (!pod.losesLittle()) {
+    boolean isLittle = round.losses().isLittle(pod.pod());
+    if (!isLittle) {
       obstacles.add(Obstacle.TOO_MUCH_WORK);
     }
-    return pod.losesLittle();
+    return isLittle;
   }
 
-  /** Adds a pod, with the rest of its job if that would fall below its minimum. Returns {@code null} if a rule forbids it. */
+  /** Adds a pod, with the rest of its subgroup or job if that would fall below its minimum. Returns {@code null} if a rule forbids it. */
   @Nullable VictimSet take(VictimSet victims, Candidate chosen) {
-    if (!victims.check().mayTakeFrom(chosen.queue()) || round.spares(chosen.pod()) || !isEvictable(chosen.pod())) {
+    if (!victims.check().mayTakeFrom(chosen.queue()) || round.avoids(chosen.pod()) || !isEvictable(chosen.pod())) {
       return null;
     }
     if (chosen.isPlaceholder()) {
-      return withinBudgets(victims.plus(chosen, List.of(chosen)));
+      return withinBudgets(victims.plus(chosen, List.of(chosen), true));
     }
     VictimGroup group = groupOf(chosen);
     Predicate<PodInfo> gone = pod -> victims.contains(pod) || shared.queues.planned().isLeaving(pod);
-    List<PodInfo> rest = group.leavingWith(chosen.pod(), gone);
-    if (rest.size() < group.members().stream().filter(gone.negate()).count()) {
-      return isAffordable(victims.check(), chosen.queue(), List.of(chosen)) ? withinBudgets(victims.plus(chosen, List.of(chosen))) : null;
-    }
-    if (!rest.stream().allMatch(this::isEvictable)) {
+    List<PodInfo> rest = GroupLosses.leavingWith(asker.handle(), group, chosen.pod(), gone);
+    boolean endsJob = rest.size() >= group.members().stream().filter(gone.negate()).count();
+    if (rest.isEmpty() || (rest.size() > 1 && !rest.stream().allMatch(this::isEvictable))) {
       return null;
     }
     List<Candidate> all = rest.stream().map(pod -> requireNonNull(round.candidates().get(pod))).toList();
     // The members of a gang may name different queues.
     boolean allMayGive = VictimSet.byQueue(all).entrySet().stream()
         .allMatch(part -> victims.check().mayTakeFrom(part.getKey()) && isAffordable(victims.check(), part.getKey(), part.getValue()));
-    return allMayGive && all.stream().map(Candidate::queue).distinct().noneMatch(queue -> isTooYoung(jobs.of(chosen.counted()), queue))
-        ? withinBudgets(victims.plus(chosen, all))
-        : null;
+    if (!allMayGive
+        || (endsJob && VictimSet.byQueue(all).keySet().stream().anyMatch(queue -> isTooYoung(jobs.of(chosen.counted()), queue)))) {
+      return null;
+    }
+    return withinBudgets(victims.plus(chosen, all, endsJob));
   }
 
-  /** With {@code leastLostWork}, a loan takes only pods that lose little work, and leaves their queue its share. */
+  /** With {@code leastLostWork}, only borrowers give. A loan takes only pods that lose little work, and leaves their queue its share. */
   private boolean isAffordable(ReclaimCheck check, QueueShare queue, List<Candidate> pods) {
-    if (!shared.args.savesWork() || !check.isLoanFrom(queue)) {
+    if (!shared.args.savesWork()) {
+      return true;
+    }
+    ShareAmounts charges = ShareAmounts.of(VictimSet.charges(pods.stream()));
+    if (check.isGuaranteed(queue, charges)) {
+      return false;
+    }
+    if (!check.isLoanFrom(queue)) {
       return true;
     }
     if (!pods.stream().allMatch(this::losesLittle)) {
       return false;
     }
-    if (!check.keepsShareWithout(queue, ShareAmounts.of(VictimSet.charges(pods.stream())))) {
+    if (!check.keepsShareWithout(queue, charges)) {
       obstacles.add(Obstacle.GIVER_BELOW_SHARE);
       return false;
     }
@@ -131,15 +147,13 @@ final class ReclaimRules {
   }
 
   private boolean isTooYoung(RunningJobs.Job job, QueueShare queue) {
-    String branch = ReclaimCheck.isOrphan(queue) ? "" : queue.branchApartFrom(asker.queue()).name();
+    QueueShare giver = shared.shares.inSamePool(asker.queue(), queue) ? queue.branchApartFrom(asker.queue()) : queue;
+    String branch = ReclaimCheck.isOrphan(queue) ? "" : giver.name();
     Duration configured = jobs.minRuntime(branch, QueueInfo::reclaimMinRuntime, shared.args.defaultReclaimMinRuntime());
     Duration earned = protectionAfterEvictions(job);
     boolean isEarned = earned.compareTo(configured) > 0;
     Instant end = jobs.protectedUntil(job, isEarned ? earned : configured);
-    if (round.started != null) {
-      return end != null && end.isAfter(asker.handle().timers().now().plus(SOON));
-    }
-    if (end != null) {
+    if (end != null && round.started == null) {
       obstacles.add(isEarned ? Obstacle.earnedProtection(end) : Obstacle.minRuntime(end));
       shared.ticker.requestAt(end);
       TimedRefusals.of(asker.handle()).reportProtection(end);
@@ -150,7 +164,7 @@ final class ReclaimRules {
   /** A plain server earns no protection, since it loses no more by a further eviction. */
   private Duration protectionAfterEvictions(RunningJobs.Job job) {
     int evictions = !shared.args.savesWork() ? 0 : job.group().members().stream().filter(pod -> !LongRunning.isPlainServer(pod))
-        .mapToInt(shared.replaced::earlierEvictions).max().orElse(0);
+        .mapToInt(shared.replaced::earlierReclaims).max().orElse(0);
     Duration protection = evictions == 0 ? Duration.ZERO : FIRST_PROTECTION;
     for (int i = 1; i < evictions && protection.compareTo(LONGEST_PROTECTION) < 0; i++) {
       protection = protection.multipliedBy(4);

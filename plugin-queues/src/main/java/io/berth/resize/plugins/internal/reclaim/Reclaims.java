@@ -17,14 +17,15 @@ import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
-import io.berth.resize.fairshare.ReclaimCheck;
-import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.Reclaim;
+import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueUsage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -80,7 +81,7 @@ public final class Reclaims {
     }
     List<PodInfo> job = JobReclaim.placed(reclaims);
     List<PodInfo> victims = JobReclaim.victims(reclaims).toList();
-    Status verdict = StartCheck.wouldStartAfterLeaving(handle, job, victims, request::await);
+    Status verdict = queues.wouldStart(handle, job, victims, request);
     Refusal objection = verdict.isSuccess()
         ? shared.owners.objectionTo(job, job, victims)
         : ReclaimRefusals.wouldNotStart(verdict);
@@ -105,8 +106,8 @@ public final class Reclaims {
   public void resume(List<RoomRequest.Placement> nominees, List<PodInfo> leaving, Handle handle) {
     Membership member = queues.job(nominees.get(0).pod()).membership();
     QueueShare share = shared.shares.byName().get(member.queue());
-    ShareAmounts demand = ShareAmounts.of(queues.demandOf(nominees.stream().map(it -> it.pod().withNodeName(it.node())).toList()));
-    if (share == null || ReclaimCheck.of(share, demand, member.preemptible(), queues.planned()::of).excess() != null) {
+    QueueAmounts demand = queues.demandOf(nominees.stream().map(it -> it.pod().withNodeName(it.node())).toList());
+    if (share == null || exceedsShare(share, demand, member.preemptible(), QueueAmounts.ZERO)) {
       return;
     }
     List<ReclaimChoice> reclaims =
@@ -145,11 +146,20 @@ public final class Reclaims {
       QueueShare share = shared.shares.byName().get(progress.reclaim.queue());
       QueuePod counted = queues.counted(progress.reclaim.pod());
       RoomRequest request = progress.reservation.request();
-      if (request.victims().isEmpty() && !request.isResumed() && share != null && counted != null && !counted.placed()
-          && ReclaimCheck.of(share, ShareAmounts.ZERO, true, queues.planned()::of).excess() != null) {
-        progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");
+      if (request.victims().isEmpty() && !request.isResumed() && share != null && counted != null && !counted.placed()) {
+        QueueAmounts demand = queues.planned().demandBesideWinners(counted, progress.reclaim.node());
+        if (exceedsShare(share, demand, true, demand)) {
+          progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");
+        }
       }
     }
+  }
+
+  /** Returns whether a job may not reclaim, given the part of its demand that its queues are charged already. */
+  private boolean exceedsShare(QueueShare leaf, QueueAmounts demand, boolean preemptible, QueueAmounts charged) {
+    PlannedUsage planned = queues.planned();
+    QueueUsage own = QueueUsage.placed(charged, preemptible);
+    return shared.shares.check(leaf, demand, preemptible, queue -> planned.of(queue).minus(own), planned::reserved).excess() != null;
   }
 
   /** A plugin that takes part in evictions, such as one that computes a plan, keeps pods from nodes only for a while. */
@@ -189,6 +199,7 @@ public final class Reclaims {
 
     @Override
     public void spared(Reservation reservation, RoomRequest.Victim victim, boolean failed) {
+      shared.replaced.spared(victim.pod());
       if (failed) {
         failedVictims.put(victim.pod().uid(), victim.pod());
       }

@@ -33,6 +33,8 @@ public final class ReplacedPods {
   private final Set<String> losers = new HashSet<>();
   private final Set<String> protectedUids = new HashSet<>();
   private final Set<String> winners = new HashSet<>();
+  /** By UID, until the pod leaves or is spared. */
+  private final Set<String> victimsOfReclaims = new HashSet<>();
   private final Map<String, PodInfo> refusedPreemptors = new LinkedHashMap<>();
   private final List<PodInfo> released = new ArrayList<>();
   /** For each workload, the evicted pods whose replacement has not been created yet. */
@@ -46,7 +48,7 @@ public final class ReplacedPods {
    *
    * @param since when the first of them was created
    */
-  record Past(Instant since, int evictions) {}
+  record Past(Instant since, int reclaims) {}
 
   /** Creates the record. The function returns the time from which a pod's age counts. */
   ReplacedPods(Function<PodInfo, Instant> since) {
@@ -58,9 +60,9 @@ public final class ReplacedPods {
     return past == null ? null : past.since;
   }
 
-  int earlierEvictions(PodInfo pod) {
+  int earlierReclaims(PodInfo pod) {
     Past past = pasts.get(pod.uid());
-    return past == null ? 0 : past.evictions;
+    return past == null ? 0 : past.reclaims;
   }
 
   boolean isProtected(PodInfo pod) {
@@ -78,8 +80,13 @@ public final class ReplacedPods {
   }
 
   void reclaimed(PodInfo victim, PodInfo winner) {
+    victimsOfReclaims.add(victim.uid());
     winners.add(winner.uid());
     losers.add(workload(victim));
+  }
+
+  void spared(PodInfo victim) {
+    victimsOfReclaims.remove(victim.uid());
   }
 
   public boolean isWinner(PodInfo pod) {
@@ -107,8 +114,10 @@ public final class ReplacedPods {
 
   /** An eviction and the creation of its replacement are not changes of the workload. */
   void left(PodInfo pod, boolean evicted) {
+    boolean wasReclaimed = victimsOfReclaims.remove(pod.uid());
     if (evicted) {
-      missing.computeIfAbsent(workload(pod), workload -> new ArrayDeque<>()).add(new Past(since.apply(pod), earlierEvictions(pod) + 1));
+      int reclaims = earlierReclaims(pod) + (wasReclaimed ? 1 : 0);
+      missing.computeIfAbsent(workload(pod), workload -> new ArrayDeque<>()).add(new Past(since.apply(pod), reclaims));
     } else {
       demandChanged();
     }

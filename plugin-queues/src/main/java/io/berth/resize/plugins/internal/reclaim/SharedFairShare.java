@@ -66,6 +66,7 @@ public final class SharedFairShare implements QueueListener {
   public final Reclaims reclaims;
   public final Backlog backlog;
   final WaitingOwners owners;
+  public final NewOwners newOwners;
   final DisruptionBudgets budgets;
   public final ReplacedPods replaced;
   public final Map<String, Handle> profiles = new HashMap<>();
@@ -75,7 +76,7 @@ public final class SharedFairShare implements QueueListener {
   private final Handle handle;
   private final FairShareMetrics metrics;
   final ClusterTotal total;
-  private final StrayPods strays;
+  final StrayPods strays;
   private final Usage<PodState> states;
   private final @Nullable UnplaceablePods unplaceable;
   /** The placed pods that may have devices but no queue, by UID. The usage books know only the names of their resources. */
@@ -109,7 +110,7 @@ public final class SharedFairShare implements QueueListener {
     unplaceable = args.savesWork() ? new UnplaceablePods(handle, queues, total) : null;
     if (unplaceable != null) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
-      queues.enablePlaceholders();
+      queues.saveWork();
       ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, unplaceable::nodeChanged);
     }
     shares = new Shares(queues, args, handle.timers().now());
@@ -126,12 +127,14 @@ public final class SharedFairShare implements QueueListener {
     backlog = new Backlog(this, queues, handle);
     budgets = limits.remedies().watchBudgets(handle);
     owners = new WaitingOwners(this, handle);
+    newOwners = new NewOwners(this, handle);
     if (args.reclaim()) {
       limits.remedies().reclaimWith(backlog, owners);
       ReclaimablePods.of(handle).provide(this::overTheirShareFor);
       MinResources.of(handle).findBorrowersWith(limits.gangs()::borrowersFrom);
     }
     queues.subscribe(this);
+    queues.ended().onRelease(ticker::request);
     limits.held().rationPerLeaf(ticker::request);
     queues.planned().onChange(this::rankAgain);
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, dividing(this::nodeChanged));
@@ -173,6 +176,7 @@ public final class SharedFairShare implements QueueListener {
   @Override
   public void podChanged(String pod) {
     strays.podChanged(pod);
+    newOwners.podChanged(pod);
   }
 
   private void podGroupChanged(@Nullable KaiPodGroup before, @Nullable KaiPodGroup after) {
@@ -327,10 +331,11 @@ public final class SharedFairShare implements QueueListener {
     }
     if (handle.planning().isRunning()) {
       backlog.serve();
-      limits.remedies().ownersChanged();
+      limits.remedies().checkAllAgain();
     } else {
       backlog.dropDeleted();
     }
+    newOwners.roundEnded();
     if (!backlog.isEmpty()) {
       shares.nextUsageStep().ifPresent(ticker::requestAt);
     }

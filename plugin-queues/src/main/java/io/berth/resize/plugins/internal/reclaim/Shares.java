@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -31,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest division of the cluster, and the ranks of queues under it.
  *
- * <p>Each node pool is divided by itself. A queue whose leaves are in several pools takes part in each of these divisions with the usage of
- * the leaves there, and its published share is the sum. For example, a department has one team on H100s and one on T4s. Its first team
+ * <p>Each node pool is divided by itself. A queue whose leaves are in several pools takes part in each of these divisions with the usage and
+ * quota of the leaves there, and its published share is the sum. For example, a department has one team on H100s and one on T4s. Its first team
  * competes only with other teams on H100s, however many T4s the second uses.
  */
 public final class Shares {
@@ -74,7 +76,7 @@ public final class Shares {
       changed |= pool.getValue().record(tree, available(name, totals), queue -> nodePools.partIn(name, queue, earning), now);
     }
     if (changed) {
-      pools.values().forEach(pool -> pool.divide(tree));
+      pools.forEach((name, pool) -> pool.divide(nodePools.quotasIn(name)));
       publish();
     }
     return changed;
@@ -96,10 +98,23 @@ public final class Shares {
     return ignored == null ? usage : new QueueUsage(usage.allocated(), usage.allocatedNonPreemptible(), usage.requested().minus(ignored));
   }
 
-  /** Returns the part of a usage by queue that lies in the node pool of this leaf. */
-  Function<String, QueueUsage> inPoolOf(QueueShare leaf, Function<String, QueueUsage> usage) {
+  /** Returns the part of a usage by queue that lies in the node pool of this leaf. A queue of other pools keeps all of its usage. */
+  private Function<String, QueueUsage> inPoolOf(QueueShare leaf, Function<String, QueueUsage> usage) {
     String pool = nodePools.ofQueue(leaf.name());
-    return queue -> nodePools.partIn(pool, queue, usage);
+    return nodePools.named().isEmpty()
+        ? usage
+        : queue -> nodePools.ofLeaves(queue).contains(pool) ? nodePools.partIn(pool, queue, usage) : usage.apply(queue);
+  }
+
+  /** Returns the rules for a job of this leaf, by a usage in which the reserved part does not run yet. */
+  ReclaimCheck check(QueueShare leaf, QueueAmounts demand, boolean preemptible, Function<String, QueueUsage> usage,
+      Function<String, QueueUsage> reserved) {
+    ReclaimCheck check = ReclaimCheck.of(leaf, ShareAmounts.of(demand), preemptible, inPoolOf(leaf, usage))
+        .withReserved(inPoolOf(leaf, reserved))
+        .withDonors(queue -> inSamePool(leaf, queue))
+        .withPriorityWithinQuota(args.queuePriorityInQuotaReclaim())
+        .withSaturationMultiplier(args.reclaimerSaturationMultiplier());
+    return args.savesWork() ? check.withGuarantees(nodePools.quotasIn(nodePools.ofQueue(leaf.name()))) : check;
   }
 
   boolean inSamePool(QueueShare one, QueueShare other) {
@@ -113,7 +128,8 @@ public final class Shares {
       List<PoolShares> own = nodePools.ofLeaves(name).stream().map(this::pool).toList();
       List<QueueShare> parts = own.stream().map(pool -> requireNonNull(pool.byName().get(name))).toList();
       shares.put(name, parts.size() == 1 ? parts.get(0)
-          : new QueueShare(any.queue(), shares.get(any.queue().parent()), sum(parts.stream().map(QueueShare::fairShare).toList())));
+          : new QueueShare(requireNonNull(tree.queue(name)), shares.get(any.queue().parent()),
+              sum(parts.stream().map(QueueShare::fairShare).toList())));
       List<ShareAmounts> fractions = own.stream().flatMap(pool -> Stream.ofNullable(pool.pastUsage().get(name))).toList();
       if (!fractions.isEmpty()) {
         past.put(name,
@@ -160,19 +176,35 @@ public final class Shares {
 
   /** Ranks a queue by its planned usage in the node pool of the job's leaf. A queue that is newer than the division has only its quota. */
   public QueueRank rank(String queue, String leaf, ShareAmounts job) {
+    return rank(queue, leaf, job, planned::of);
+  }
+
+  private QueueRank rank(String queue, String leaf, ShareAmounts job, Function<String, QueueUsage> usage) {
     String pool = nodePools.ofQueue(leaf);
     QueueShare share = latest(pool).byName().get(queue);
     if (share == null) {
       QueueInfo info = tree.queue(queue);
       share = new QueueShare(info == null ? QueueInfo.of(KaiQueue.of(queue, "")) : info, null, ShareAmounts.ZERO);
     }
-    return new QueueRank(share, ShareAmounts.of(nodePools.partIn(pool, queue, planned::of).allocated()), job, latest(pool).total());
+    ShareAmounts used = ShareAmounts.of(nodePools.partIn(pool, queue, usage).allocated());
+    if (!args.savesWork()) {
+      return new QueueRank(share, used, job, latest(pool).total());
+    }
+    QueueInfo quotas = share.queue();
+    ShareAmounts withJob = ShareAmounts.of(resource -> used.get(resource).add(job.get(resource)));
+    return QuotaStanding.borrowedBy(quotas, withJob, job) == null
+        ? new QueueRank(share, QuotaStanding.counted(quotas, used, job), QuotaStanding.counted(quotas, job, job), latest(pool).total())
+        : new QueueRank(share, used, job, latest(pool).total());
   }
 
   /** Returns the ranks from the root down to a leaf, for {@link #comparePaths}. */
   public List<QueueRank> rankPath(QueueShare leaf, ShareAmounts job) {
+    return rankPath(leaf, job, planned::of);
+  }
+
+  List<QueueRank> rankPath(QueueShare leaf, ShareAmounts job, Function<String, QueueUsage> usage) {
     List<QueueRank> ranks = new ArrayList<>();
-    leaf.path().forEach(level -> ranks.add(rank(level.name(), leaf.name(), job)));
+    leaf.path().forEach(level -> ranks.add(rank(level.name(), leaf.name(), job, usage)));
     Collections.reverse(ranks);
     return ranks;
   }

@@ -23,18 +23,18 @@ record VictimSet(List<Pick> picks, Set<String> uids, ReclaimCheck check) {
   /**
    * One step.
    *
-   * @param pods the chosen pod alone, or all that was left of its job
+   * @param pods the chosen pod alone, or all that was left of its subgroup or job
    * @param before the rules that allowed the step
    */
-  record Pick(Candidate chosen, List<Candidate> pods, ReclaimCheck before) {}
+  record Pick(Candidate chosen, List<Candidate> pods, boolean endsJob, ReclaimCheck before) {}
 
   static VictimSet empty(ReclaimCheck check) {
     return new VictimSet(List.of(), Set.of(), check);
   }
 
-  VictimSet plus(Candidate chosen, List<Candidate> pods) {
+  VictimSet plus(Candidate chosen, List<Candidate> pods, boolean endsJob) {
     List<Pick> morePicks = new ArrayList<>(picks);
-    morePicks.add(new Pick(chosen, pods, check));
+    morePicks.add(new Pick(chosen, pods, endsJob, check));
     Set<String> moreUids = new HashSet<>(uids);
     pods.forEach(pod -> moreUids.add(pod.pod().uid()));
     ReclaimCheck after = check;
@@ -62,7 +62,8 @@ record VictimSet(List<Pick> picks, Set<String> uids, ReclaimCheck check) {
 
   List<ReclaimChoice.Victim> explained() {
     return picks.stream().flatMap(pick -> {
-      String whole = pick.pods.size() > 1 ? "; the whole PodGroup is evicted, because it would fall below minMember" : "";
+      String unit = pick.endsJob ? "PodGroup" : "subgroup";
+      String whole = pick.pods.size() > 1 ? "; the whole " + unit + " is evicted, because it would fall below minMember" : "";
       return pick.pods.stream()
           .map(pod -> new ReclaimChoice.Victim(pod.pod(), pod.queue().name(), pick.before.explainTakingFrom(pod.queue()) + whole, false));
     }).toList();

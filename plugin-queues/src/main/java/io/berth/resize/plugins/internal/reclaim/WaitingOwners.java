@@ -4,9 +4,12 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.queues.Membership;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * find that out, a trial starts the winner, and the owners repeat their own search in it.
  */
 final class WaitingOwners implements Remedies.Owners {
+  /** The owners ignore the minimum run times that end within this time. */
+  private static final Duration SOON = Duration.ofMinutes(10);
+
   private final SharedFairShare shared;
   private final Handle handle;
   /** By queue and UID, since the last pass over the backlog began. */
@@ -46,15 +52,22 @@ final class WaitingOwners implements Remedies.Owners {
   public boolean mayObjectTo(PodInfo winner) {
     Membership member = shared.queues.job(winner).membership();
     return member.preemptible() && !winner.resizeDeferred() && !shared.args.limits().reportOnly()
-        && !Set.of(member.queue()).containsAll(byQueue.keySet()) && !shared.limits.gangs().standingOf(winner).above().isEmpty();
+        && !Set.of(member.queue()).containsAll(byQueue.keySet()) && borrows(shared.limits.gangs().standingOf(winner));
+  }
+
+  private boolean borrows(QuotaStanding standing) {
+    return !(shared.args.savesWork() ? standing.borrowing() : standing.above()).isEmpty();
   }
 
   @Override
   public @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims) {
     return victims.isEmpty() || !mayObjectTo(winners.get(0)) ? null : handle.planning().<Optional<PodInfo>>trial(trial -> {
       Stream.concat(victims.stream(), shared.queues.planned().leaving().stream()).forEach(trial::remove);
+      StartCheck.vacate(handle, trial, shared.queues.ended().all());
       arriving.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
-      return trial instanceof StartCheck.EngineTrial engine ? engine.host(() -> firstToReclaim(winners)) : Optional.empty();
+      Instant soon = handle.timers().now().plus(SOON);
+      return trial instanceof StartCheck.EngineTrial engine
+          ? engine.host(() -> shared.queues.lookingAheadTo(soon, () -> firstToReclaim(winners))) : Optional.empty();
     }).map(owner -> PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue())).orElse(null);
   }
 

@@ -1,0 +1,6 @@
+- {at: 20h, create: {apiVersion: batch/v1, kind: Job, metadata: {name: borrower, labels: {kai.scheduler/queue: a}}, spec: {
+      parallelism: 1, completions: 1, backoffLimit: 100, template: {spec: {schedulerName: berth, priorityClassName: train,
+          restartPolicy: Never, containers: [{name: main, image: work, resources: {limits: {nvidia.com/gpu: 8}}}]}}}}}
+- {at: 20h1m50s, create: {apiVersion: batch/v1, kind: Job, metadata: {name: owner, labels: {kai.scheduler/queue: b}}, spec: {
+      parallelism: 1, completions: 1, backoffLimit: 100, template: {spec: {schedulerName: berth, priorityClassName: train,
+          restartPolicy: Never, containers: [{name: main, image: work, resources: {limits: {nvidia.com/gpu: 1}}}]}}}}}

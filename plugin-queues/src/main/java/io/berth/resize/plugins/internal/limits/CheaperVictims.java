@@ -1,0 +1,75 @@
+package io.berth.resize.plugins.internal.limits;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.accounting.Losses;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * With {@code leastLostWork}, a minimum run time that is about to end delays an eviction instead of sending it to another job. A new job
+ * repeats its search as of its second minute, and waits if the victims would then lose much less.
+ *
+ * <p>For example, a team has run a gang for 20 hours, and has borrowed one more node 110 seconds ago. The node's owner could evict the gang
+ * now. It waits for ten seconds, and evicts the borrower.
+ */
+public final class CheaperVictims {
+  private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
+  // A wait must halve the loss, and save at least this much.
+  private static final long GPU_SECONDS = Duration.ofHours(1).toSeconds();
+  private static final long CPU_SECONDS = Duration.ofHours(10).toSeconds();
+
+  private final SchedulerQueues queues;
+  private final Instant deadline;
+
+  private CheaperVictims(SchedulerQueues queues, Instant deadline) {
+    this.queues = queues;
+    this.deadline = deadline;
+  }
+
+  /** Returns the rule for a pod that may still wait. A fit check cannot. */
+  public static Optional<CheaperVictims> of(PodInfo pod, SchedulerQueues queues, Handle handle) {
+    if (!queues.savesWork() || handle.planning().isInTrial()) {
+      return Optional.empty();
+    }
+    return RunningJobs.parseTime(pod.pod().getMetadata().getCreationTimestamp()).map(created -> created.plus(LONGEST_WAIT))
+        .filter(handle.timers().now()::isBefore).map(deadline -> new CheaperVictims(queues, deadline));
+  }
+
+  /** Runs a search as of the end of the wait. */
+  <T> T atDeadline(Supplier<T> search) {
+    return queues.lookingAheadTo(deadline, search);
+  }
+
+  /**
+   * Returns why the job waits instead of evicting these victims, or {@code null}.
+   *
+   * @param search repeats the search that has found them
+   */
+  public @Nullable Refusal insteadOf(List<PodInfo> victims, Losses losses, Supplier<List<PodInfo>> search) {
+    Loss now = losses.of(victims);
+    List<PodInfo> later = isMuchLess(Loss.NONE, now) ? atDeadline(search) : List.of();
+    return !later.isEmpty() && highestPriority(later) <= highestPriority(victims) && isMuchLess(losses.of(later), now)
+        ? PreemptionRefusals.cheaperVictims(deadline)
+        : null;
+  }
+
+  private int highestPriority(List<PodInfo> pods) {
+    return pods.stream().mapToInt(queues::priority).max().orElseThrow();
+  }
+
+  private static boolean isMuchLess(Loss later, Loss now) {
+    return now.gpuSeconds() > 0 || later.gpuSeconds() > 0
+        ? now.gpuSeconds() - later.gpuSeconds() > Math.max(later.gpuSeconds(), (double) GPU_SECONDS)
+        : now.cpuSeconds() - later.cpuSeconds() > Math.max(later.cpuSeconds(), (double) CPU_SECONDS);
+  }
+}

@@ -1,0 +1,73 @@
+package io.berth.resize.plugins.internal.reclaim;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.limits.WaitingJob;
+import io.berth.resize.queues.QueueUsage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The jobs that a round has passed, and that get their room without a request. They are charged before a later job of their queue reclaims.
+ *
+ * <p>For example, a queue's job of eight GPUs ends, and its next one is about to take that node. A third job seems to be within the quota
+ * of eight for this instant, but would only borrow.
+ */
+final class StartingJobs {
+  private final SchedulerQueues queues;
+  private final Handle handle;
+  /** By leaf, the passed jobs that have not been tried in free room. That takes a trial, so it waits until a later job has found victims. */
+  private final Map<QueueShare, List<AskingJob>> untried = new HashMap<>();
+  private final Map<String, QueueUsage> charges = new HashMap<>();
+
+  StartingJobs(SchedulerQueues queues, Handle handle) {
+    this.queues = queues;
+    this.handle = handle;
+  }
+
+  void passed(AskingJob job) {
+    untried.computeIfAbsent(job.members().get(0).queue(), leaf -> new ArrayList<>()).add(job);
+  }
+
+  /** Charges the passed jobs of a leaf that fit free room together, and returns whether there are any. */
+  boolean chargeThoseThatFit(QueueShare leaf) {
+    List<AskingJob> due = requireNonNullElse(untried.remove(leaf), List.<AskingJob>of()).stream().filter(this::isDue).toList();
+    List<AskingJob> fitting = due.isEmpty() ? List.of() : queues.nodeTrial(trial -> due.stream().filter(job -> place(job, trial)).toList());
+    fitting.forEach(this::charge);
+    return !fitting.isEmpty();
+  }
+
+  /** Returns whether an event has woken the job, or a release of devices may. A job that rests beside free room does not start in it. */
+  private boolean isDue(AskingJob job) {
+    PodWait wait = handle.podWait(job.members().get(0).pod().uid());
+    return job.isComplete() && !job.core().get(0).isResize() && wait != null && !wait.isHeld()
+        && (wait.stage() != PodWait.Stage.UNSCHEDULABLE || !queues.ended().all().isEmpty());
+  }
+
+  private static boolean place(AskingJob job, Trial trial) {
+    List<PodInfo> core = job.core().stream().map(Asker::pod).toList();
+    List<PodInfo> placed = new WaitingJob("", core, core, job.gang()).search(trial, node -> 0);
+    placed.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
+    return !placed.isEmpty();
+  }
+
+  void charge(AskingJob job) {
+    Asker first = job.members().get(0);
+    QueueUsage demand = QueueUsage.placed(job.demand(queues), first.preemptible());
+    first.queue().path().forEach(level -> charges.merge(level.name(), demand, QueueUsage::plus));
+  }
+
+  /** Returns a usage by queue with these jobs. */
+  Function<String, QueueUsage> addedTo(Function<String, QueueUsage> usage) {
+    return charges.isEmpty() ? usage : queue -> usage.apply(queue).plus(charges.getOrDefault(queue, QueueUsage.ZERO));
+  }
+}
