@@ -30,6 +30,7 @@ import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
@@ -83,6 +84,7 @@ public final class Opsche
     this.handle = handle;
     this.parts = parts;
     this.enforcer = parts.enforcer();
+    Refusals.of(handle).enableFor(handle.profileName());
   }
 
   /** Returns a factory of the plugin, with the solver that the arguments name. */

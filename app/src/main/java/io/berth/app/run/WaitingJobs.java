@@ -5,6 +5,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.RequestRule;
@@ -40,7 +41,8 @@ final class WaitingJobs {
   private volatile @Nullable Instant oldest;
 
   /** The fields are {@code null} where the pod has no such thing. */
-  record Entry(PodWait state, @Nullable String queue, @Nullable String gang, @Nullable String condition, Instant jobSince) {}
+  record Entry(PodWait state, @Nullable String queue, @Nullable String gang, @Nullable String condition, Instant jobSince,
+      WaitReason reason) {}
 
   /** Returns the profile whose {@code QueueCapacity}, if it has one, shows this object the queues. */
   Profile watching(Profile profile) {
@@ -72,7 +74,8 @@ final class WaitingJobs {
       Instant own = createdAt(wait.pod()).orElse(wait.since());
       Instant since = group == null ? own : gangs.computeIfAbsent(gang, name -> firstCreation(group).orElse(own));
       String queue = queues == null ? null : queues.queueOf(wait.pod()).orElse(null);
-      entries.add(new Entry(wait, queue, gang, condition(wait.pod().pod()), since));
+      WaitReason reason = scheduler.queue().reasonOf(wait.pod().key()).orElse(WaitReason.NONE);
+      entries.add(new Entry(wait, queue, gang, condition(wait.pod().pod()), since, reason));
     }
     return entries;
   }

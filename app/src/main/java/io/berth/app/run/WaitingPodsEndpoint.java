@@ -76,6 +76,7 @@ final class WaitingPodsEndpoint {
     Optional.ofNullable(job.queue()).ifPresent(queue -> entry.put("queue", queue));
     Optional.ofNullable(job.gang()).ifPresent(gang -> entry.put("gang", gang));
     Optional.ofNullable(job.condition()).ifPresent(message -> entry.put("condition", message));
+    entry.putAll(job.reason().fields());
     return entry;
   }
 }

@@ -178,7 +178,7 @@ final class GangCommandsTest {
     String gang = gang(2, 2, true).replace("key: topology.kubernetes.io/zone", "key: rak")
         .replace("{labels: {app: t}}", "{labels: {app: t, kai.scheduler/queue: q}}");
     assertThat(Ran.withStdin(node("n1", "a", 2) + gang + QUEUE, "simulate", "-", GATES, "--config", config, "--timeline").out())
-        .contains("no node has the label rak. pod group preemption: ", ", plan: ", "reclaim: its gang cannot reach its minimum")
+        .contains("no node has the label rak. pod group preemption: ", "placement, plan: ", "reclaim: its gang cannot reach its minimum")
         .doesNotContain("., ", "minMember");
   }
 

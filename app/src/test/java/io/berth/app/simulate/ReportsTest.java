@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Code;
 import io.berth.framework.Status;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
@@ -11,15 +12,15 @@ import io.berth.scheduler.Explanation;
 import io.berth.whatif.internal.report.ControllerReport;
 import io.berth.whatif.internal.report.Devices;
 import io.berth.whatif.internal.report.Explained;
-import io.berth.whatif.internal.report.TreeWriter;
 import io.berth.whatif.internal.report.Report;
 import io.berth.whatif.internal.report.Report.Counts;
+import io.berth.whatif.internal.report.ReportTree;
+import io.berth.whatif.internal.report.TableReport;
+import io.berth.whatif.internal.report.TreeWriter;
+import io.berth.whatif.internal.report.Utilisation;
 import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.Placement;
 import io.berth.whatif.result.Rejection;
-import io.berth.whatif.internal.report.ReportTree;
-import io.berth.whatif.internal.report.TableReport;
-import io.berth.whatif.internal.report.Utilisation;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.PrintWriter;
@@ -50,9 +51,10 @@ class ReportsTest {
         AFTER,
         Devices.NONE,
         Devices.NONE,
-        explanations.stream().map(explanation -> new Explained(explanation, Map.of(), "", Map.of(), List.of())).toList(),
+        explanations.stream().map(explanation -> new Explained(explanation, Map.of(), "", Map.of(), List.of(), WaitReason.NONE, ""))
+            .toList(),
         List.of("be warned"),
-        ControllerReport.EMPTY, true);
+        ControllerReport.EMPTY, true, Map.of());
   }
 
   private static List<PendingPod> pending(int count) {
@@ -306,7 +308,7 @@ class ReportsTest {
     }
     var many = new Utilisation(nodes);
     var report = new Report(new Counts(30, 30, 0, 0, 0, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of(), many, many,
-        Devices.NONE, Devices.NONE, List.of(), List.of(), ControllerReport.EMPTY, true);
+        Devices.NONE, Devices.NONE, List.of(), List.of(), ControllerReport.EMPTY, true, Map.of());
     assertThat(TableReport.of(report))
         .contains("n24 ")
         .doesNotContain("n25 ")

@@ -10,6 +10,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
+import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotPod;
 import java.time.Duration;
@@ -29,11 +30,11 @@ final class FailureTrigger implements Trigger {
   private static final long BURST_NANOS = Duration.ofMillis(250).toNanos();
   private static final PostFilterResult SEARCHING =
       new PostFilterResult(Status.of(Code.SUCCESS, "plan: a placement plan is being computed."), NominatingInfo.NOOP);
-  private static final PostFilterResult NO_PLAN = PostFilterResult.unschedulable("plan: no placement plan makes room for the pod.");
 
   private final Handle handle;
   private final Launcher launcher;
   private final Enforcer enforcer;
+  private final PlanRefusals refusals;
   private final Map<String, PodInfo> postponed = new LinkedHashMap<>();
   private @Nullable Burst burst;
   private String refusedMember = "";
@@ -45,6 +46,7 @@ final class FailureTrigger implements Trigger {
     this.handle = handle;
     this.launcher = launcher;
     this.enforcer = enforcer;
+    this.refusals = new PlanRefusals(handle);
   }
 
   @Override
@@ -55,10 +57,11 @@ final class FailureTrigger implements Trigger {
     if (!launcher.isReady()) {
       postponed.put(pod.uid(), pod);
       String cause = enforcer.state() == PlanState.IDLE ? "backing off after a failed run." : "a placement plan is in progress.";
-      return CompletableFuture.completedStage(PostFilterResult.unschedulable("plan: " + cause));
+      refusals.postponed(pod, cause);
+      return CompletableFuture.completedStage(PostFilterResult.unschedulable());
     }
     if (continuesBurst(pod)) {
-      return CompletableFuture.completedStage(NO_PLAN);
+      return CompletableFuture.completedStage(noPlan(pod));
     }
     PlanSnapshot snapshot = launcher.snapshot();
     Set<String> pending = Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream))
@@ -68,7 +71,7 @@ final class FailureTrigger implements Trigger {
     }
     if (!launcher.isUnsolved(snapshot)) {
       burst = new Burst(handle.snapshot().version(), handle.timers().nanoTime(), pending);
-      return CompletableFuture.completedStage(NO_PLAN);
+      return CompletableFuture.completedStage(noPlan(pod));
     }
     return launch(snapshot, pod, cancellation);
   }
@@ -78,7 +81,7 @@ final class FailureTrigger implements Trigger {
   public PostFilterResult gangFailed(PodInfo member) {
     if (member.uid().equals(refusedMember)) {
       refusedMember = "";
-      return NO_PLAN;
+      return noPlan(member);
     }
     CompletionStage<PostFilterResult> answer = podFailed(member, Cancellation.NEVER);
     if (answer.toCompletableFuture().isDone()) {
@@ -89,7 +92,13 @@ final class FailureTrigger implements Trigger {
         refusedMember = member.uid();
       }
     });
+    refusals.searching(member);
     return SEARCHING;
+  }
+
+  private PostFilterResult noPlan(PodInfo pod) {
+    refusals.noPlan(pod);
+    return PostFilterResult.unschedulable();
   }
 
   private boolean continuesBurst(PodInfo pod) {
@@ -102,7 +111,7 @@ final class FailureTrigger implements Trigger {
   private CompletionStage<PostFilterResult> launch(PlanSnapshot snapshot, PodInfo pod, Cancellation cancellation) {
     CompletableFuture<PostFilterResult> result = new CompletableFuture<>();
     launcher.launch(snapshot, event -> {
-      if (event.state().isActive() || event.state().isEnd()) {
+      if (!result.isDone() && (event.state().isActive() || event.state().isEnd())) {
         result.complete(resultFor(pod, event));
       }
       if (event.state().isEnd()) {
@@ -119,15 +128,17 @@ final class FailureTrigger implements Trigger {
   }
 
   /** The enforcer nominates planned pods itself, so a success leaves the nomination as it is. */
-  private static PostFilterResult resultFor(PodInfo pod, PlanEvent event) {
+  private PostFilterResult resultFor(PodInfo pod, PlanEvent event) {
     if (event.state().isEnd() && event.state() != PlanState.NO_PLAN) {
-      return PostFilterResult.unschedulable("plan: " + event.state() + ": " + event.reason());
+      refusals.failed(pod, event.state() + ": " + event.reason());
+      return PostFilterResult.unschedulable();
     }
-    return event.plan().placements().stream()
-        .filter(step -> step.pod().uid().equals(pod.uid()))
-        .map(step -> new PostFilterResult(Status.of(Code.SUCCESS, "plan: making room on node " + step.to()), NominatingInfo.NOOP))
-        .findFirst()
-        .orElse(NO_PLAN);
+    Step own = event.plan().placements().stream().filter(step -> step.pod().uid().equals(pod.uid())).findFirst().orElse(null);
+    if (own == null) {
+      return noPlan(pod);
+    }
+    refusals.planned(pod);
+    return new PostFilterResult(Status.of(Code.SUCCESS, "plan: making room on node " + own.to()), NominatingInfo.NOOP);
   }
 
   private void ended(PodInfo pod, PlanState outcome) {

@@ -124,6 +124,9 @@ final class Launcher {
         default -> {
         }
       }
+      if (event.state() == PlanState.NO_PLAN) {
+        new PlanRefusals(handle).noPlanIn(snapshot);
+      }
       progress.changed(event);
     });
   }

@@ -8,12 +8,12 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.internal.FailureSigner;
-import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.backfill.BackfillArgs;
 import io.berth.resize.plugins.internal.backfill.Turns;
+import io.berth.resize.plugins.internal.reasons.PlacementSurvey;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +33,7 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
 
   private Backfill(Handle handle, BackfillArgs args) {
     handle.shared(Turns.class, () -> new Turns(handle, args)).addProfile(handle.profileName(), args);
-    Refusals.of(handle).enableFor(handle.profileName());
+    PlacementSurvey.enableFor(handle);
   }
 
   /** Returns the plugin's factory with default arguments. */

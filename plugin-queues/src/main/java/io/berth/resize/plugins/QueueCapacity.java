@@ -37,7 +37,6 @@ import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.gpus.GpuNames;
-import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -51,6 +50,7 @@ import io.berth.resize.plugins.internal.backfill.OptionalQueues;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.HeldPods;
 import io.berth.resize.plugins.internal.limits.Limits;
+import io.berth.resize.plugins.internal.reasons.PlacementSurvey;
 import io.berth.resize.plugins.internal.reasons.TurnNotice;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
@@ -133,7 +133,7 @@ public final class QueueCapacity
     queues = SchedulerQueues.of(handle);
     limits = Limits.of(handle);
     OptionalQueues.of(handle).use(queues, limits);
-    Refusals.of(handle).enableFor(handle.profileName());
+    PlacementSurvey.enableFor(handle).use(queues, limits.held()::holdOf);
     queues.addProfile(handle.profileName(), args.rules);
     if (args.preemptAtLimit) {
       limits.preemption().enableFor(handle);

@@ -94,17 +94,18 @@ record EngineParts(
         name -> requireNonNullElse(roomHandles.get(name), roomHandles.values().iterator().next()), uid -> cache.pod(uid) != null);
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     nominator.pinBy(room::pinnedNode);
-    var refusals = new Refusals(pods::needsRoom);
-    pods.afterChange(pod -> {
-      room.podChanged(pod);
-      refusals.podChanged(pod);
-    });
     var lifecycle = new Lifecycle(thread);
     thread.measureBy(timers);
     thread.onException(new FailureLog(timers, lifecycle::thrower, builder.observer, LoggerFactory.getLogger(Scheduler.class)::error));
     SchedulingObserver observer = builder.observer.equals(SchedulingObserver.NONE)
         ? SchedulingObserver.NONE
         : PluginExceptions.guarding("", "the SchedulingObserver", SchedulingObserver.class, builder.observer);
+    var podGroups = new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle);
+    var refusals = new Refusals(pods::needsRoom, podGroups);
+    pods.afterChange(pod -> {
+      room.podChanged(pod);
+      refusals.podChanged(pod);
+    });
     return new EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,
@@ -133,7 +134,7 @@ record EngineParts(
         new Guards(builder.strict, thread.confinement()),
         new Health(),
         lifecycle,
-        new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle),
+        podGroups,
         own);
   }
 

@@ -2,6 +2,7 @@ package io.berth.scheduler;
 
 import io.berth.framework.PodWait;
 import io.berth.framework.PodWait.Stage;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cycle.BindingCycles;
 import io.berth.scheduler.internal.queue.QueueContents;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,17 @@ final class PodWaits {
     // An attempt may outlive its pod.
     PodInfo latest = wait == null ? null : parts.pods().get(wait.pod().key());
     return latest != null && latest.uid().equals(uid) && latest.nodeName().isEmpty() ? wait : null;
+  }
+
+  Optional<WaitReason> reasonOf(String key) {
+    return Optional.ofNullable(parts.pods().get(key)).filter(parts.refusals()::isEnabledFor).map(pod -> {
+      PodWait hold = parts.holds().find(pod.uid());
+      return hold == null ? parts.refusals().reasonOf(pod) : parts.refusals().reasonOf(hold);
+    });
+  }
+
+  Optional<String> latestMessageOf(String key) {
+    return Optional.ofNullable(parts.pods().get(key)).flatMap(bindings::latestMessage);
   }
 
   private @Nullable PodWait queued(String uid) {

@@ -2,6 +2,7 @@ package io.berth.scheduler;
 
 import io.berth.framework.PodWait;
 import io.berth.framework.guard.HandleGuard;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.internal.queue.QueueContents;
 import io.berth.scheduler.internal.queue.QueueEntry;
 import io.berth.scheduler.internal.queue.QueuePlace;
@@ -30,6 +31,26 @@ public final class QueueView {
   public Optional<PodWait> waitOf(String key) {
     guard.checkThread("QueueView.waitOf");
     return Optional.ofNullable(waits.findByKey(key));
+  }
+
+  /**
+   * Returns the refusals of the pod with this {@code namespace/name}, if its profile has queues, backfill or plans.
+   *
+   * @hidden not API
+   */
+  public Optional<WaitReason> reasonOf(String key) {
+    guard.checkThread("QueueView.reasonOf");
+    return waits.reasonOf(key);
+  }
+
+  /**
+   * Returns the message that those refusals make for a pod that has found no node. Its condition may have older figures.
+   *
+   * @hidden not API
+   */
+  public Optional<String> latestMessageOf(String key) {
+    guard.checkThread("QueueView.latestMessageOf");
+    return waits.latestMessageOf(key);
   }
 
   /** All pods that wait: active ones in the order of their turn, then backoff, unschedulable and gated, in flight. */

@@ -9,6 +9,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.WatchedJobs;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import java.util.Collections;
@@ -27,19 +28,43 @@ public final class OwnerEvents implements RoomListener {
     this.room = room;
   }
 
-  /** Records one event for each owner of a reclaim's victims. */
+  /** Records one event for each owner of the victims. A preemption has none in a profile without Berth's own plugins, as upstream. */
   @Override
   public void evicted(Reservation reservation, RoomRequest.Victim victim) {
-    if (reservation.request().cause() != EvictionCause.RECLAIM || OwnerReferences.controllerOf(victim.pod().pod()) == null) {
+    RoomRequest request = reservation.request();
+    boolean isReported = !request.cause().isPreemption() || Refusals.of(room.handle()).isEnabledFor(request.placements().get(0).pod());
+    if (!isReported || OwnerReferences.controllerOf(victim.pod().pod()) == null) {
       return;
     }
     ObjectRef<?> owner = GroupWarnings.subjectOf(victim.pod());
     if (notified.computeIfAbsent(reservation, unused -> new HashSet<>()).add(owner)) {
       int others = Collections.frequency(
-          reservation.request().victims().stream().map(each -> GroupWarnings.subjectOf(each.pod())).toList(), owner) - 1;
-      String note = "Evicting pod " + victim.pod().name() + (others > 0 ? " and " + others + " more" : "") + ": " + victim.message();
-      room.handle().eventRecorder().event(owner, EventNote.warning("Reclaimed", "Preempting", note, victim.pod().schedulerName()));
+          request.victims().stream().map(each -> GroupWarnings.subjectOf(each.pod())).toList(), owner) - 1;
+      String note = "Evicting pod " + victim.pod().name() + (others > 0 ? " and " + others + " more" : "") + ": " + why(request, victim);
+      String reason = request.cause().isPlan() ? "EvictedByPlan" : request.cause().isPreemption() ? "Preempted" : "Reclaimed";
+      room.handle().eventRecorder().event(owner, EventNote.warning(reason, "Preempting", note, victim.pod().schedulerName()));
     }
+  }
+
+  /** A reclaim's message has the queues and their figures. */
+  private String why(RoomRequest request, RoomRequest.Victim victim) {
+    EvictionCause cause = request.cause() == EvictionCause.RECLAIM ? EvictionCause.RECLAIM : victim.cause();
+    return switch (cause) {
+      case RECLAIM -> victim.message();
+      case PREEMPTION -> "Preempted for " + winner(request, victim.pod()) + ", which has a higher priority";
+      case RESIZE -> "Preempted for the resize of " + winner(request, victim.pod()) + ", which has a higher priority";
+      case PLAN_MOVE -> "Moved to another node by a plan that makes room for " + winner(request, victim.pod());
+      case PLAN_EVICTION -> "Evicted by a plan that makes room for " + winner(request, victim.pod());
+    };
+  }
+
+  /** Names the winner on the victim's node, or else the first. A pod of another namespace is not named. */
+  private String winner(RoomRequest request, PodInfo victim) {
+    PodInfo pod = request.placements().stream().filter(place -> !place.standIn() && place.node().equals(victim.nodeName())).findFirst()
+        .orElse(request.placements().get(0)).pod();
+    String queue = Refusals.of(room.handle()).survey().queueOf(pod);
+    return (pod.namespace().equals(victim.namespace()) ? "pod " + pod.name() : "a pod in another namespace")
+        + (queue.isEmpty() ? "" : " of queue " + queue);
   }
 
   /** Warns a Job of a pod that has just succeeded because of a disruption. Call it while the scheduler still has the running pod. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +16,19 @@ import org.jspecify.annotations.Nullable;
  * @param sentence the cause with its figures and a way out, which opens the message if this refusal decides. It names no job of another
  *     namespace
  * @param clause the short form that follows upstream's text, as in {@code reclaim: <clause>}; may be empty
+ * @param details further lines for administrators, which may name any pod
  */
-public record Refusal(RefusalKind kind, String subject, @Nullable Instant until, String sentence, String clause) {
+public record Refusal(RefusalKind kind, String subject, @Nullable Instant until, String sentence, String clause, List<String> details) {
   /** The answer of a remedy that has nothing to do for the job. */
   public static final Refusal NOT_NEEDED = new Refusal(RefusalKind.NOT_NEEDED, "", null, "", "");
   /** Orders by kind, and then by the earliest end. */
   public static final Comparator<Refusal> DECIDING_FIRST =
       Comparator.comparing(Refusal::kind).thenComparing(refusal -> requireNonNullElse(refusal.until, Instant.MAX));
+
+  /** Creates a refusal without details. */
+  public Refusal(RefusalKind kind, String subject, @Nullable Instant until, String sentence, String clause) {
+    this(kind, subject, until, sentence, clause, List.of());
+  }
 
   /** Returns a refusal without an end and a clause. */
   public static Refusal of(RefusalKind kind, String subject, String sentence) {
@@ -29,11 +36,11 @@ public record Refusal(RefusalKind kind, String subject, @Nullable Instant until,
   }
 
   public Refusal endingAt(@Nullable Instant time) {
-    return new Refusal(kind, subject, time, sentence, clause);
+    return new Refusal(kind, subject, time, sentence, clause, details);
   }
 
   public Refusal withClause(String text) {
-    return new Refusal(kind, subject, until, sentence, text);
+    return new Refusal(kind, subject, until, sentence, text, details);
   }
 
   /** Returns whether the job needs the remedy, which is so for all answers except {@link #NOT_NEEDED}. */

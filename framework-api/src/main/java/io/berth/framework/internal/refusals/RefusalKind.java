@@ -14,13 +14,13 @@ public enum RefusalKind {
   BLOCKED,
   /** The job has won room, and waits for pods to leave it. */
   ROOM_COMING_FREE,
-  /** The job would not fit even an empty cluster. */
+  /** The pod would not fit any node, even an empty one. */
   NO_SUITABLE_NODE,
+  /** The gang would not fit even the empty cluster, or an empty domain of its topology. */
+  GANG_TOO_LARGE,
   /** The free room is held for another job. */
   ROOM_HELD,
-  /** A gang has enough room, but not in one domain. */
-  TOPOLOGY,
-  /** There is enough room, but a plugin rejects those nodes. */
+  /** A plugin rejects the nodes for a reason other than room. */
   FILTERED,
   /** The job may not evict before a known time. The subject is the setting. */
   EVICTIONS_DELAYED,
@@ -48,16 +48,23 @@ public enum RefusalKind {
   PASSED_OVER,
   /** The job's queue would exceed its fair share. */
   ABOVE_SHARE,
-  /** No allowed eviction makes room. */
-  NO_VICTIMS,
   /** The suitable nodes are in use. */
   CLUSTER_FULL,
+  /** No allowed eviction makes room. */
+  NO_VICTIMS,
+  /** No plan makes room. */
+  NO_PLAN,
   /** The remedy has nothing to do for the job. Never shown. */
   NOT_NEEDED;
 
   /** Returns whether the refusal ends by time alone. */
   public boolean isTimed() {
     return this == EVICTIONS_DELAYED || this == VICTIMS_PROTECTED;
+  }
+
+  /** Returns whether the kind can open a message. That a search has found nothing is no cause of a wait by itself. */
+  boolean isCause() {
+    return this != NO_VICTIMS && this != NO_PLAN;
   }
 
   /** Returns the name in JSON and in the manual, such as {@code AboveShare}. */

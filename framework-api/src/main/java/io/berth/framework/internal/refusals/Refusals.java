@@ -1,7 +1,12 @@
 package io.berth.framework.internal.refusals;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.Snapshot;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.PodGroups;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -10,7 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +30,31 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Refusals {
   private final Predicate<PodInfo> isWaiting;
+  private final PodGroups groups;
   private final Map<String, Answers> byUid = new HashMap<>();
   private final Set<String> profiles = new HashSet<>();
   private final List<Listener> listeners = new ArrayList<>();
+  private Consumer<String> onWaitEnded = uid -> {};
+  private UnaryOperator<Refusal> wording = UnaryOperator.identity();
+  private Survey survey = new Survey() {};
+
+  /** The facts that only the plugins for queues and backfill have. Its methods change nothing. */
+  public interface Survey {
+    /** Returns why the room that is free in this snapshot does not do for a pod which these plugins have rejected. */
+    default Refusal ofPlacement(PodInfo pod, Set<String> rejectedBy, Snapshot snapshot) {
+      return Refusal.NOT_NEEDED;
+    }
+
+    /** Returns the refusal of a pod that its tenant queue blocks, or {@code null}. */
+    default @Nullable Refusal ofAdmission(PodWait wait) {
+      return null;
+    }
+
+    /** Returns the pod's tenant queue, or the empty string. */
+    default String queueOf(PodInfo pod) {
+      return "";
+    }
+  }
 
   /** A receiver of changed causes. It may be called inside a cycle or a trial. */
   public interface Listener {
@@ -39,13 +68,14 @@ public final class Refusals {
   }
 
   /** Creates the record of an engine, which keeps answers only for the pods that pass this test. */
-  public Refusals(Predicate<PodInfo> isWaiting) {
+  public Refusals(Predicate<PodInfo> isWaiting, PodGroups groups) {
+    this.groups = groups;
     this.isWaiting = isWaiting;
   }
 
   /** Returns the record of the handle's scheduler. */
   public static Refusals of(Handle handle) {
-    return handle.shared(Refusals.class, () -> new Refusals(pod -> true));
+    return handle.shared(Refusals.class, () -> new Refusals(pod -> true, handle.podGroups()));
   }
 
   /** Has the messages of a profile's pods composed from this record. Other profiles keep upstream's messages. */
@@ -57,15 +87,31 @@ public final class Refusals {
     return profiles.contains(pod.schedulerName());
   }
 
+  public void setSurvey(Survey value) {
+    survey = value;
+  }
+
+  public Survey survey() {
+    return survey;
+  }
+
+  /** Changes the texts of all further answers, for the test that no decision depends on them. */
+  public void rewordWith(UnaryOperator<Refusal> value) {
+    wording = value;
+  }
+
   public void addListener(Listener listener) {
     listeners.add(listener);
   }
 
+  /** Sets the engine's callback for the UID of a pod whose answers are dropped. */
+  public void onWaitEnded(Consumer<String> callback) {
+    onWaitEnded = callback;
+  }
+
   /** Notes that the remedy will answer in a later task. */
   public void ask(PodInfo pod, Remedy remedy) {
-    if (isWaiting.test(pod)) {
-      answersOf(pod).asked.add(remedy);
-    }
+    recipients(pod, remedy).forEach(member -> answersOf(member).asked.add(remedy));
   }
 
   public boolean isAsked(PodInfo pod, Remedy remedy) {
@@ -87,32 +133,38 @@ public final class Refusals {
 
   /** Replaces the remedy's answer. */
   public void record(PodInfo pod, Remedy remedy, Refusal refusal) {
-    if (!isWaiting.test(pod)) {
-      return;
-    }
-    Answers answers = answersOf(pod);
-    answers.asked.remove(remedy);
-    if (!refusal.hasSameCause(answers.last.put(remedy, refusal))) {
-      listeners.forEach(listener -> listener.changed(pod, refusal));
+    for (PodInfo member : recipients(pod, remedy)) {
+      Answers answers = answersOf(member);
+      answers.asked.remove(remedy);
+      if (!refusal.hasSameCause(answers.last.put(remedy, wording.apply(refusal)))) {
+        listeners.forEach(listener -> listener.changed(member, refusal));
+      }
     }
   }
 
   /** Drops the remedy's answer, and the question to it. */
   public void withdraw(PodInfo pod, Remedy remedy) {
-    Answers answers = byUid.get(pod.uid());
-    if (answers == null) {
-      return;
+    for (PodInfo member : recipients(pod, remedy)) {
+      Answers answers = answersOf(member);
+      answers.asked.remove(remedy);
+      if (answers.last.remove(remedy) != null) {
+        listeners.forEach(listener -> listener.changed(member, null));
+      }
     }
-    answers.asked.remove(remedy);
-    if (answers.last.remove(remedy) != null) {
-      listeners.forEach(listener -> listener.changed(pod, null));
+  }
+
+  private List<PodInfo> recipients(PodInfo pod, Remedy remedy) {
+    if (!isWaiting.test(pod)) {
+      return List.of();
     }
+    PodGroupState gang = remedy.isAskedByOneMember() && pod.nodeName().isEmpty() && !groups.canBePlacedAlone(pod) ? groups.of(pod) : null;
+    return gang == null || gang.pending().isEmpty() ? List.of(pod) : gang.pending();
   }
 
   /** Must be called after each change of a pod. */
   public void podChanged(PodInfo pod) {
-    if (!byUid.isEmpty() && !isWaiting.test(pod)) {
-      byUid.remove(pod.uid());
+    if (!byUid.isEmpty() && !isWaiting.test(pod) && byUid.remove(pod.uid()) != null) {
+      onWaitEnded.accept(pod.uid());
     }
   }
 
@@ -120,6 +172,21 @@ public final class Refusals {
   public WaitReason reasonOf(PodInfo pod) {
     Answers answers = byUid.get(pod.uid());
     return WaitReason.of(answers == null ? Map.of() : answers.last);
+  }
+
+  /** Returns the reason of a blocked pod. Its cycles are past, so of its answers only those count that say when it can start. */
+  public WaitReason reasonOf(PodWait blocked) {
+    Map<Remedy, Refusal> answers = new EnumMap<>(Remedy.class);
+    Refusal ofQueue = survey.ofAdmission(blocked);
+    if (ofQueue != null) {
+      reasonOf(blocked.pod()).entries().stream()
+          .filter(entry -> entry.refusal().kind().isTimed() || entry.refusal().kind() == RefusalKind.OWN_TURN)
+          .forEach(entry -> answers.put(entry.remedy(), entry.refusal()));
+    }
+    RefusalKind kind = blocked.isHeldBy(PodGroupSource.GANG_SCHEDULING) ? RefusalKind.GANG_INCOMPLETE : RefusalKind.BLOCKED;
+    answers.put(Remedy.ADMISSION,
+        ofQueue != null ? ofQueue : Refusal.of(kind, String.join(",", blocked.holds().keySet()), blocked.message()));
+    return WaitReason.of(answers);
   }
 
   private Answers answersOf(PodInfo pod) {

@@ -13,7 +13,14 @@ public enum Remedy {
   PREEMPTION_CHECK,
   PREEMPTION,
   PLAN,
-  BACKFILL;
+  BACKFILL,
+  /** The request for room that one of the searches has opened. */
+  EVICTION;
+
+  /** Returns whether one member of a gang asks the remedy for all, so that the answer is recorded for all. */
+  boolean isAskedByOneMember() {
+    return this == PREEMPTION_CHECK || this == PLAN;
+  }
 
   /** Returns the name in messages and JSON. */
   @Override

@@ -1,8 +1,15 @@
 package io.berth.framework.internal.refusals;
 
+import static java.util.Objects.requireNonNull;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The refusals of one pod at one moment, and the message that they make.
@@ -10,29 +17,109 @@ import java.util.Map;
  * @param entries the deciding one first
  */
 public record WaitReason(List<Entry> entries) {
+  public static final WaitReason NONE = new WaitReason(List.of());
+
+  private static final List<Remedy> WITH_CLAUSES = List.of(Remedy.RECLAIM, Remedy.BACKFILL, Remedy.PLAN);
+
   /** The refusal of one remedy. */
-  public record Entry(Remedy remedy, Refusal refusal) {}
+  public record Entry(Remedy remedy, Refusal refusal) {
+    private Map<String, Object> fields() {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      fields.put("remedy", remedy.toString());
+      fields.put("kind", refusal.kind().toString());
+      fields.put("subject", refusal.subject());
+      Optional.ofNullable(refusal.until()).ifPresent(end -> fields.put("until", end.truncatedTo(ChronoUnit.SECONDS).toString()));
+      fields.put("message", refusal.sentence());
+      if (!refusal.details().isEmpty()) {
+        fields.put("details", refusal.details());
+      }
+      return fields;
+    }
+  }
 
   public WaitReason {
     entries = List.copyOf(entries);
   }
 
+  /** Orders the answers by kind, except that a protection comes last if the job's turn lets it start sooner. */
   static WaitReason of(Map<Remedy, Refusal> answers) {
+    Refusal turn = answers.get(Remedy.BACKFILL);
+    Instant start = turn == null ? null : turn.until();
+    Predicate<Refusal> outlastsTurn =
+        refusal -> start != null && refusal.kind().isTimed() && start.isBefore(requireNonNull(refusal.until()));
+    Comparator<Refusal> order = Comparator.comparing(outlastsTurn::test);
     return new WaitReason(answers.entrySet().stream().map(answer -> new Entry(answer.getKey(), answer.getValue()))
-        .filter(entry -> entry.refusal.isNeeded()).sorted(Comparator.comparing(Entry::refusal, Refusal.DECIDING_FIRST)).toList());
+        .filter(entry -> entry.refusal.isNeeded() && answers.values().stream().noneMatch(other -> voids(other, entry.refusal)))
+        .sorted(Comparator.comparing(Entry::refusal, order.thenComparing(Refusal.DECIDING_FIRST))).toList());
   }
 
-  /** Returns the text of a failed cycle with the clauses of reclaim and backfill. */
-  public String message(String ofCycle) {
-    String message = ofCycle;
-    for (Remedy remedy : List.of(Remedy.RECLAIM, Remedy.BACKFILL)) {
-      for (Entry entry : entries) {
-        if (entry.remedy == remedy && !entry.refusal.clause().isEmpty()) {
-          message = withoutFullStop(message) + ", " + remedy + ": " + entry.refusal.clause();
-        }
+  /** Returns whether the second refusal would mislead beside the first. A pod that fits no node has no share, for example. */
+  private static boolean voids(Refusal first, Refusal second) {
+    return switch (first.kind()) {
+      case ROOM_COMING_FREE -> second.kind() != RefusalKind.ROOM_COMING_FREE;
+      case NO_SUITABLE_NODE -> second.kind() == RefusalKind.ABOVE_SHARE || second.kind() == RefusalKind.PASSED_OVER;
+      case GANG_TOO_LARGE, FILTERED -> second.kind() == RefusalKind.PASSED_OVER;
+      default -> false;
+    };
+  }
+
+  public Optional<Refusal> deciding() {
+    return entries.stream().findFirst().map(Entry::refusal);
+  }
+
+  public Optional<Refusal> of(Remedy remedy) {
+    return entries.stream().filter(entry -> entry.remedy == remedy).findFirst().map(Entry::refusal);
+  }
+
+  /**
+   * Returns the message of a pod that has found no node: the deciding sentence, the text of its cycle, and the clauses of the remedies.
+   *
+   * @param endsWithClause whether the cycle's text ends with the answer of a PostFilter plugin, so that a comma follows it
+   */
+  public String message(String ofCycle, boolean endsWithClause) {
+    String message = deciding().filter(first -> first.kind().isCause()).map(first -> first.sentence() + " ").orElse("") + ofCycle;
+    String separator = endsWithClause ? ", " : ". ";
+    for (Remedy remedy : WITH_CLAUSES) {
+      String clause = of(remedy).map(this::clauseOf).orElse("");
+      if (!clause.isEmpty()) {
+        message = withoutFullStop(message) + separator + remedy + ": " + clause;
+        separator = ", ";
       }
     }
     return message;
+  }
+
+  /** The start of a turn is left out if the job can evict before it, so that the message has one time. */
+  private String clauseOf(Refusal refusal) {
+    Instant start = refusal.kind() == RefusalKind.OWN_TURN ? refusal.until() : null;
+    boolean hasStart = start != null && timedCause().map(Refusal::until).filter(start::isAfter).isEmpty();
+    return hasStart ? refusal.clause() + "; it can start by " + start : refusal.clause();
+  }
+
+  /** Returns whether one known cause decides both, and both have the same turn or none. A plugin's reason is not known by its kind. */
+  public boolean hasSameCauseAndTurn(WaitReason other) {
+    return heldNodes().equals(other.heldNodes())
+        && deciding().filter(first -> first.kind().isCause() && first.kind() != RefusalKind.FILTERED)
+            .filter(first -> first.hasSameCause(other.deciding().orElse(null))).isPresent();
+  }
+
+  private Optional<String> heldNodes() {
+    return of(Remedy.BACKFILL).filter(answer -> answer.kind() == RefusalKind.OWN_TURN).map(Refusal::subject);
+  }
+
+  /** Returns the deciding refusal if it ends by time alone. */
+  public Optional<Refusal> timedCause() {
+    return deciding().filter(first -> first.kind().isTimed());
+  }
+
+  /** Returns the fields {@code kind} and {@code refusals} of a pod in JSON; none if nothing is known. */
+  public Map<String, Object> fields() {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    deciding().ifPresent(first -> {
+      fields.put("kind", first.kind().toString());
+      fields.put("refusals", entries.stream().map(Entry::fields).toList());
+    });
+    return fields;
   }
 
   private static String withoutFullStop(String text) {

@@ -100,7 +100,11 @@ public final class Explanations {
         finish(subject, node);
       }
       case POD_GONE, ENDED -> waiting.remove(subject);
-      case REJECTED, ERROR -> fail(subject);
+      case REJECTED, ERROR -> {
+        if (moment.number() == 0) { // or only the message has changed
+          fail(subject);
+        }
+      }
       default -> {
         // says nothing of a cycle
       }

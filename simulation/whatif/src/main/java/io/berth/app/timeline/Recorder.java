@@ -308,6 +308,12 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
     add(What.CYCLE, podIndexes.getOrDefault(pod.uid(), -1), -1, attempt, "");
   }
 
+  /** The number 1 marks a rejection that no cycle has made. */
+  @Override
+  public void reasonChanged(PodInfo pod, String message) {
+    add(What.REJECTED, podIndexes.getOrDefault(pod.uid(), -1), -1, 1, message);
+  }
+
   @Override
   public void attemptFailed(PodInfo pod, boolean unschedulable, String message) {
     add(unschedulable ? What.REJECTED : What.ERROR, podIndexes.getOrDefault(pod.uid(), -1), -1, 0, message);

@@ -114,6 +114,12 @@ public final class HeldPods implements QueueListener {
     return index.get(pod.key()) != null;
   }
 
+  /** Returns the result of the pod's last check, or {@code null} if it is not held. */
+  public @Nullable Hold holdOf(PodInfo pod) {
+    Held held = index.get(pod.key());
+    return held == null ? null : held.hold();
+  }
+
   public boolean isHeldBy(String queue, PodInfo pod) {
     Held held = index.get(pod.key());
     return held != null && held.hold().queue().equals(queue);

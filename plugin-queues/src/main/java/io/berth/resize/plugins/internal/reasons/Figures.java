@@ -44,10 +44,6 @@ final class Figures {
     return number.setScale(3, RoundingMode.HALF_UP).stripTrailingZeros().toPlainString();
   }
 
-  static String count(long count, String noun) {
-    return count + " " + noun + (count == 1 ? "" : "s");
-  }
-
   static String time(Instant time) {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }

@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.reasons;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
+import java.util.Optional;
 
 /** The answers of backfill. */
 public final class TurnRefusals {
@@ -16,9 +17,9 @@ public final class TurnRefusals {
   public static Refusal ownTurn(JobHold hold) {
     TurnNotice notice = TurnNotice.of(hold);
     String start = notice.start().map(time -> "it can start by " + time + ", when the pods in its way have reached their deadlines.")
-        .orElse("it starts when the pods in its way have ended; not all of them have a deadline.");
+        .orElse("it starts when the pods in its way have ended, at a time that is not known.");
     return new Refusal(RefusalKind.OWN_TURN, String.join(",", notice.nodes()), notice.start().orElse(null),
-        "It is the job's turn, and " + start, notice.toString());
+        "It is the job's turn, and " + start, new TurnNotice(notice.nodes(), Optional.empty()).toString());
   }
 
   /** Returns the answer to a job that has lost its turn, and still waits. */

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +32,12 @@ public final class BindingCycles {
     this.context = context;
     this.failures = failures;
     this.statuses = statuses;
-    context.holds().reportTo(new HoldReporter(context, statuses));
+    context.holds().reportTo(new HoldReporter(context, statuses, failures.waits));
+  }
+
+  /** Returns the message of a pod that has found no node, if its profile composes one from refusals. */
+  public Optional<String> latestMessage(PodInfo pod) {
+    return failures.waits.latestMessage(pod);
   }
 
   void begin(Attempt attempt, PodInfo assumed, Map<String, Duration> waits) {

@@ -16,15 +16,20 @@ import org.jspecify.annotations.Nullable;
  * @param message for people
  * @param rejection the plugins that turned it down
  * @param cause the exception behind an error, if there is one
+ * @param endsWithClause whether the message ends with the answer of a PostFilter plugin
  */
-record CycleFailure(boolean unschedulable, String message, Rejection rejection, @Nullable Throwable cause) {
+record CycleFailure(boolean unschedulable, String message, Rejection rejection, @Nullable Throwable cause, boolean endsWithClause) {
   /** There is no node at all; nobody rejected the pod. */
   static final CycleFailure NO_NODES =
       new CycleFailure(true, "no nodes available to schedule pods", Rejection.NONE, null);
 
+  CycleFailure(boolean unschedulable, String message, Rejection rejection, @Nullable Throwable cause) {
+    this(unschedulable, message, rejection, cause, false);
+  }
+
   /** No node fits. */
   static CycleFailure unfit(Diagnosis diagnosis, int nodes) {
-    return new CycleFailure(true, FitMessage.of(diagnosis, nodes), diagnosis.rejection(), null);
+    return new CycleFailure(true, FitMessage.of(diagnosis, nodes), diagnosis.rejection(), null, !diagnosis.postFilterMessage().isEmpty());
   }
 
   /** Something failed, or was turned down by a plugin whose word does not count for the queue. */

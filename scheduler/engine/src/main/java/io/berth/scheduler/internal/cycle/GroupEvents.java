@@ -7,7 +7,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
-import io.berth.scheduler.internal.holds.Holds;
+import io.berth.scheduler.internal.holds.PublishedMessage;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -37,7 +37,7 @@ public final class GroupEvents {
     ObjectRef<?> object = index.isElastic(pod) || (group != null && group.hasMinimum()) ? null : index.objectOf(pod);
     Sent last = object == null ? null : sent.get(object);
     Instant now = timers.now();
-    if (object == null || (last != null && last.message.equals(message) && now.isBefore(last.time.plus(Holds.EVENT_RENEWAL)))) {
+    if (object == null || (last != null && last.message.equals(message) && now.isBefore(last.time.plus(PublishedMessage.EVENT_RENEWAL)))) {
       return;
     }
     sent.remove(object);

@@ -14,31 +14,61 @@ import org.slf4j.event.Level;
 final class HoldReporter implements Holds.Reporter {
   /** Users configure this logger by name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.berth.scheduler.HeldPods");
+  /** A stored format: a new leader keeps a condition that has its own text before these words. */
+  private static final String SINCE = " (since ";
 
   private final CycleContext context;
   private final PodStatusWriter statuses;
+  private final WaitReporter waits;
 
-  HoldReporter(CycleContext context, PodStatusWriter statuses) {
+  HoldReporter(CycleContext context, PodStatusWriter statuses, WaitReporter waits) {
     this.context = context;
     this.statuses = statuses;
+    this.waits = waits;
+    context.refusals().addListener((pod, refusal) -> context.holds().reasonChanged(pod.uid()));
   }
 
   @Override
-  public void report(PodWait wait, Runnable onFailure) {
+  public String describe(PodWait wait) {
+    return context.refusals().reasonOf(wait).timedCause().map(cause -> cause.sentence() + " It is ").orElse("") + wait.message();
+  }
+
+  @Override
+  public boolean postponesFigures(PodWait wait) {
+    return context.refusals().isEnabledFor(wait.pod());
+  }
+
+  @Override
+  public void report(PodWait wait, String text, Runnable onFailure) {
     PodInfo pod = context.pods().get(wait.pod().key());
     if (pod == null || !pod.uid().equals(wait.pod().uid()) || !pod.nodeName().isEmpty()) {
       return;
     }
-    String cause = wait.message() + " (since ";
-    String message = cause + wait.since().truncatedTo(ChronoUnit.SECONDS) + ")";
+    waits.forget(pod.uid());
     if (LOG.isInfoEnabled()) {
-      DecisionLog.at(Level.INFO, LOG, context.timers()).log("pod {} is {}", pod.key(), message.replaceAll("[\\p{Cc}\\p{Cf}]", " "));
+      DecisionLog.at(Level.INFO, LOG, context.timers())
+          .log("pod {} is {}", pod.key(), withSince(wait, wait.message()).replaceAll("[\\p{Cc}\\p{Cf}]", " "));
     }
     // A pod with scheduling gates keeps the reason SchedulingGated, which the API server has set.
-    if (pod.schedulingGates().isEmpty() && !statuses.isHeldSinceEarlierRun(pod, cause)) {
-      context.cluster().event(pod, null, EventNote.normal(PodStatusWriter.HELD, "Scheduling", message, pod.schedulerName()));
-      statuses.held(pod, message, onFailure);
-      context.groupEvents().podWaits(pod, wait.message());
+    if (pod.schedulingGates().isEmpty() && !statuses.isHeldSinceEarlierRun(pod, text + SINCE)) {
+      renew(wait, text);
+      statuses.held(pod, withSince(wait, text), onFailure);
+      if (context.refusals().reasonOf(wait).timedCause().isPresent()) { // observers know the hold's own reason already
+        context.observer().reasonChanged(pod, text);
+      }
     }
+  }
+
+  @Override
+  public void renew(PodWait wait, String text) {
+    PodInfo pod = wait.pod();
+    if (pod.schedulingGates().isEmpty()) {
+      context.cluster().event(pod, null, EventNote.normal(PodStatusWriter.HELD, "Scheduling", withSince(wait, text), pod.schedulerName()));
+      context.groupEvents().podWaits(pod, text);
+    }
+  }
+
+  private static String withSince(PodWait wait, String text) {
+    return text + SINCE + wait.since().truncatedTo(ChronoUnit.SECONDS) + ")";
   }
 }

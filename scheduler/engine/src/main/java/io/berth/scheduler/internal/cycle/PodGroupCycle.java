@@ -346,7 +346,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     for (int i = 0; i < answers.size(); i++) {
       message = (message.endsWith(".") ? message.substring(0, message.length() - 1) : message) + (i == 0 ? ". " : ", ") + answers.get(i);
     }
-    return new Verdict(new CycleFailure(true, message, new Rejection(rejectors, failure.rejection().pendingPlugins()), null), provisional);
+    var rejection = new Rejection(rejectors, failure.rejection().pendingPlugins());
+    return new Verdict(new CycleFailure(true, message, rejection, null, !answers.isEmpty()), provisional);
   }
 
   /** A member keeps its nomination while its victims leave or its claims are released. After a restart, only that may hold its room. */

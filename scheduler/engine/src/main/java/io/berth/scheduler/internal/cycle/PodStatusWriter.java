@@ -54,6 +54,12 @@ final class PodStatusWriter {
     return condition != null && reason.equals(condition.getReason());
   }
 
+  /** Returns the message of the pod's condition, or the empty string. */
+  static String messageOf(PodInfo pod) {
+    PodCondition condition = condition(pod.pod());
+    return condition == null ? "" : Objects.requireNonNullElse(condition.getMessage(), "");
+  }
+
   /** Writes that a plugin holds the pod. */
   void held(PodInfo pod, String message, Runnable onFailure) {
     lastReasons.put(pod.uid(), HELD);

@@ -326,7 +326,6 @@ public final class SchedulingCycle {
   /** The pod is gone or has a node: what its cycle waits for is no longer wanted. */
   public void podGone(PodInfo pod) {
     statuses.forget(pod.uid());
-    failures.waits.forget(pod.uid());
     Occupation occupied = occupation;
     if (occupied != null && occupied.attempt.uid().equals(pod.uid())) {
       occupied.cancellation.cancel("pod " + pod.key() + " is gone or has a node");

@@ -3,19 +3,18 @@ package io.berth.scheduler.internal.cycle;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
-import io.berth.scheduler.internal.holds.Holds;
+import io.berth.scheduler.internal.holds.PublishedMessage;
 import io.berth.scheduler.internal.queue.QueueEntry;
 import io.berth.scheduler.internal.queue.QueuePlace;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Other words are published at once. Other figures alone are published at most every five minutes.
- *   <li>A cycle that awaits the answer of a remedy does not replace the text of the cycle before it.
+ *   <li>After an hour of waiting, only another deciding cause or turn is published at once, and all else every half hour.
+ *   <li>A cycle that awaits the answer of a remedy does not replace the text of the cycle before it, nor that of an earlier leader.
  *   <li>An unchanged message is not written again, except that its event is renewed before it expires.
  * </ul>
  *
@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * then. Otherwise one change could cost thousands of writes.
  */
 final class WaitReporter {
-  private static final Duration BETWEEN_FIGURES = Duration.ofMinutes(5);
-  private static final Pattern BETWEEN_WORDS = Pattern.compile("[ ,.;]+");
-
   private final CycleContext context;
   private final PodStatusWriter statuses;
   private final Refusals refusals;
@@ -42,36 +39,49 @@ final class WaitReporter {
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
 
   private static final class Report {
-    String ofCycle = "";
+    final PublishedMessage published = new PublishedMessage();
+    WaitReason publishedReason = WaitReason.NONE;
+    boolean publishedAskedForNode;
+    CycleFailure cycle;
     @Nullable String whyNoNodeIsNeeded;
-    String published = "";
-    Instant publishedAt = Instant.MIN;
-    Instant eventAt = Instant.MIN;
+
+    Report(CycleFailure cycle) {
+      this.cycle = cycle;
+    }
   }
 
   WaitReporter(CycleContext context, PodStatusWriter statuses) {
     this.context = context;
     this.statuses = statuses;
     this.refusals = context.refusals();
+    refusals.onWaitEnded(this::forget);
     refusals.addListener((pod, refusal) -> publishLater(pod));
   }
 
   /** Reports a failed cycle, and returns the message that the pod shows now. */
   String failed(PodInfo pod, CycleFailure failure, @Nullable String whyNoNodeIsNeeded, NominatingInfo nominating) {
-    Report report = byUid.computeIfAbsent(pod.uid(), uid -> new Report());
-    if (report.ofCycle.isEmpty() || !refusals.awaitsAnswer(pod) || context.room().reservationOf(pod) != null) {
-      report.ofCycle = failure.message();
+    boolean isProvisional = refusals.awaitsAnswer(pod) && context.room().reservationOf(pod) == null;
+    boolean isFirst = !byUid.containsKey(pod.uid());
+    if (isProvisional && isFirst && whyNoNodeIsNeeded == null && PodStatusWriter.hasReason(pod, FailureHandler.UNSCHEDULABLE)) {
+      statuses.nominated(pod, nominating);
+      return PodStatusWriter.messageOf(pod);
+    }
+    Report report = byUid.computeIfAbsent(pod.uid(), uid -> new Report(failure));
+    if (isFirst || !isProvisional) {
+      report.cycle = failure;
+      refusals.record(pod, Remedy.PLACEMENT,
+          refusals.survey().ofPlacement(pod, failure.rejection().unschedulablePlugins(), context.cache().snapshot()));
     }
     report.whyNoNodeIsNeeded = whyNoNodeIsNeeded;
     changed.remove(pod.uid());
-    if (reword(pod, report) || !context.timers().now().isBefore(report.eventAt.plus(Holds.EVENT_RENEWAL))) {
+    if (reword(pod, report) || report.published.renewEvent(context.timers().now())) {
       sendEvents(pod, report);
     }
     writeCondition(pod, report, nominating); // also repeats a write that has failed
-    return report.published;
+    return report.published.text();
   }
 
-  /** Must be called when a pod no longer waits, or gets its condition from elsewhere. */
+  /** Must be called when a pod gets its condition from elsewhere. */
   void forget(String uid) {
     byUid.remove(uid);
   }
@@ -95,7 +105,7 @@ final class WaitReporter {
       if (report != null && pod != null && restsAlone(known) && reword(pod, report)) {
         sendEvents(pod, report);
         writeCondition(pod, report, NominatingInfo.NOOP);
-        context.observer().reasonChanged(pod, report.published);
+        context.observer().reasonChanged(pod, report.published.text());
       }
     }
   }
@@ -106,36 +116,45 @@ final class WaitReporter {
     return entry != null && entry.place() == QueuePlace.UNSCHEDULABLE && context.queue().view().leaderOf(pod.uid()) == null;
   }
 
+  /** Returns the pod's message with its latest figures, which its condition may not have yet. */
+  Optional<String> latestMessage(PodInfo pod) {
+    return Optional.ofNullable(byUid.get(pod.uid())).map(report -> compose(pod, report));
+  }
+
+  private String compose(PodInfo pod, Report report) {
+    String message = refusals.reasonOf(pod).message(report.cycle.message(), report.cycle.endsWithClause());
+    return FailureHandler.withRemark(message, report.whyNoNodeIsNeeded);
+  }
+
   /** Composes the message, and returns whether it replaces the published one. */
   private boolean reword(PodInfo pod, Report report) {
-    String message = FailureHandler.withRemark(refusals.reasonOf(pod).message(report.ofCycle), report.whyNoNodeIsNeeded);
+    String message = compose(pod, report);
     Instant now = context.timers().now();
-    boolean figuresMustWait = now.isBefore(report.publishedAt.plus(BETWEEN_FIGURES));
-    if (message.equals(report.published) || (figuresMustWait && words(message).equals(words(report.published)))) {
+    if (message.equals(report.published.text()) || report.published.postpones(message, now)) {
       return false;
     }
-    report.published = message;
-    report.publishedAt = now;
+    WaitReason reason = refusals.reasonOf(pod);
+    boolean asksForNode = report.whyNoNodeIsNeeded == null;
+    if (report.published.postponesDetails(now) && reason.hasSameCauseAndTurn(report.publishedReason)
+        && asksForNode == report.publishedAskedForNode) {
+      return false;
+    }
+    report.publishedReason = reason;
+    report.publishedAskedForNode = asksForNode;
+    report.published.set(message, now);
     return true;
   }
 
-  /** Returns the words without figures and times. Their order does not count, since upstream sorts its reasons by their figures. */
-  private static Set<String> words(String message) {
-    return BETWEEN_WORDS.splitAsStream(message).filter(word -> !word.isEmpty() && !Character.isDigit(word.charAt(0)))
-        .collect(Collectors.toSet());
-  }
-
   private void sendEvents(PodInfo pod, Report report) {
-    report.eventAt = context.timers().now();
-    context.cluster().event(pod, null, EventNote.warning("FailedScheduling", "Scheduling", report.published, pod.schedulerName()));
-    context.groupEvents().podWaits(pod, report.published);
+    context.cluster().event(pod, null, EventNote.warning("FailedScheduling", "Scheduling", report.published.text(), pod.schedulerName()));
+    context.groupEvents().podWaits(pod, report.published.text());
   }
 
   /** A pod with a deferred resize is scheduled, and has only the event. */
   private void writeCondition(PodInfo pod, Report report, NominatingInfo nominating) {
     if (pod.nodeName().isEmpty()) {
       String reason = report.whyNoNodeIsNeeded == null ? FailureHandler.UNSCHEDULABLE : PodStatusWriter.HELD;
-      statuses.notScheduled(pod, reason, report.published, nominating);
+      statuses.notScheduled(pod, reason, report.published.text(), nominating);
     }
   }
 }

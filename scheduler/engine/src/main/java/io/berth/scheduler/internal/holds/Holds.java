@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The record of which plugins hold which pods, why, and since when. Every view and report reads it. Owned by the scheduler's thread. */
 public final class Holds {
-  /** The time after which the event of a waiting pod is sent again. The API server keeps an event for an hour by default. */
-  public static final Duration EVENT_RENEWAL = Duration.ofMinutes(30);
   /**
    * The delay of the first report, and the least time between two. A report updates the pod, which may run PreEnqueue again: without
    * the interval a reason that differs on every call would be written in a tight loop.
@@ -36,8 +34,17 @@ public final class Holds {
 
   /** A receiver of holds that last. */
   public interface Reporter {
+    /** Returns the hold in words. */
+    String describe(PodWait wait);
+
+    /** Returns whether a change of figures alone is published only every few minutes. */
+    boolean postponesFigures(PodWait wait);
+
     /** Publishes the hold; runs {@code onFailure} on the scheduler's thread if that has to be repeated. */
-    void report(PodWait wait, Runnable onFailure);
+    void report(PodWait wait, String text, Runnable onFailure);
+
+    /** Sends the event of a hold that lasts again. */
+    void renew(PodWait wait, String text);
   }
 
   /** Creates an empty record that reports nothing yet. */
@@ -63,6 +70,16 @@ public final class Holds {
     Hold hold = byUid.computeIfAbsent(pod.uid(), uid -> new Hold(PodWait.held(pod, stage, timers.now(), Map.of())));
     if (hold.state.stage() != stage || !hold.state.holds().equals(reasons)) {
       hold.change(PodWait.held(pod, stage, hold.state.since(), reasons));
+    } else if (reporter != null && hold.reported.renewEvent(timers.now())) { // the scheduling queue checks its gates every few minutes
+      reporter.renew(hold.state, hold.reported.text());
+    }
+  }
+
+  /** Has the pod's hold, if it has one, described again. */
+  public void reasonChanged(String uid) {
+    Hold hold = byUid.get(uid);
+    if (hold != null) {
+      hold.scheduleReport();
     }
   }
 
@@ -117,7 +134,8 @@ public final class Holds {
   private final class Hold {
     private PodWait state;
     private Instant earliestReport;
-    private String reported = "";
+    private PublishedMessage reported = new PublishedMessage();
+    private Instant postponedUntil = Instant.MIN;
     private int failures;
     private Timers.@Nullable Timer timer;
 
@@ -135,7 +153,7 @@ public final class Holds {
     }
 
     void reportAgain() {
-      reported = "";
+      reported = new PublishedMessage();
       scheduleReport();
     }
 
@@ -152,15 +170,29 @@ public final class Holds {
 
     private void report() {
       timer = null;
-      String message = state.message();
-      if (reporter == null || !isCurrent() || message.equals(reported)) {
+      if (reporter == null || !isCurrent()) {
         return;
       }
-      reported = message;
+      String message = reporter.describe(state);
+      if (message.equals(reported.text())) {
+        return;
+      }
+      if (reporter.postponesFigures(state) && reported.postpones(message, timers.now())) {
+        postponeUntil(reported.figuresDueAt());
+        return;
+      }
+      reported.set(message, timers.now());
       earliestReport = timers.now().plus(REPORT_INTERVAL);
-      reporter.report(state, this::reportFailed);
+      reporter.report(state, message, this::reportFailed);
       if (state.stage() == Stage.PRE_BIND) {
         observer.held(state);
+      }
+    }
+
+    private void postponeUntil(Instant time) {
+      if (time.isAfter(postponedUntil)) {
+        postponedUntil = time;
+        timers.schedule(Duration.between(timers.now(), time), () -> thread.execute(this::scheduleReport));
       }
     }
 

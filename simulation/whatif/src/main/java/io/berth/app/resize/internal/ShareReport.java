@@ -37,13 +37,16 @@ public record ShareReport(
     List<Reclaim> reclaims,
     Map<String, String> refusals) {
 
-  /** Returns the report for a terminal. */
-  public String text() {
+  /** Returns the report for a terminal, with the deciding cause of each pod that cannot reclaim. */
+  public String text(Map<String, String> causes) {
+    return queueTable() + section("Order", orders) + reclaimTable() + section("Cannot reclaim", grouped(refusals))
+        + section("Why they wait", grouped(causes)) + section("Warnings", warnings());
+  }
+
+  private static List<String> grouped(Map<String, String> reasonsByPod) {
     Map<String, List<String>> podsByReason = new TreeMap<>();
-    refusals.forEach((pod, reason) -> podsByReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(pod));
-    return queueTable() + section("Order", orders) + reclaimTable()
-        + section("Cannot reclaim", podsByReason.entrySet().stream().map(same -> some(same.getValue()) + ": " + same.getKey()).toList())
-        + section("Warnings", warnings());
+    reasonsByPod.forEach((pod, reason) -> podsByReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(pod));
+    return podsByReason.entrySet().stream().map(same -> some(same.getValue()) + ": " + same.getKey()).toList();
   }
 
   private static String some(List<String> pods) {

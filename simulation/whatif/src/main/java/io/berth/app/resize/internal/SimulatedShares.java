@@ -11,16 +11,13 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.FairShareObserver;
 import io.berth.resize.plugins.Reclaim;
-import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueUsage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +28,6 @@ public final class SimulatedShares implements FairShareObserver {
   private final Map<String, QueueUsage> firstUsage = new HashMap<>();
   private final Map<Set<String>, String> firstOrders = new LinkedHashMap<>();
   private final List<Reclaim> reclaims = new ArrayList<>();
-  private final Map<String, String> refusals = new TreeMap<>();
   private @Nullable Map<String, QueueShare> firstShares;
   private @Nullable Consumer<Note> notes;
   private @Nullable FairShare plugin;
@@ -66,8 +62,7 @@ public final class SimulatedShares implements FairShareObserver {
   }
 
   /** Returns the state before the first placement, and what has become of it. */
-  public ShareReport report() {
-    refusals.keySet().removeIf(key -> Optional.ofNullable(queues.accounting().pod(key)).map(QueuePod::placed).orElse(true));
+  public ShareReport report(Map<String, String> refusals) {
     return new ShareReport(queues.accounting(), requireNonNullElse(firstShares, Map.of()), firstUsage,
         List.copyOf(firstOrders.values()), reclaims, refusals);
   }
@@ -110,7 +105,6 @@ public final class SimulatedShares implements FairShareObserver {
 
   @Override
   public void refused(PodInfo pod, String reason) {
-    refusals.put(pod.key(), reason);
     note("reclaimRefused", pod, Note.Tone.PLAIN, () -> pod.key() + " cannot reclaim: " + reason);
   }
 

@@ -143,6 +143,11 @@ public final class Assembly implements AutoCloseable {
     }
 
     @Override
+    public void reasonChanged(PodInfo pod, String message) {
+      features.forEach(feature -> feature.reasonChanged(pod, message));
+    }
+
+    @Override
     public void attemptFailed(PodInfo pod, boolean unschedulable, String message) {
       features.forEach(feature -> feature.attemptFailed(pod, unschedulable, message));
     }

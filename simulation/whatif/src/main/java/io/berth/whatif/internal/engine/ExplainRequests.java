@@ -7,6 +7,7 @@ import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.Explanation;
 import io.berth.whatif.internal.input.ExplainTargets;
 import io.berth.whatif.internal.input.SimulationInput;
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 record ExplainRequests(SimulationInput input, World world, ControlPlane plane, Problems problems) {
 
   private static final int PODS_OF_A_WORKLOAD = 3;
+  private static final String NOT_IN_A_DUMP =
+      "A dump does not show earlier evictions and the protections that they give, past usage, brakes,"
+          + " or the room held for lost members. Where the answers differ, trust the cluster's.";
 
   /** Returns the explanations. A name that matches no pod and no workload is reported as an error. */
   List<Explained> answer(List<String> names) {
@@ -75,13 +79,15 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
     if (explanation.isEmpty()) {
       String served = String.join(", ", world.schedulerNames());
       String what = "the pod asks for a scheduler that is not simulated";
-      String advice = "only " + served + " is; see --scheduler-name";
+      String advice = "only " + served + " is; see --scheduler-name, or give that scheduler's file with --config";
       problems.warning("explain " + key, new Problem(null, "--explain " + key, "", what, advice));
     }
     String real = ClusterReasons.of(input).messages().getOrDefault(key, "");
+    Optional<WaitReason> reason = world.reasonOf(key);
+    String caveat = reason.isPresent() && !real.isEmpty() ? NOT_IN_A_DUMP : "";
     return explanation.stream()
         .map(verdicts -> new Explained(verdicts, world.explainRejections(key), real, job(verdicts.pod().pod()),
-            VolumeTies.sentences(verdicts.pod().pod(), world.cluster())));
+            VolumeTies.sentences(verdicts.pod().pod(), world.cluster()), reason.orElse(WaitReason.NONE), caveat));
   }
 
   private Map<String, String> job(Pod pod) {

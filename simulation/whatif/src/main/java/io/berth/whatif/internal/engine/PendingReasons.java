@@ -1,14 +1,15 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.app.workload.internal.Namesakes;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.opsche.plan.Verdict;
 import io.berth.plugins.schedulinggates.SchedulingGates;
 import io.berth.scheduler.Explanation;
 import io.berth.whatif.internal.input.Progress;
@@ -68,10 +69,11 @@ public final class PendingReasons {
       progress.show(() -> "asking why " + pods.size() + " pods stay pending: " + pending.size() + " done");
       String namespace = pod.getMetadata().getNamespace();
       String key = namespace + "/" + pod.getMetadata().getName();
-      String message = conditionMessage(pod);
+      String message = world.latestMessageOf(key).orElse(conditionMessage(pod));
       String waiting = whyNotTried(pod, key);
       if (waiting != null) {
-        pending.add(new PendingPod(namespace, pod.getMetadata().getName(), waiting, List.of()));
+        String lead = world.reasonOf(key).flatMap(WaitReason::timedCause).map(cause -> cause.sentence() + " It ").orElse("");
+        pending.add(new PendingPod(namespace, pod.getMetadata().getName(), lead + waiting, List.of()));
       } else {
         String named = located(VolumeTies.named(message, pod, world.cluster()), namespace) 
             + (message.contains("persistentvolumeclaim") ? refusedClaims.getOrDefault(key, "") : "");
@@ -79,6 +81,13 @@ public final class PendingReasons {
       }
     }
     return pending;
+  }
+
+  /** Returns the refusals of those pods that have any, by {@code namespace/name}. */
+  static Map<String, WaitReason> refusals(List<Pod> pods, World world) {
+    Map<String, WaitReason> reasons = new HashMap<>();
+    pods.stream().map(Workloads::key).forEach(key -> world.reasonOf(key).ifPresent(reason -> reasons.put(key, reason)));
+    return reasons;
   }
 
   /** Adds to the name of a missing object its namespace, and the namespaces that have such an object. */

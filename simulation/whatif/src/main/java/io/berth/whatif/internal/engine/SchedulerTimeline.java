@@ -39,6 +39,11 @@ final class SchedulerTimeline implements SimulationFeature {
   }
 
   @Override
+  public void reasonChanged(PodInfo pod, String message) {
+    observer.reasonChanged(pod, Caveats.withoutNotFound(message));
+  }
+
+  @Override
   public void attemptFailed(PodInfo pod, boolean unschedulable, String message) {
     observer.attemptFailed(pod, unschedulable, Caveats.withoutNotFound(message));
   }

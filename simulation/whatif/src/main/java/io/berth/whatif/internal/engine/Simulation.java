@@ -267,7 +267,8 @@ public final class Simulation {
         explanations,
         problems.warnings(),
         new ControllerReport(baseline == null ? null : differences(), plane.nodes().drains(), plane.shortfalls()),
-        changesRun());
+        changesRun(),
+        PendingReasons.refusals(outcome.pending(), world));
   }
 
   private List<String> nodeNames() {

@@ -13,6 +13,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.KindCatalogue;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.plugins.Backfill;
 import io.berth.scheduler.Explanation;
@@ -28,6 +29,7 @@ import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.input.StartTime;
+import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Loop;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Section;
@@ -444,6 +446,15 @@ public final class World implements AutoCloseable {
   /** Returns the hold on the pod with this {@code namespace/name}, if plugins hold it. */
   public Optional<PodWait> holdOf(String key) {
     return assembly.scheduler().queue().waitOf(key).filter(PodWait::isHeld);
+  }
+
+  /** Returns the pod's refusals, if its profile has queues, backfill or plans. */
+  Optional<WaitReason> reasonOf(String key) {
+    return assembly.scheduler().queue().reasonOf(key);
+  }
+
+  Optional<String> latestMessageOf(String key) {
+    return assembly.scheduler().queue().latestMessageOf(key).map(Caveats::withoutNotFound);
   }
 
   /** Returns the rejections by Reserve, Permit and PreBind plugins in the pod's last attempt. An explanation does not ask those. */

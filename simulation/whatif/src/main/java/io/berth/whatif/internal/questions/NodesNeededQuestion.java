@@ -128,7 +128,7 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     String current = "0/" + world.cluster().list(ResourceKind.NODES).size() + " nodes";
     Map<List<Rejection>, Optional<String>> messages = new HashMap<>();
     return pods.stream().map(pod -> {
-      if (pod.rejections().isEmpty() || pod.message().startsWith(current)) {
+      if (pod.rejections().isEmpty() || pod.message().contains(current)) {
         return pod;
       }
       String key = pod.namespace() + "/" + pod.pod();

@@ -1,5 +1,7 @@
 package io.berth.whatif.internal.questions;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Manifest;
@@ -8,6 +10,7 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.resize.internal.ShareReport;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
+import io.berth.framework.internal.refusals.Remedy;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
@@ -94,7 +97,7 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
         return Optional.empty();
       }
       world.resizes().workloadsWithoutQueue().forEach(text -> problems.warning("no queue", new Problem(null, "", "", text, "")));
-      return Optional.of(describe(world.resizes().shares().report(), report.pending(), renderer));
+      return Optional.of(describe(world.resizes().shares().report(cannotReclaim(report)), report, renderer));
     }
   }
 
@@ -119,12 +122,23 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
                 || meta.getAnnotations().containsKey(KaiPodGroup.ANNOTATION));
   }
 
-  /** The text also has the pending pods that the shares do not explain, such as those with a misspelled queue. */
-  private static QueueShares describe(ShareReport report, List<PendingPod> pending, Renderer renderer) {
+  private static Map<String, String> cannotReclaim(Report run) {
+    Map<String, String> clauses = new TreeMap<>();
+    run.refusals().forEach((pod, reason) -> reason.of(Remedy.RECLAIM).ifPresent(refusal -> clauses.put(pod, refusal.clause())));
+    return clauses;
+  }
+
+  /** The pods that cannot reclaim are listed with their deciding causes, and the others, such as those of a misspelled queue, in full. */
+  private static QueueShares describe(ShareReport report, Report run, Renderer renderer) {
+    List<PendingPod> pending = run.pending();
     var others = pending.stream().filter(pod -> !report.refusals().containsKey(pod.namespace() + "/" + pod.pod())).toList();
+    Map<String, String> causes = new TreeMap<>(report.refusals());
+    causes.replaceAll((pod, clause) -> requireNonNull(run.refusals().get(pod)).deciding().orElseThrow().sentence());
     Map<String, Object> tree = report.tree();
-    tree.put("pending", ReportTree.pending(others));
-    Rendering rendering = renderer.report(() -> (report.text() + "\n" + TableReport.pending(others)).stripTrailing() + "\n", () -> tree);
+    tree.put("pending", ReportTree.pending(others, run));
+    tree.put("waiting", ReportTree.pending(pending, run));
+    Rendering rendering =
+        renderer.report(() -> (report.text(causes) + "\n" + TableReport.pending(others)).stripTrailing() + "\n", () -> tree);
     Map<String, QueueUsage> usage = new TreeMap<>();
     report.after().tree().queues().forEach(queue -> usage.put(queue.name(), report.after().tree().usage(queue.name())));
     return new Result(Collections.unmodifiableMap(new TreeMap<>(report.shares())), Collections.unmodifiableMap(usage),

@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.report;
 
 import io.berth.app.manifest.Printable;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.Explanation;
 import io.berth.whatif.result.PodExplanation;
 import java.util.List;
@@ -13,9 +14,12 @@ import java.util.Map;
  * @param clusterMessage why the pod is pending on the cluster that was dumped; empty if it is not
  * @param job the queue, priority, preemptibility, group and role with their origins, and the state of the gang; each only if there is one
  * @param volumes a sentence for each volume that ties the pod to some nodes
+ * @param reason why the pod waits, remedy by remedy
+ * @param caveat what the input cannot show; may be empty
  */
 public record Explained(
-    Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job, List<String> volumes)
+    Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job, List<String> volumes,
+    WaitReason reason, String caveat)
     implements
       PodExplanation {
 

@@ -1,6 +1,8 @@
 package io.berth.whatif.internal.report;
 
 import io.berth.app.manifest.Printable;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.Explanation.NodeExplanation;
 import io.berth.scheduler.Explanation.Score;
@@ -20,8 +22,12 @@ final class ExplanationText {
     Explanation e = explained.explanation();
     var out = new StringBuilder("Explanation of ").append(e.pod().key());
     out.append(e.nodeName() == null ? " (pending)" : " (on " + e.nodeName() + ")").append('\n');
+    refusals(out, explained.reason());
     if (!explained.clusterMessage().isEmpty()) {
       out.append("  pending on the cluster: ").append(Printable.line(explained.clusterMessage())).append('\n');
+    }
+    if (!explained.caveat().isEmpty()) {
+      out.append("  ").append(explained.caveat()).append('\n');
     }
     explained.job().forEach((name, value) -> out.append("  ").append(name).append(": ").append(Printable.line(value)).append('\n'));
     explained.volumes().forEach(tie -> out.append("  ").append(Printable.line(tie)).append('\n'));
@@ -35,6 +41,15 @@ final class ExplanationText {
     nodes.sort(Comparator.comparing((NodeExplanation n) -> !n.fits()).thenComparing(n -> -n.total()));
     nodes.forEach(n -> node(out, n, e.nodeName(), explained.causesOn(n)));
     return out.toString();
+  }
+
+  private static void refusals(StringBuilder out, WaitReason reason) {
+    for (WaitReason.Entry entry : reason.entries()) {
+      Refusal refusal = entry.refusal();
+      out.append("  ").append(entry.remedy()).append(" (").append(refusal.kind()).append("): ");
+      out.append(Printable.line(refusal.sentence())).append('\n');
+      refusal.details().forEach(line -> out.append("    ").append(Printable.line(line)).append('\n'));
+    }
   }
 
   private static void node(StringBuilder out, NodeExplanation node, @Nullable String chosen, List<String> causes) {

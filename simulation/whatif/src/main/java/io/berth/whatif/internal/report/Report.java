@@ -1,9 +1,11 @@
 package io.berth.whatif.internal.report;
 
+import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.Placement;
 import io.berth.whatif.result.Preemption;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What came of a simulation. Immutable.
@@ -21,6 +23,7 @@ import java.util.List;
  * @param warnings what was left out or may surprise
  * @param controllers changes, drains and incomplete workloads
  * @param changesRun whether the applied manifests run, and have cost no other pod its place
+ * @param refusals those of the pending pods, by {@code namespace/name}
  */
 public record Report(
     Counts counts,
@@ -35,7 +38,8 @@ public record Report(
     List<Explained> explanations,
     List<String> warnings,
     ControllerReport controllers,
-    boolean changesRun) {
+    boolean changesRun,
+    Map<String, WaitReason> refusals) {
 
   public Report {
     placements = List.copyOf(placements);
@@ -44,6 +48,11 @@ public record Report(
     preempted = List.copyOf(preempted);
     explanations = List.copyOf(explanations);
     warnings = List.copyOf(warnings);
+    refusals = Map.copyOf(refusals);
+  }
+
+  public WaitReason reasonOf(PendingPod pod) {
+    return refusals.getOrDefault(pod.namespace() + "/" + pod.pod(), WaitReason.NONE);
   }
 
   /**

@@ -21,7 +21,7 @@ public final class ReportTree {
     var tree = new LinkedHashMap<>(report.controllers().tree());
     tree.put("summary", summary(report));
     tree.put("placements", placements(report.placements()));
-    tree.put("pending", pending(report.pending()));
+    tree.put("pending", pending(report.pending(), report));
     if (!report.preempted().isEmpty()) {
       tree.put("preempted", report.preempted().stream().map(ReportTree::preempted).toList());
     }
@@ -74,6 +74,15 @@ public final class ReportTree {
     return pods.stream().map(ReportTree::pending).toList();
   }
 
+  /** Returns some of a report's pending pods, with their refusals. */
+  public static List<Map<String, Object>> pending(List<PendingPod> pods, Report report) {
+    return pods.stream().map(pod -> {
+      Map<String, Object> entry = pending(pod);
+      entry.putAll(report.reasonOf(pod).fields());
+      return entry;
+    }).toList();
+  }
+
   private static Map<String, Object> pending(PendingPod pod) {
     return map(
         "namespace", pod.namespace(),
@@ -124,12 +133,16 @@ public final class ReportTree {
     Map<String, Object> tree = map(
         "namespace", e.pod().namespace(),
         "pod", e.pod().name(),
-        "node", e.nodeName() == null ? "" : e.nodeName(),
+        "node", e.nodeName() == null ? "" : e.nodeName());
+    tree.putAll(explained.reason().fields());
+    tree.putAll(map(
+        "caveat", explained.caveat(),
         "message", e.message() == null ? "" : e.message(),
         "job", explained.job(),
         "volumes", explained.volumes(),
         "preFilter", e.preFilter().stream().map(ReportTree::verdict).toList(),
-        "nodes", e.nodes().stream().map(node -> node(node, explained.causesOn(node))).toList());
+        "nodes", e.nodes().stream().map(node -> node(node, explained.causesOn(node))).toList()));
+    tree.remove("caveat", "");
     tree.remove("job", Map.of());
     tree.remove("volumes", List.of());
     return tree;

@@ -1,0 +1,207 @@
+package io.berth.app.simulate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A small cluster with the shipped {@code gpu-cluster.yaml}, and the workloads that are created in it over time. */
+final class GpuStory {
+  private final Sample objects = new Sample();
+  private final StringBuilder script = new StringBuilder();
+  private final List<String> options = new ArrayList<>();
+  private String fairShareArg = "";
+  private boolean claims;
+  private int nodes;
+
+  GpuStory() {
+    Map.of("inference", 125, "build", 100, "urgent", 75, "train", 50, "best-effort", 10).forEach((name, value) -> objects
+        .add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: %s}, value: %d}".formatted(name, value)));
+    objects.add("{apiVersion: kai.scheduler/v1alpha1, kind: Topology, metadata: {name: racks}, spec: {levels: [{nodeLabel: rack}]}}");
+  }
+
+  /** Returns a story with nodes {@code n0}, {@code n1} and so on, of eight GPUs each. */
+  static GpuStory nodes(int count) {
+    var story = new GpuStory();
+    for (int i = 0; i < count; i++) {
+      story.node(8, "");
+    }
+    return story;
+  }
+
+  /** Returns a story with one node, whose eight GPUs are given out through claims. */
+  static GpuStory nodeWithClaims() {
+    GpuStory story = new GpuStory().node(0, "").add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}");
+    story.claims = true;
+    List.of(1, 4, 8).forEach(count -> story.add("""
+        {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: gpu-%1$d},
+         spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, count: %1$d}}]}}}}""".formatted(count)));
+    return story.add("""
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: n0}, spec: {driver: gpu.example.com, nodeName: n0,
+         pool: {name: n0, generation: 1, resourceSliceCount: 1}, devices: %s}}"""
+        .formatted(IntStream.range(0, 8).mapToObj(i -> "{name: gpu-" + i + "}").toList()));
+  }
+
+  GpuStory add(String object) {
+    objects.add(object);
+    return this;
+  }
+
+  GpuStory node(int gpus, String labels) {
+    return add("{apiVersion: v1, kind: Node, metadata: {name: n%d, labels: {%s}}, status: {allocatable: {cpu: 64, memory: 1Ti, %s}}}"
+        .formatted(nodes++, labels, gpus == 0 ? "" : "nvidia.com/gpu: " + gpus));
+  }
+
+  GpuStory queue(String name, int quota) {
+    return queue(name, quota, -1, "");
+  }
+
+  GpuStory queue(String name, int quota, int limit, String spec) {
+    return queue(name, quota, limit, spec, "");
+  }
+
+  GpuStory queue(String name, int quota, int limit, String spec, String labels) {
+    return add("""
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: %s, labels: {%s}}, spec: {resources: {
+         cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}, gpu: {quota: %d, limit: %d, overQuotaWeight: 1}}, %s}}"""
+        .formatted(name, labels, quota, limit, spec));
+  }
+
+  GpuStory at(String time, Work... created) {
+    return step(time, "create: " + Stream.of(created).map(work -> work.yaml(claims)).toList());
+  }
+
+  GpuStory step(String time, String action) {
+    script.append("- {at: ").append(time).append(", ").append(action).append("}\n");
+    return this;
+  }
+
+  GpuStory withPlans() {
+    options.addAll(List.of("--opsche", "scheduling-failure"));
+    return this;
+  }
+
+  GpuStory withFairShareArg(String arg) {
+    fairShareArg = arg;
+    return this;
+  }
+
+  GpuStory until(String time) {
+    options.addAll(List.of("--until", time));
+    return this;
+  }
+
+  String simulate(Path folder, String... more) throws IOException {
+    String shipped = Files.readString(Path.of("../examples/config/gpu-cluster.yaml"));
+    Path config = Files.writeString(folder.resolve("config.yaml"), shipped.replaceFirst("( +)reclaimPolicy", "$1" + fairShareArg + "\n$0"));
+    Path steps = Files.writeString(folder.resolve("script.yaml"), script);
+    List<String> files = List.of("--config", config.toString(), "--script", steps.toString(), "--feature-gates=DRAPreemption=true");
+    Ran ran = objects.simulate(Stream.of(files, options, List.of(more)).flatMap(List::stream).toArray(String[]::new));
+    assertThat(ran.status()).as(ran.err()).isZero();
+    return ran.out();
+  }
+
+  /** Returns a Job that runs for ten hours. */
+  static Work job(String name, String queue, int gpus) {
+    return new Work("Job", name, queue, gpus).spec("restartPolicy: Never").runs("10h");
+  }
+
+  static Work deployment(String name, String queue, int gpus) {
+    return new Work("Deployment", name, queue, gpus);
+  }
+
+  static Work notebook(String name, String queue, int gpus) {
+    Work work = new Work("StatefulSet", name, queue, gpus).priority("build");
+    work.podAnnotations = "berth.io/session: 'true'";
+    return work;
+  }
+
+  /** A builder of one workload. */
+  static final class Work {
+    private final String kind;
+    private final String name;
+    private final String queue;
+    private final int gpus;
+    private String namespace = "default";
+    private String annotations = "";
+    private String podAnnotations = "";
+    private String podSpec = "";
+    private String priority = "train";
+    private int pods = 1;
+    private int cpus = 1;
+
+    private Work(String kind, String name, String queue, int gpus) {
+      this.kind = kind;
+      this.name = name;
+      this.queue = queue;
+      this.gpus = gpus;
+    }
+
+    Work namespace(String value) {
+      namespace = value;
+      return this;
+    }
+
+    Work priority(String value) {
+      priority = value;
+      return this;
+    }
+
+    Work pods(int count) {
+      pods = count;
+      return this;
+    }
+
+    Work cpus(int count) {
+      cpus = count;
+      return this;
+    }
+
+    Work runs(String time) {
+      podAnnotations = "berth.io/simulated-run-time: " + time;
+      return this;
+    }
+
+    Work spec(String field) {
+      podSpec += field + ", ";
+      return this;
+    }
+
+    Work annotated(String entry) {
+      annotations += entry + ", ";
+      return this;
+    }
+
+    Work gang(int members) {
+      return pods(members).annotated("kai.scheduler/batch-min-member: '" + members + "'");
+    }
+
+    Work on(String node) {
+      return spec("nodeSelector: {kubernetes.io/hostname: " + node + "}");
+    }
+
+    Work deadline(int seconds) {
+      return spec("activeDeadlineSeconds: " + seconds);
+    }
+
+    private String yaml(boolean claims) {
+      boolean isJob = kind.equals("Job");
+      String size = isJob
+          ? "completionMode: Indexed, completions: %1$d, parallelism: %1$d, backoffLimitPerIndex: 20, maxFailedIndexes: 0".formatted(pods)
+          : "replicas: %d, selector: {matchLabels: {app: %s}}".formatted(pods, name);
+      String claim = claims ? "resourceClaims: [{name: gpu, resourceClaimTemplateName: gpu-" + gpus + "}], " : "";
+      return """
+          {apiVersion: %s, kind: %s, metadata: {name: %s, namespace: %s, labels: {kai.scheduler/queue: %s}, annotations: {%s}},
+            spec: {%s, template: {metadata: {labels: {app: %s}, annotations: {%s}}, spec: {%s schedulerName: berth,
+            priorityClassName: %s, containers: [{name: main, image: app, resources: {requests: {cpu: %d}, %s}}]}}}}"""
+          .formatted(isJob ? "batch/v1" : "apps/v1", kind, name, namespace, queue, annotations, size, name, podAnnotations, podSpec + claim,
+              priority, cpus, claims ? "claims: [{name: gpu}]" : "limits: {nvidia.com/gpu: " + gpus + "}");
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.berth.opsche.trigger;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.Resources;
+import io.berth.opsche.snapshot.Pin;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotNode;
+import io.berth.opsche.snapshot.SnapshotPod;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Records the planner's answers to waiting jobs, with the pods that a plan may not move. Nothing here affects a plan. */
+final class PlanRefusals {
+  private static final String SEARCHED = "searched";
+  private static final int LISTED_PODS = 20;
+  private static final Refusal NO_PLAN = Refusal.of(RefusalKind.NO_PLAN, SEARCHED, "No placement plan makes room for the job.")
+      .withClause("no placement plan makes room for the pod.");
+
+  private final Handle handle;
+  private final Refusals refusals;
+
+  PlanRefusals(Handle handle) {
+    this.handle = handle;
+    this.refusals = Refusals.of(handle);
+  }
+
+  /** Answers all jobs of a run that has found no plan. */
+  void noPlanIn(PlanSnapshot snapshot) {
+    Map<Object, Refusal> byShape = new HashMap<>();
+    Stream.concat(snapshot.pending().stream().map(List::of), snapshot.gangs().stream()).forEach(job -> {
+      PodInfo first = job.get(0).info();
+      Resources requests = job.stream().map(SnapshotPod::requests).reduce(Resources.EMPTY, Resources::plus);
+      NodeConfinement.Rule pool = NodeConfinement.of(handle).ruleFor(first);
+      Object shape = Arrays.asList(requests, first.requiredNodeAffinity(), first.tolerations(), pool);
+      Refusal refusal = isClusterFull(first)
+          ? NO_PLAN
+          : byShape.computeIfAbsent(shape, unused -> explain(requests, suitableNodes(snapshot, job.get(0), pool)));
+      answer(first, refusal);
+    });
+  }
+
+  private boolean isClusterFull(PodInfo pod) {
+    Refusal placement = refusals.answer(pod, Remedy.PLACEMENT);
+    return placement != null && placement.kind() == RefusalKind.CLUSTER_FULL;
+  }
+
+  private static List<SnapshotNode> suitableNodes(PlanSnapshot snapshot, SnapshotPod pod, NodeConfinement.@Nullable Rule pool) {
+    return snapshot.nodes().stream()
+        .filter(node -> node.unusable() == null && snapshot.untoleratedTaint(pod, node) == null)
+        .filter(node -> pod.info().requiredNodeAffinity().matches(node.name(), node.info().labels()))
+        .filter(node -> (pool == null || pool.allows(node.info().labels())) && covers(node.allocatable(), pod.requests())).toList();
+  }
+
+  /** Pods that may not move are the cause only if these nodes have enough room in all. */
+  private static Refusal explain(Resources requests, List<SnapshotNode> nodes) {
+    List<SnapshotPod> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
+    Resources offered = nodes.stream().map(SnapshotNode::allocatable).reduce(Resources.EMPTY, Resources::plus);
+    List<SnapshotPod> pinned = running.stream().filter(pod -> pod.pin() != null && pod.occupiesNode()).toList();
+    boolean fitsOneNode = nodes.stream().anyMatch(node -> covers(without(node.allocatable(), node.pods()), requests));
+    if (pinned.isEmpty() || fitsOneNode || !covers(without(offered, running), requests)) {
+      return NO_PLAN;
+    }
+    Pin pin = requireNonNull(pinned.get(0).pin());
+    String example = pin.isVictimRule() ? "is protected by a rule" : pin.description().replaceFirst(" \\(.*", "");
+    boolean isLiftable = Pin.LIFTABLE.stream().anyMatch(liftable -> liftable.name().equals(pin.name()));
+    String sentence = "The free room is fragmented, and a plan may not move " + pinned.size() + " of the pods in the way, one of which "
+        + example + "; wait for them to end" + (isLiftable ? ", or ask an administrator to make them movable." : ".");
+    List<String> details = pinned.stream().limit(LISTED_PODS)
+        .map(pod -> pod.info().key() + " on " + pod.node() + " " + requireNonNull(pod.pin()).description()).toList();
+    return new Refusal(RefusalKind.PODS_UNMOVABLE, SEARCHED, null, sentence, NO_PLAN.clause(), details);
+  }
+
+  private static Resources without(Resources room, List<SnapshotPod> pods) {
+    return pods.stream().map(SnapshotPod::holds).reduce(room, Resources::minus);
+  }
+
+  private static boolean covers(Resources room, Resources requests) {
+    return requests.names().stream().allMatch(name -> room.get(name) >= requests.get(name));
+  }
+
+  /** Answers a job for which the present state is known to have no plan. The result of the last search stays. */
+  void noPlan(PodInfo pod) {
+    answer(pod, last(pod).filter(known -> known.subject().equals(SEARCHED)).orElse(NO_PLAN));
+  }
+
+  /** Answers a job for which no run can start now. That does not replace an earlier answer. */
+  void postponed(PodInfo pod, String clause) {
+    answer(pod, last(pod).orElse(withoutPlan(clause)));
+  }
+
+  void failed(PodInfo pod, String clause) {
+    answer(pod, withoutPlan(clause));
+  }
+
+  void searching(PodInfo pod) {
+    refusals.ask(pod, Remedy.PLAN);
+  }
+
+  void planned(PodInfo pod) {
+    refusals.withdraw(pod, Remedy.PLAN);
+  }
+
+  private static Refusal withoutPlan(String clause) {
+    return Refusal.of(RefusalKind.NO_PLAN, "", "The job has no plan: " + clause).withClause(clause);
+  }
+
+  private Optional<Refusal> last(PodInfo pod) {
+    return refusals.reasonOf(pod).of(Remedy.PLAN);
+  }
+
+  private void answer(PodInfo pod, Refusal refusal) {
+    refusals.record(pod, Remedy.PLAN, refusal);
+  }
+}

@@ -1,0 +1,98 @@
+package io.berth.resize.plugins.internal.reasons;
+
+import io.berth.framework.Snapshot;
+import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.model.NodeInfo;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The room for the equal pods of one job, by arithmetic on GPUs, CPU and memory. A <em>slot</em> is room for one such pod. For example, two
+ * nodes with seven free GPUs each have two slots for pods of four GPUs, and none for a pod of eight.
+ */
+final class FreeRoom {
+  private static final QueueResource[] RESOURCES = QueueResource.values();
+  /** Keeps a quotient such as 0.3 / 0.1 from being rounded down to 2. */
+  private static final double TOLERANCE = 1e-9;
+
+  private final Job job;
+  private final List<Node> nodes;
+
+  /**
+   * The pods to find room for.
+   *
+   * @param each the demand of one pod
+   * @param topology the labels in which their nodes must be equal
+   */
+  record Job(NodeNeeds needs, NodeConfinement.@Nullable Rule pool, QueueAmounts each, int pods, List<String> topology) {
+    QueueResource scarce() {
+      return Figures.scarcest(each);
+    }
+
+    BigDecimal total() {
+      return each.get(scarce()).multiply(BigDecimal.valueOf(pods));
+    }
+
+    boolean isInPool(NodeInfo node) {
+      return pool == null || pool.allows(node.labels());
+    }
+  }
+
+  /** A node whose labels and taints admit the job. */
+  record Node(NodeInfo info, QueueAmounts offered, QueueAmounts free) {}
+
+  FreeRoom(Job job, Snapshot snapshot, NodeAmounts amounts) {
+    this.job = job;
+    nodes = snapshot.nodes().stream().filter(node -> job.isInPool(node) && job.needs.areAllowedOn(node) && !node.unschedulable())
+        .map(amounts::roomOn).toList();
+  }
+
+  Job job() {
+    return job;
+  }
+
+  List<Node> nodes() {
+    return nodes;
+  }
+
+  /** Returns for how many of the job's pods these amounts are enough. */
+  int slots(QueueAmounts room) {
+    int slots = job.pods;
+    for (QueueResource resource : RESOURCES) {
+      slots = Math.min(slots, slots(room, resource));
+    }
+    return slots;
+  }
+
+  int slots(QueueAmounts room, QueueResource resource) {
+    double request = job.each.get(resource).doubleValue();
+    return request <= 0 ? job.pods : (int) Math.max(0, Math.min(job.pods, room.get(resource).doubleValue() / request + TOLERANCE));
+  }
+
+  /** Returns the highest sum of slots in any domain of the job's topology, or their sum if it has none. */
+  int inBestDomain(ToIntFunction<Node> slots) {
+    if (job.topology.isEmpty()) {
+      return nodes.stream().mapToInt(slots).sum();
+    }
+    return nodes.stream().filter(node -> node.info.labels().keySet().containsAll(job.topology))
+        .collect(Collectors.groupingBy(node -> job.topology.stream().map(node.info.labels()::get).toList(), Collectors.summingInt(slots)))
+        .values().stream().reduce(0, Math::max);
+  }
+
+  /** Returns the free amount of the job's scarcest resource, on the nodes that are large enough for it. */
+  BigDecimal free() {
+    return nodes.stream().filter(node -> slots(node.offered) > 0).map(node -> node.free.get(job.scarce()).max(BigDecimal.ZERO))
+        .reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
+  BigDecimal most(Function<Node, BigDecimal> amount) {
+    return nodes.stream().map(amount).reduce(BigDecimal.ZERO, BigDecimal::max);
+  }
+}
