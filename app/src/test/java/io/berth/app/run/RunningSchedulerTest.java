@@ -84,6 +84,8 @@ final class RunningSchedulerTest {
 
         assertThat(get(metrics.replace("/metrics", "/waiting/default/second"))).contains("\"waitingSince\":\"2020-01-01T00:00:00Z\"",
             "\"queue\":\"research\"", "\"gang\":\"PodGroup default/train\"", "\"condition\":\"no room\"");
+        assertThat(get(metrics.replace("/metrics", "/waiting/default/gated")))
+            .contains("\"kind\":\"Blocked\",\"refusals\":[{\"remedy\":\"admission\"", "\"subject\":\"SchedulingGates\"");
         assertThat(Double.valueOf(get(metrics).replaceFirst("(?s).*\nberth_oldest_waiting_job_age_seconds (\\S+).*", "$1")))
             .isCloseTo(Duration.between(Instant.parse("2020-01-01T00:00:00Z"), Instant.now()).toSeconds(), within(3600.0));
       }

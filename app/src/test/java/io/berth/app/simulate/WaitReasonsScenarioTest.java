@@ -207,6 +207,15 @@ class WaitReasonsScenarioTest {
   }
 
   @Test
+  void aParentWithQueuesInTwoPoolsIsNoCauseOfAWait() throws IOException {
+    GpuStory story = new GpuStory().node(8, H100).node(8, H100).node(8, T4).queue("d", 16).queue("e", 8)
+        .queue("b", 8, -1, "parentQueue: d", H100).queue("c", 8, -1, "parentQueue: d", T4).queue("a", 8, -1, "parentQueue: e", H100)
+        .at("0s", job("w", "b", 8), job("x", "b", 8), job("z", "c", 8)).at("20m", me(8));
+
+    assertThat(mine(report(story.until("22m")).get("placements"))).hasSize(1);
+  }
+
+  @Test
   void aPodThatFitsNoNodeIsNotToldOfItsShare() throws IOException {
     assertThat(message(report(tooLarge().until("10m")))).doesNotContain("share");
   }

@@ -11,7 +11,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.NodeConfinement;
-import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -308,7 +308,7 @@ public final class SnapshotReader {
         return pin != null ? pin : Pin.OTHER_SCHEDULER;
       }
       if (now.isBefore(own.protectedUntil()) && !lifted.contains(Pin.NO_DISRUPTION.name())) {
-        TimedRefusals.of(handle).reportProtection(own.protectedUntil());
+        ProtectionEnds.of(handle).reportProtection(own.protectedUntil());
         return Pin.NO_DISRUPTION;
       }
       if (orderedSets.waitsForLowerMember(pod)) {

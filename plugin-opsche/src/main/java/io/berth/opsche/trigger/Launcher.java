@@ -6,8 +6,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
-import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanEvent;
@@ -57,7 +57,7 @@ final class Launcher {
     this.enforcer = enforcer;
     this.resumeAt = timers.nanoTime();
     protectionEnd = new Alarm(handle, this::protectionEnded);
-    TimedRefusals.of(handle).onProtection(until -> {
+    ProtectionEnds.of(handle).onProtection(until -> {
       if ((reading || enforcer.state() != PlanState.IDLE) && until.isBefore(timers.now().plus(FORESIGHT))) {
         protectionEnd.ringBy(until.isBefore(nextRetry) ? nextRetry : until);
       }

@@ -71,6 +71,14 @@ class EnforcementScenarioTest {
   }
 
   @Test
+  void theOwnerOfAMovedPodLearnsForWhichPod() {
+    w.figureOne().create(four()).after(5);
+
+    assertThat(w.world.cluster().events()).filteredOn(event -> event.regarding().equals("default/three"))
+        .anyMatch(event -> event.reason().equals("EvictedByPlan") && event.note().endsWith("by a plan that makes room for pod four"));
+  }
+
+  @Test
   void holdAllStopsQueuedAndNewPodsButNoProtectedPod() {
     w.args.hold(Hold.ALL);
     w.solvingTime = Duration.ofSeconds(1);

@@ -32,7 +32,7 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.PluginExceptions;
-import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -303,7 +303,7 @@ public final class FairShare
     QueuePod counted = queues.counted(pod);
     Instant end = counted == null ? null : protectedUntil(new RunningJobs(queues, handle), counted, pod,
         queue -> Optional.ofNullable(queue.consolidationMinRuntime()).orElse(queue.preemptMinRuntime()));
-    Optional.ofNullable(end).ifPresent(TimedRefusals.of(handle)::reportProtection);
+    Optional.ofNullable(end).ifPresent(ProtectionEnds.of(handle)::reportProtection);
     return end == null ? List.of() : List.of(new PreemptionEligibility.NotEligible("jobs have not reached their minimum run time", NAME));
   }
 

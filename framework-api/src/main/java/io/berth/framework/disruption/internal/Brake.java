@@ -8,7 +8,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -67,7 +67,7 @@ final class Brake implements RoomListener {
   PreemptionEligibility mayEvict(PodInfo pod) {
     Instant until = braked.isEmpty() ? null : braked.get(RoomService.workloadOf(pod));
     if (until != null) {
-      TimedRefusals.of(room.handle()).reportProtection(until);
+      ProtectionEnds.of(room.handle()).reportProtection(until);
     }
     return until == null ? PreemptionEligibility.ELIGIBLE : BRAKED;
   }

@@ -42,10 +42,10 @@ public enum RefusalKind {
   PODS_UNMOVABLE,
   /** GPUs are free, but their nodes lack another resource. */
   OTHER_RESOURCE,
-  /** There is enough room in all, but not on single nodes. */
-  FRAGMENTED,
   /** No room can come free for the job, so it has no turn. */
   PASSED_OVER,
+  /** There is enough room in all, but not on single nodes. */
+  FRAGMENTED,
   /** The job's queue would exceed its fair share. */
   ABOVE_SHARE,
   /** The suitable nodes are in use. */

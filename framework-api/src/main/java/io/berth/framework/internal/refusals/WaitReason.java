@@ -56,7 +56,7 @@ public record WaitReason(List<Entry> entries) {
   /** Returns whether the second refusal would mislead beside the first. A pod that fits no node has no share, for example. */
   private static boolean voids(Refusal first, Refusal second) {
     return switch (first.kind()) {
-      case ROOM_COMING_FREE -> second.kind() != RefusalKind.ROOM_COMING_FREE;
+      case ROOM_COMING_FREE -> second.kind() != RefusalKind.ROOM_COMING_FREE && second.kind() != RefusalKind.OWN_TURN;
       case NO_SUITABLE_NODE -> second.kind() == RefusalKind.ABOVE_SHARE || second.kind() == RefusalKind.PASSED_OVER;
       case GANG_TOO_LARGE, FILTERED -> second.kind() == RefusalKind.PASSED_OVER;
       default -> false;

@@ -189,7 +189,7 @@ function explanation(p) {
   const [, cycle, message, count, rows, groups] = e, began = cycleBegan(p, cycle);
   const parts = [el("h3", {}, "Every plugin's word " + (cycle ? "in cycle " + cycle + (began < 0 ? "" : " at " + duration(times[began])) : "at the end"))];
   const known = state.pod[p] === PENDING && state.podSaid[p] >= 0 ? D.texts[textOf[state.podSaid[p]]] : "";
-  if (message && !known.startsWith(D.texts[message])) parts.push(el("p", {class: "bad"}, D.texts[message]));
+  if (message && !known.includes(D.texts[message])) parts.push(el("p", {class: "bad"}, D.texts[message]));
   for (let i = 0; i < groups.length; i += 3) {
     const no = objections(groups[i]);
     parts.push(el("p", {}, el("b", {}, groups[i + 1].toLocaleString("en")), groups[i + 1] === 1 ? " node: " : " nodes: ",

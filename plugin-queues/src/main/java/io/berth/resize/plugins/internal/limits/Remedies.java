@@ -13,8 +13,8 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
-import io.berth.framework.internal.TimedRefusals;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
@@ -266,7 +266,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (known == null || Refusal.DECIDING_FIRST.compare(refusal, known) < 0) {
       membersOfJob(pod).forEach(member -> refusals.record(member, Remedy.PREEMPTION, refusal));
     }
-    TimedRefusals.of(handle).reportProtection(time);
+    ProtectionEnds.of(handle).reportProtection(time);
     alarms.computeIfAbsent(pod.key(), key -> new Alarm(handle, () -> {
       alarms.remove(key);
       searchBegins(pod);
@@ -300,7 +300,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
     refusals.ask(first, Remedy.PREEMPTION_CHECK);
     checkLater(first); // holds that room, so that no other job counts on it
-    leavingSoon(handle).forEach(pod -> TimedRefusals.of(handle).reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
+    leavingSoon(handle).forEach(pod -> ProtectionEnds.of(handle).reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
     return "room for it is already coming free";
   }
 

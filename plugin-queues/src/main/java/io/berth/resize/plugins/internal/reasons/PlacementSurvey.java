@@ -60,7 +60,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   private final Handle handle;
   private final Map<FreeRoom.Job, Finding> findings = new HashMap<>();
   /** By the identity of a gang's core, since its members fail in a row. */
-  private final Map<List<PodInfo>, FreeRoom.Job> gangs = new IdentityHashMap<>();
+  private final IdentityHashMap<List<PodInfo>, FreeRoom.Job> gangs = new IdentityHashMap<>();
   private long snapshotVersion = -1;
   private Instant surveyedAt = Instant.MIN;
   private NodeAmounts amounts = new NodeAmounts(null);

@@ -15,7 +15,8 @@ public final class PreemptionRefusals {
 
   public static Refusal minRuntime(Instant until) {
     return Refusal.of(RefusalKind.VICTIMS_PROTECTED, "preemptMinRuntime",
-        "The job can preempt from " + Figures.time(until) + ", when the minimum run time of a job with a lower priority ends.")
+        "The job can preempt from " + Figures.time(until)
+            + ", when the minimum run time of a job with a lower priority ends, if that makes enough room.")
         .endingAt(until);
   }
 

@@ -8,7 +8,7 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.internal.LongRunning;
-import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
@@ -156,7 +156,7 @@ final class ReclaimRules {
     if (end != null && round.started == null) {
       obstacles.add(isEarned ? Obstacle.earnedProtection(end) : Obstacle.minRuntime(end));
       shared.ticker.requestAt(end);
-      TimedRefusals.of(asker.handle()).reportProtection(end);
+      ProtectionEnds.of(asker.handle()).reportProtection(end);
     }
     return end != null;
   }

@@ -13,7 +13,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
-import io.berth.framework.internal.TimedRefusals;
+import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
@@ -92,7 +92,7 @@ public final class Reclaims {
     if (opening instanceof RoomService.Opening.Refused refused) {
       Optional.ofNullable(refused.retryAt()).ifPresent(time -> {
         shared.ticker.requestAt(time);
-        TimedRefusals.of(handle).reportProtection(time);
+        ProtectionEnds.of(handle).reportProtection(time);
       });
       return ReclaimRefusals.of(refused);
     }

@@ -5,14 +5,14 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /** Passes the times at which running pods lose a protection to the planner, which then tries again. */
-public final class TimedRefusals {
+public final class ProtectionEnds {
   private Consumer<Instant> onProtection = until -> {};
 
-  private TimedRefusals() {}
+  private ProtectionEnds() {}
 
   /** Returns the instance of the handle's scheduler. */
-  public static TimedRefusals of(Handle handle) {
-    return handle.shared(TimedRefusals.class, TimedRefusals::new);
+  public static ProtectionEnds of(Handle handle) {
+    return handle.shared(ProtectionEnds.class, ProtectionEnds::new);
   }
 
   /** Sets the planner's listener. */
