@@ -10,12 +10,20 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.whatif.internal.RunListener;
+import io.berth.whatif.internal.Setup;
+import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.Input;
 import io.berth.whatif.result.SimulationResult;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -334,6 +342,26 @@ class JobLogRunTest {
         .withJobLog(log("0,a,8," + days + "d\n0,a,8,1h")).run();
     assertThat(result.toString()).contains(" " + days + "d\n");
     return attempts.get();
+  }
+
+  @Test
+  void finishedJobsLeaveTheClusterButNotTheReport() throws IOException {
+    var setup = new Setup();
+    setup.input = List.of(Input.ofFiles(List.of(Files.writeString(folder.resolve("c.yaml"), CLUSTER).toString()), InputStream.nullInputStream()));
+    setup.finishedJobsKept = 1;
+    List<World> worlds = new ArrayList<>();
+    setup.listener = new RunListener() {
+      @Override
+      public void begins(World world) {
+        worlds.add(world);
+      }
+    };
+    String rows = IntStream.range(0, 20).mapToObj(hour -> hour + "h,owner," + (hour % 2 == 0 ? 1 : 16) + ",30m\n").collect(Collectors.joining());
+
+    SimulationResult result = WhatIf.forCommand(setup).withConfiguration(GPU_CLUSTER).withJobLog(log(rows)).run();
+
+    assertThat(result.toJson()).isEqualTo(playing(rows).run().toJson());
+    assertThat(worlds.get(0).cluster().list(ResourceKind.PODS)).hasSizeLessThan(10);
   }
 
   @Test

@@ -113,7 +113,8 @@ public final class Session {
         try (World world = empty.withClockFor(input).reportingTo(renderer)) {
           Optional<RunReport> report = setup.jobLog == null
               ? runScript(input, script, world)
-              : JobLogRun.read(setup.jobLog, setup.jobLogColumns, script, world, problems).flatMap(log -> runLog(input, script, log, world));
+              : JobLogRun.read(setup.jobLog, setup.jobLogColumns, setup.finishedJobsKept, script, world, problems)
+                  .flatMap(log -> runLog(input, script, log, world));
           atEnd.accept(world);
           return report;
         }

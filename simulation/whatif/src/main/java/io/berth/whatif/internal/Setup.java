@@ -50,6 +50,8 @@ public final class Setup implements Cloneable {
   public @Nullable Path script;
   public @Nullable Path jobLog;
   public Map<String, String> jobLogColumns = Map.of();
+  /** The number of a log's finished Jobs that stay in the cluster. */
+  public int finishedJobsKept = 2_000;
   public @Nullable Duration until;
   public List<String> explain = List.of();
 

@@ -98,6 +98,11 @@ public final class Applier {
     return stored.getMetadata().getResourceVersion().equals(live.getMetadata().getResourceVersion()) ? Result.UNCHANGED : Result.CONFIGURED;
   }
 
+  void remove(HasMetadata stored) {
+    merger.forget(stored);
+    cluster.remove(stored);
+  }
+
   /** Returns the objects that a quota, a LimitRange or a kubelet has refused, unless they were accepted later. */
   Collection<Shortfall> refused() {
     return refused.values();

@@ -226,6 +226,17 @@ public final class ControlPlane {
     cluster.update(Fields.with(Objects.requireNonNull(cluster.get(workload)), "spec.replicas", replicas));
   }
 
+  /** Removes a finished Job and its pods to free memory. The {@link #history} still shows the pods on their nodes. */
+  public void collect(Job finished) {
+    Job job = cluster.get(finished);
+    if (job != null) {
+      List<Pod> pods = cluster.ownedBy(ResourceKind.PODS, job);
+      applier.remove(job);
+      pods.forEach(history::freeze);
+      pods.forEach(cluster::remove);
+    }
+  }
+
   /** Notes a change that may let refused requests succeed. */
   public void userChanged() {
     loop.changed();

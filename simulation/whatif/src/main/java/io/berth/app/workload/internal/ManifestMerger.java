@@ -56,6 +56,10 @@ public final class ManifestMerger {
     lastApplied.put(stored.getMetadata().getUid(), () -> without(configuration(manifest), Set.of("status")));
   }
 
+  void forget(HasMetadata deleted) {
+    lastApplied.remove(deleted.getMetadata().getUid());
+  }
+
   /** Records that the stored object was written by hand. Its spec counts as applied, but its labels may be those of other clients. */
   void loaded(HasMetadata stored) {
     if (!(stored instanceof Pod)) {

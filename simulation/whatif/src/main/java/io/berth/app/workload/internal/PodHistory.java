@@ -90,6 +90,11 @@ public final class PodHistory {
     return byUid.get(uid);
   }
 
+  /** Keeps a pod in its present state, whatever happens to it later. */
+  void freeze(Pod pod) {
+    byUid.remove(pod.getMetadata().getUid());
+  }
+
   private void added(Pod pod) {
     ArrayDeque<Replica> vacant = loading ? null : vacancies.get(slot(pod));
     Replica replica = vacant == null ? null : vacant.pollLast();

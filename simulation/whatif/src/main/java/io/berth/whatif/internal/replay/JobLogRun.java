@@ -9,6 +9,7 @@ import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.resize.kai.KaiQueue;
@@ -20,10 +21,13 @@ import io.berth.whatif.internal.report.TableReport;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -52,10 +56,14 @@ public final class JobLogRun implements JobSource {
   /** The names of those that have had no pod on a node, each with the name of its last pod; empty if it has had none. */
   private final Map<String, String> unstarted = new LinkedHashMap<>();
   private final Map<Integer, Manifest> samples = new TreeMap<>();
+  /** The Jobs that have finished and are still in the cluster, the oldest first. */
+  private final Deque<Job> finished = new ArrayDeque<>();
+  private final int finishedKept;
   private int total;
 
-  private JobLogRun(LogRows rows, Script script, World world, Problems problems) {
+  private JobLogRun(LogRows rows, int finishedKept, Script script, World world, Problems problems) {
     this.rows = rows;
+    this.finishedKept = finishedKept;
     this.script = script;
     this.world = world;
     this.problems = problems;
@@ -67,10 +75,15 @@ public final class JobLogRun implements JobSource {
     use = new GpuUse(world.time());
   }
 
-  /** Reads a log that is to be played beside this script; empty after reporting errors. */
-  public static Optional<JobLogRun> read(Path file, Map<String, String> columns, Script script, World world, Problems problems) {
+  /**
+   * Reads a log that is to be played beside this script; empty after reporting errors.
+   *
+   * @param finishedKept the number of finished Jobs that stay in the cluster, where they take most of the memory of a run
+   */
+  public static Optional<JobLogRun> read(Path file, Map<String, String> columns, int finishedKept, Script script, World world,
+      Problems problems) {
     var rows = new LogRows(file, columns, problems);
-    return problems.hasErrors() ? Optional.empty() : Optional.of(new JobLogRun(rows, script, world, problems));
+    return problems.hasErrors() ? Optional.empty() : Optional.of(new JobLogRun(rows, finishedKept, script, world, problems));
   }
 
   /** Returns one line on what was read. */
@@ -95,11 +108,31 @@ public final class JobLogRun implements JobSource {
     total = all.size();
     all.stream().map(TrainingJob::queue).distinct().forEach(queue -> warnOfUnusedKinds(queue, fleet.kindsFor(queue)));
     warnOfHeldGpus(fleet);
-    plane.events().watch(ResourceKind.NODES, new Changes<Node>(
+    follow(plane.events(), fleet);
+    return all.stream().map(job -> {
+      while (finished.size() > finishedKept) {
+        plane.collect(finished.remove());
+      }
+      return step(job, fleet.queueLabel());
+    }).iterator();
+  }
+
+  private void follow(ClusterEvents events, GpuFleet fleet) {
+    events.watch(ResourceKind.NODES, new Changes<Node>(
         node -> use.addCapacity(fleet.gpusOf(node)), (before, after) -> {}, node -> use.addCapacity(fleet.gpusOf(node).negate())));
-    plane.events().watch(ResourceKind.PODS, new Changes<Pod>(this::podAdded,
+    events.watch(ResourceKind.PODS, new Changes<Pod>(this::podAdded,
         (before, after) -> podChanged(after, holdsGpus(before), holdsGpus(after)), pod -> podChanged(pod, holdsGpus(pod), false)));
-    return all.stream().map(job -> step(job, fleet.queueLabel())).iterator();
+    events.watch(ResourceKind.of(Job.class), new Changes<Job>(job -> {}, (before, after) -> jobChanged(after), job -> {}));
+  }
+
+  /** The samples stay in the cluster, since the warnings at the end look at them. */
+  private void jobChanged(Job job) {
+    String name = job.getMetadata().getName();
+    boolean isOwn = job.getMetadata().getNamespace().equals(TrainingJob.NAMESPACE) && jobs.containsKey(name);
+    if (isOwn && job.getStatus() != null && job.getStatus().getCompletionTime() != null
+        && samples.values().stream().noneMatch(sample -> sample.object().getMetadata().getName().equals(name))) {
+      finished.add(job);
+    }
   }
 
   private void warnOfUnusedKinds(String queue, List<GpuFleet.Kind> kinds) {
