@@ -35,7 +35,8 @@ public final class SharedGpus {
 
   /** Returns the key of the annotation by which a pod asks for a fraction of a GPU, or {@code null}. */
   public static @Nullable String annotationOf(@Nullable Map<String, String> annotations) {
-    return annotations == null ? null : annotations.keySet().stream().filter(AnnotationKeys::asksForGpuFraction).sorted().findFirst().orElse(null);
+    return annotations == null ? null
+        : annotations.keySet().stream().filter(AnnotationKeys::asksForGpuFraction).sorted().findFirst().orElse(null);
   }
 
   /** Returns the text of the warning about a pod with this {@linkplain #annotationOf annotation}. */

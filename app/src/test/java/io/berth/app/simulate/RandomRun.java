@@ -126,8 +126,10 @@ final class RandomRun {
         volumes: [%s]
         containers:
         - {name: main, image: app, args: [PRIVATE], env: [{name: A, value: PRIVATE}], resources: {limits: {cpu: '4', nvidia.com/gpu: '%d'}}}
-        """.formatted(oneOf("batch", "batch", "batch", "serving"), claims ? "{name: gpus, resourceClaimTemplateName: gpus-" + gpus + "}" : "",
-        oneOf("", "", "", "{name: v, emptyDir: {}}", "{name: v, hostPath: {path: /PRIVATE}}"), claims ? 0 : gpus).replace("PRIVATE", PRIVATE);
+        """
+        .formatted(oneOf("batch", "batch", "batch", "serving"), claims ? "{name: gpus, resourceClaimTemplateName: gpus-" + gpus + "}" : "",
+            oneOf("", "", "", "{name: v, emptyDir: {}}", "{name: v, hostPath: {path: /PRIVATE}}"), claims ? 0 : gpus)
+        .replace("PRIVATE", PRIVATE);
   }
 
   @SafeVarargs

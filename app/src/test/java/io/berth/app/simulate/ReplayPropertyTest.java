@@ -90,7 +90,8 @@ class ReplayPropertyTest {
     Files.writeString(folder.resolve("config.yaml"), theme.configuration());
     Files.writeString(folder.resolve("cluster.yaml"), run.cluster());
     Files.writeString(folder.resolve("script.yaml"), run.script());
-    Stream<String> command = Stream.of("record", path("cluster.yaml"), "--script", path("script.yaml"), "--until", "2h", "--out", path("run.berth"));
+    Stream<String> command =
+        Stream.of("record", path("cluster.yaml"), "--script", path("script.yaml"), "--until", "2h", "--out", path("run.berth"));
     return berth(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
   }
 

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A recording has only the annotations of {@link AnnotationKeys}, so a plugin that spells a key itself would decide otherwise in a replay. */
 class AnnotationKeysTest {
 
-  private static final Pattern OWN_KEY = Pattern.compile("ANNOTATION = \"|(\\ba|getA|OwnerA|gangA)nnotations?(\\(\\))?(\\.(get\\w*|containsKey)\\(|\\((\\w|\\.|\\(\\))+, )\"");
+  private static final Pattern OWN_KEY =
+      Pattern.compile("ANNOTATION = \"|(\\ba|getA|OwnerA|gangA)nnotations?(\\(\\))?(\\.(get\\w*|containsKey)\\(|\\((\\w|\\.|\\(\\))+, )\"");
 
   @Test
   void everyDeclaredKeyIsRecorded() {

@@ -64,6 +64,7 @@ public final class AnnotationKeys {
 
   /** Returns whether this is one of KAI's annotations that request a part of a GPU. */
   public static boolean asksForGpuFraction(String key) {
-    return key.equals(GPU_FRACTION) || key.equals(GPU_MEMORY) || (key.startsWith("nvidia.com/") && CONTAINER_GPU_MEMORY.matcher(key).matches());
+    return key.equals(GPU_FRACTION) || key.equals(GPU_MEMORY)
+        || (key.startsWith("nvidia.com/") && CONTAINER_GPU_MEMORY.matcher(key).matches());
   }
 }

@@ -128,7 +128,8 @@ public final class Pods {
 
   /** Returns whether a pod, workload or node has Karpenter's or KAI's annotation against voluntary disruption. */
   static boolean forbidsDisruption(ObjectMeta metadata) {
-    return annotation(metadata, AnnotationKeys.DO_NOT_DISRUPT).equals("true") || FALSE.contains(annotation(metadata, AnnotationKeys.SAFE_TO_DISRUPT));
+    return annotation(metadata, AnnotationKeys.DO_NOT_DISRUPT).equals("true")
+        || FALSE.contains(annotation(metadata, AnnotationKeys.SAFE_TO_DISRUPT));
   }
 
   /** Karpenter's annotation may also be a duration, counted from the pod's start. */

@@ -198,7 +198,8 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     Stream<String> versions = Stream.concat(Stream.ofNullable(job.topOwner()).map(OwnerRef::apiVersion),
         Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream).map(OwnerReference::getApiVersion));
     return versions.anyMatch(version -> version != null && OPERATORS.contains(version.substring(0, Math.max(0, version.indexOf('/')))))
-        && !GroupObjects.annotation(pod, AnnotationKeys.SKIP_POD_GROUPER).equals("true") && !"true".equals(job.topOwnerAnnotations().get(AnnotationKeys.SKIP_POD_GROUPER))
+        && !GroupObjects.annotation(pod, AnnotationKeys.SKIP_POD_GROUPER).equals("true")
+        && !"true".equals(job.topOwnerAnnotations().get(AnnotationKeys.SKIP_POD_GROUPER))
         && !namesOtherGroup(pod);
   }
 

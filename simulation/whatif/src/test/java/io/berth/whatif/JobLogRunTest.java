@@ -267,9 +267,11 @@ class JobLogRunTest {
 
   @Test
   void aRowWaitsForALimitThatTheScriptRaises() throws IOException {
-    Path script = Files.writeString(folder.resolve("script.yaml"), "- {at: 1h, patch: queue/owner, with: {spec: {resources: {gpu: {limit: 8}}}}}");
+    Path script =
+        Files.writeString(folder.resolve("script.yaml"), "- {at: 1h, patch: queue/owner, with: {spec: {resources: {gpu: {limit: 8}}}}}");
 
-    SimulationResult result = on(CLUSTER.replace("limit: -1, over", "limit: 4, over")).withScript(script).withJobLog(log("0,owner,8,1h")).run();
+    SimulationResult result =
+        on(CLUSTER.replace("limit: -1, over", "limit: 4, over")).withScript(script).withJobLog(log("0,owner,8,1h")).run();
 
     assertThat(result.toString()).containsPattern("owner +1 +1 +1h / 1h ");
   }
@@ -298,7 +300,8 @@ class JobLogRunTest {
 
   @Test
   void aWrongColumnOfTeamsIsNamedAndCanBeReplaced() throws IOException {
-    WhatIf helios = on(CLUSTER).withJobLog(Files.writeString(folder.resolve("log.csv"), "vc,gpu_num,submit_time,duration,queue\nowner,2,0,3600,32"));
+    WhatIf helios =
+        on(CLUSTER).withJobLog(Files.writeString(folder.resolve("log.csv"), "vc,gpu_num,submit_time,duration,queue\nowner,2,0,3600,32"));
 
     assertThatThrownBy(helios::run).hasMessageContainingAll("queue: \"32\" has no queue", "withJobLogColumns(Map.of(\"team\", \"TITLE\"))");
     assertAllStartAtOnce(helios.withJobLogColumns(Map.of("team", "vc")).run(), 1, 2);
@@ -347,7 +350,8 @@ class JobLogRunTest {
   @Test
   void finishedJobsLeaveTheClusterButNotTheReport() throws IOException {
     var setup = new Setup();
-    setup.input = List.of(Input.ofFiles(List.of(Files.writeString(folder.resolve("c.yaml"), CLUSTER).toString()), InputStream.nullInputStream()));
+    setup.input =
+        List.of(Input.ofFiles(List.of(Files.writeString(folder.resolve("c.yaml"), CLUSTER).toString()), InputStream.nullInputStream()));
     setup.finishedJobsKept = 1;
     List<World> worlds = new ArrayList<>();
     setup.listener = new RunListener() {
@@ -356,7 +360,8 @@ class JobLogRunTest {
         worlds.add(world);
       }
     };
-    String rows = IntStream.range(0, 20).mapToObj(hour -> hour + "h,owner," + (hour % 2 == 0 ? 1 : 16) + ",30m\n").collect(Collectors.joining());
+    String rows =
+        IntStream.range(0, 20).mapToObj(hour -> hour + "h,owner," + (hour % 2 == 0 ? 1 : 16) + ",30m\n").collect(Collectors.joining());
 
     SimulationResult result = WhatIf.forCommand(setup).withConfiguration(GPU_CLUSTER).withJobLog(log(rows)).run();
 

@@ -27,7 +27,8 @@ final class WorkloadFields {
       "spec", RecordedFields.POD_SPEC);
 
   static final Field REPLICATION_CONTROLLER =
-      object("metadata", metadata("replicationcontroller"), "spec", object("replicas", amount(), "selector", labels(), "template", TEMPLATE));
+      object("metadata", metadata("replicationcontroller"), "spec",
+          object("replicas", amount(), "selector", labels(), "template", TEMPLATE));
   static final Field REPLICA_SET =
       object("metadata", metadata("replicaset"), "spec", object("replicas", amount(), "selector", SELECTOR, "template", TEMPLATE));
   static final Field STATEFUL_SET = object(
@@ -38,7 +39,8 @@ final class WorkloadFields {
           "updateStrategy", object("type", oneOf("RollingUpdate", "OnDelete"), "rollingUpdate", object("partition", amount()))),
       "status", Field.unlessEmpty(object("updateRevision", word((names, hash) -> names.labelValue("controller-revision-hash", hash)))));
 
-  private static final Field DEPLOYMENT = object("metadata", metadata("deployment"), "spec", object("replicas", amount(), "selector", SELECTOR));
+  private static final Field DEPLOYMENT =
+      object("metadata", metadata("deployment"), "spec", object("replicas", amount(), "selector", SELECTOR));
   private static final Field FAILURE_RULE = object(
       "action", oneOf("Ignore", "Count", "FailJob", "FailIndex"), "onPodConditions", RecordedFields.conditions("DisruptionTarget"));
   private static final Field JOB = object(
@@ -72,7 +74,8 @@ final class WorkloadFields {
   /** Removes environment, arguments and the paths of volumes from all pod specs in an object that is otherwise recorded whole. */
   static void removePrivateFields(@Nullable Object tree) {
     if (tree instanceof Map<?, ?> object) {
-      CONTAINER_LISTS.stream().flatMap(key -> objectsIn(object.get(key))).forEach(container -> container.keySet().removeIf(PRIVATE_IN_CONTAINER::contains));
+      CONTAINER_LISTS.stream().flatMap(key -> objectsIn(object.get(key)))
+          .forEach(container -> container.keySet().removeIf(PRIVATE_IN_CONTAINER::contains));
       if (object.containsKey("containers")) {
         objectsIn(object.get("volumes")).flatMap(volume -> objectsIn(volume.values()))
             .forEach(source -> source.keySet().removeIf(key -> !KEPT_IN_VOLUME_SOURCE.contains(key)));

@@ -112,13 +112,15 @@ public final class JobLog {
     }
     OptionalLong gpus = SlurmCells.gpus(row.text(GPUS));
     if (gpus.isEmpty() || gpus.getAsLong() > MAX_GPUS) {
-      row.wrong(GPUS, "\"" + row.text(GPUS) + "\" is not a list like cpu=8,gres/gpu=4", "run sacct with --parsable2, which cuts nothing off");
+      row.wrong(GPUS, "\"" + row.text(GPUS) + "\" is not a list like cpu=8,gres/gpu=4",
+          "run sacct with --parsable2, which cuts nothing off");
     }
     return (int) gpus.orElse(0);
   }
 
   private static Map<Integer, Duration> timeLimits(List<CsvTable.Row> jobs) {
-    List<CsvTable.Row> rows = jobs.stream().filter(row -> row.has(TIME_LIMIT) && !NO_LIMIT.matcher(row.text(TIME_LIMIT)).matches()).toList();
+    List<CsvTable.Row> rows =
+        jobs.stream().filter(row -> row.has(TIME_LIMIT) && !NO_LIMIT.matcher(row.text(TIME_LIMIT)).matches()).toList();
     var column = new TimeColumn(TIME_LIMIT, rows);
     Map<Integer, Duration> limits = new HashMap<>();
     for (CsvTable.Row row : rows) {

@@ -131,7 +131,8 @@ class JobLogTest {
       cpu=8,gres/gpumem=80G,gres/gpuutil=90,license/x@db=1 | 0
       """)
   void gpusAreReadFromSlurmsResources(String resources, int gpus) throws IOException {
-    assertThat(read("Submit|Account|Elapsed|AllocTRES|\n0|a|01:00:00|" + resources + "|")).extracting(JobLog.Entry::gpus).containsExactly(gpus);
+    assertThat(read("Submit|Account|Elapsed|AllocTRES|\n0|a|01:00:00|" + resources + "|")).extracting(JobLog.Entry::gpus)
+        .containsExactly(gpus);
   }
 
   @Test

@@ -135,7 +135,8 @@ public final class Session {
     return play(input, script, log, world).map(report -> {
       Section results = log.finish(report, setup.until != null).section();
       setup.listener.ends();
-      return RunReport.ofLog(opening, report, new Section(world.summaries(), sections(input, report, world).fields()).and(results), renderer);
+      return RunReport.ofLog(opening, report, new Section(world.summaries(), sections(input, report, world).fields()).and(results),
+          renderer);
     });
   }
 

@@ -48,8 +48,9 @@ public final class IgnoredSettings {
   private static final String KAI_PREFIX = "kai.scheduler/";
   private static final List<String> PLACEMENTS = List.of(AnnotationKeys.REQUIRED_PLACEMENT, AnnotationKeys.PREFERRED_PLACEMENT);
   /** The keys that are read only as annotations. */
-  private static final Set<String> KAI_GANG_KEYS = Set.of(KaiPodGroup.MIN_MEMBER, AnnotationKeys.TOPOLOGY, PLACEMENTS.get(0), PLACEMENTS.get(1),
-      GroupObjects.DELAY_ANNOTATION, PodGroupSource.STALENESS_GRACE_PERIOD, AnnotationKeys.SKIP_POD_GROUPER);
+  private static final Set<String> KAI_GANG_KEYS =
+      Set.of(KaiPodGroup.MIN_MEMBER, AnnotationKeys.TOPOLOGY, PLACEMENTS.get(0), PLACEMENTS.get(1),
+          GroupObjects.DELAY_ANNOTATION, PodGroupSource.STALENESS_GRACE_PERIOD, AnnotationKeys.SKIP_POD_GROUPER);
   /** KAI's other keys, which are read elsewhere, have a warning of their own, or are written by its controllers. */
   private static final Pattern KAI_OTHER_KEYS = Pattern.compile("kai\\.scheduler/(queue|node-pool|preemptibility|safe-to-disrupt"
       + "|subgroup-name|task-priority|top-owner-metadata|accounting|segment-.*|.*-timestamp)");

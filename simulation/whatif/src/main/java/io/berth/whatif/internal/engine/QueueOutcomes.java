@@ -128,7 +128,8 @@ final class QueueOutcomes {
   private String waitsAfterEvictions() {
     List<String> waits = new ArrayList<>();
     byQueue.forEach((name, outcome) -> outcome.waitsAfterEvictions().ifPresent(spread -> waits.add(name + " " + spread.text())));
-    return waits.isEmpty() ? "" : "WAIT ends at the first start. Wait after an eviction: " + Printable.line(String.join(", ", waits)) + "\n";
+    return waits.isEmpty() ? ""
+        : "WAIT ends at the first start. Wait after an eviction: " + Printable.line(String.join(", ", waits)) + "\n";
   }
 
   Section section() {

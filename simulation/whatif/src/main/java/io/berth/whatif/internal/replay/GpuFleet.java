@@ -110,7 +110,8 @@ final class GpuFleet {
       }
     }
     slicesByPool.values().stream().map(GpuPool::new)
-        .forEach(pool -> pool.gpusByNode().keySet().forEach(node -> devicesByNode.computeIfAbsent(node, key -> new ArrayList<>()).add(pool)));
+        .forEach(
+            pool -> pool.gpusByNode().keySet().forEach(node -> devicesByNode.computeIfAbsent(node, key -> new ArrayList<>()).add(pool)));
   }
 
   private static boolean isInService(Node node) {

@@ -36,7 +36,8 @@ public final class JobLogReport {
   }
 
   Card card() {
-    return Card.of("job log", TableReport.count(summary.jobs(), "job"), Stream.concat(Stream.of(summary.sentence()), lines().stream()).toList());
+    return Card.of("job log", TableReport.count(summary.jobs(), "job"),
+        Stream.concat(Stream.of(summary.sentence()), lines().stream()).toList());
   }
 
   private List<String> lines() {
@@ -47,7 +48,8 @@ public final class JobLogReport {
     Map<String, List<String>> byReason = new LinkedHashMap<>();
     neverRan.forEach((line, reason) -> byReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(line.toString()));
     byReason.entrySet().stream().limit(MOST_REASONS).forEach(group -> lines.add(
-        (group.getValue().size() == 1 ? "  line " : "  lines ") + TableReport.names(group.getValue()) + ": " + Printable.line(group.getKey())));
+        (group.getValue().size() == 1 ? "  line " : "  lines ") + TableReport.names(group.getValue()) + ": "
+            + Printable.line(group.getKey())));
     if (byReason.size() > MOST_REASONS) {
       lines.add("  ... and others; -o json has them all");
     }

@@ -145,11 +145,13 @@ public final class JobLogRun implements JobSource {
   }
 
   private void warnOfHeldGpus(GpuFleet fleet) {
-    List<Pod> holders = world.cluster().list(ResourceKind.PODS).stream().filter(pod -> holdsGpus(pod) && fleet.gpusOf(pod).signum() > 0).toList();
+    List<Pod> holders =
+        world.cluster().list(ResourceKind.PODS).stream().filter(pod -> holdsGpus(pod) && fleet.gpusOf(pod).signum() > 0).toList();
     if (!holders.isEmpty()) {
       BigDecimal gpus = holders.stream().map(fleet::gpusOf).reduce(BigDecimal.ZERO, BigDecimal::add);
-      String what = "pods of the input hold " + gpus.stripTrailingZeros().toPlainString() + " of the GPUs, and keep them unless they are evicted"
-          + " or have a run time: " + TableReport.names(holders.stream().map(Workloads::key).toList());
+      String what =
+          "pods of the input hold " + gpus.stripTrailingZeros().toPlainString() + " of the GPUs, and keep them unless they are evicted"
+              + " or have a run time: " + TableReport.names(holders.stream().map(Workloads::key).toList());
       problems.guess("held GPUs", new Problem(null, "", "", what, "to play the log on an empty cluster, give only nodes and queues"));
     }
   }

@@ -49,13 +49,15 @@ final class LogRows {
       refuse("has no jobs", "give a row for each job, with its GPUs and run time");
     }
     if ("AllocTRES".equalsIgnoreCase(log.titles().get("gpus")) && !log.titles().containsKey("job_id")) {
-      problems.guess("steps", Problem.ofFile(file.toString(), "has no column JobID, so any steps count as jobs", "add it to sacct's format"));
+      problems.guess("steps",
+          Problem.ofFile(file.toString(), "has no column JobID, so any steps count as jobs", "add it to sacct's format"));
     }
   }
 
   /** Returns the rows with GPUs and a run time in figures. */
   LogSummary summary() {
-    return LogSummary.of(file, log, log.entries().stream().filter(row -> row.gpus() > 0 && row.runTime().compareTo(SHORTEST) >= 0).toList());
+    return LogSummary.of(file, log,
+        log.entries().stream().filter(row -> row.gpus() > 0 && row.runTime().compareTo(SHORTEST) >= 0).toList());
   }
 
   /** Reports each team that has no queue, at its first row. */
