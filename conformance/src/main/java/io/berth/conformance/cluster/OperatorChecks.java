@@ -151,7 +151,7 @@ public final class OperatorChecks {
   }
 
   private void expectFieldsInManual() throws IOException {
-    String manual = Files.readString(Path.of(requireNonNull(System.getenv("MANUAL")), "features", "gangs.md"));
+    String manual = Files.readString(Path.of(requireNonNull(System.getenv("MANUAL")), "reference", "gangs.md"));
     for (String group : List.of("scheduling.volcano.sh", "scheduling.x-k8s.io")) {
       Set<String> fields =
           world.client().apiextensions().v1().customResourceDefinitions().withName("podgroups." + group).require().getSpec()

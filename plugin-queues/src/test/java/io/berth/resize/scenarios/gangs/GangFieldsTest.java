@@ -91,7 +91,7 @@ class GangFieldsTest {
 
     /** Returns the names in those list items of the format's section that begin with this text. */
     List<String> listed(String start) throws IOException {
-      String section = Files.readString(Path.of("../docs/features/gangs.md")).split("\n#### " + heading + "\n", -1)[1].split("\n#", -1)[0];
+      String section = Files.readString(Path.of("../docs/reference/gangs.md")).split("\n### " + heading + "\n", -1)[1].split("\n#", -1)[0];
       return section.replace("\n  ", " ").lines().filter(line -> line.startsWith("- " + start))
           .flatMap(line -> NAME.matcher(line).results()).map(name -> name.group(1)).toList();
     }
