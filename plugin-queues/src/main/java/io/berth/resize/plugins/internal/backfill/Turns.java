@@ -135,6 +135,10 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
     if (before == null) {
       ends.podAdded(pod);
+    } else if (after == null) {
+      waiting.podGone(pod);
+    } else if (before.allocated() && !after.allocated()) {
+      waiting.takenBack(pod);
     }
     if (after != null && !after.allocated() && !pod.terminating() && profiles.contains(pod.schedulerName())) {
       waiting.put(pod);

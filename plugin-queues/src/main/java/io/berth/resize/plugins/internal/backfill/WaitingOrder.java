@@ -36,6 +36,7 @@ final class WaitingOrder {
   private static final Comparator<Waiter> OLDEST_FIRST = Comparator.comparing(Waiter::created).thenComparing(waiter -> waiter.pod.key());
   private static final Duration SHORTEST_PAUSE = Duration.ofMinutes(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(30);
+  private static final int TOLERATED_TAKE_BACKS = 3;
   /** The controllers whose pods fit the same nodes. */
   private static final Set<String> WITH_EQUAL_PODS = Set.of("Job", "ReplicaSet");
 
@@ -49,12 +50,15 @@ final class WaitingOrder {
   private final NavigableMap<Instant, List<Waiter>> paused = new TreeMap<>();
   /** The same time by the UID of a controller, or of a pod. */
   private final Map<String, Instant> pausedUntil = new HashMap<>();
+  private final Map<String, TakenBack> takenBack = new HashMap<>();
   private boolean lanesOutdated;
 
   /** The pods of a lane have one place in the order apart from their age, and compete for the same nodes and bounds. */
   record Lane(String queue, int priority, NodeNeeds needs, List<String> bounds, NodeConfinement.@Nullable Rule pool) {}
 
   private record Waiter(PodInfo pod, Lane lane, Instant created) {}
+
+  private record TakenBack(int times, Instant last) {}
 
   WaitingOrder(Handle handle, OptionalQueues queues, Duration holdAfter) {
     this.handle = handle;
@@ -97,6 +101,25 @@ final class WaitingOrder {
     return PodAges.of(handle).since(pod).plus(holdAfter);
   }
 
+  /**
+   * Notes that the pod has lost the node of its cycle, in Permit or while it was bound. If that keeps happening, its next turn comes only
+   * after a pause. Each placement ends a turn and each new turn retries the pod, which would be a busy loop.
+   */
+  void takenBack(PodInfo pod) {
+    takenBack.merge(pod.uid(), new TakenBack(1, handle.timers().now()), (before, now) -> new TakenBack(before.times + 1, now.last));
+  }
+
+  private void pauseIfRefusedOften(Waiter waiter) {
+    TakenBack refused = takenBack.get(waiter.pod.uid());
+    if (refused != null && refused.times > TOLERATED_TAKE_BACKS) {
+      pause(waiter, refused.last.plus(SHORTEST_PAUSE));
+    }
+  }
+
+  void podGone(PodInfo pod) {
+    takenBack.remove(pod.uid());
+  }
+
   /** Reads the changed pods, and ends the pauses that are over. */
   void refresh() {
     if (lanesOutdated) {
@@ -109,6 +132,7 @@ final class WaitingOrder {
         var waiter = new Waiter(pod, laneOf(pod), PodAges.of(handle).since(pod));
         byUid.put(pod.uid(), waiter);
         enterLane(waiter);
+        pauseIfRefusedOften(waiter);
       }
     }
     Map<Instant, List<Waiter>> over = paused.headMap(handle.timers().now(), true);
