@@ -20,17 +20,7 @@ record PackingTheme() implements Theme {
 
   @Override
   public ThemeDraft draft(RandomGenerator random) {
-    return new ThemeDraft() {
-      @Override
-      public int share() {
-        return 0;
-      }
-
-      @Override
-      public Action next(Names there) {
-        throw new IllegalStateException("the theme has no share of the steps");
-      }
-    };
+    return ThemeDraft.WITHOUT_STEPS;
   }
 
   @Override

@@ -95,8 +95,13 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   @Override
   public void enable(Profile.Builder profile) {
     PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> PreemptionTheme.Exempt.isOn(victim.pod())
-        ? PreemptionEligibility.notEligible("pods are exempt") : PreemptionEligibility.ELIGIBLE);
+        ? refuseExempt() : PreemptionEligibility.ELIGIBLE);
     profile.replace(DefaultPreemption.NAME, DefaultPreemption.factory(new DefaultPreemptionArgs(10, 2), rules, this::considered));
+  }
+
+  private PreemptionEligibility refuseExempt() {
+    PluginsTheme.throwIfAmong(others, "a victim rule");
+    return PreemptionEligibility.notEligible("pods are exempt");
   }
 
   @Override

@@ -6,6 +6,19 @@ import java.util.function.Function;
 
 /** What a theme adds to the making of one history. */
 public interface ThemeDraft {
+  /** The draft of a theme that changes only the scheduler. */
+  ThemeDraft WITHOUT_STEPS = new ThemeDraft() {
+    @Override
+    public int share() {
+      return 0;
+    }
+
+    @Override
+    public Action next(Names there) {
+      throw new IllegalStateException("the theme has no share of the steps");
+    }
+  };
+
   /** The other themes of the history. Called first of all. */
   default void meet(List<Theme> others) {}
 

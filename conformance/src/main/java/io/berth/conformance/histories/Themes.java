@@ -22,6 +22,7 @@ final class Themes {
     ALL.put(GroupsTheme.NAME, GroupsTheme::new);
     ALL.put(OpscheTheme.NAME, OpscheTheme::new);
     ALL.put(PackingTheme.NAME, PackingTheme::new);
+    ALL.put(PluginsTheme.NAME, PluginsTheme::new);
     ALL.put(PreemptionTheme.NAME, PreemptionTheme::new);
     ALL.put(ProfilesTheme.NAME, ProfilesTheme::new);
     ALL.put(QueuesTheme.NAME, QueuesTheme::new);
