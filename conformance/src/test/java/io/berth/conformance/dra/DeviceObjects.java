@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Classes, slices and claims in a few words. */
-final class DeviceObjects {
+public final class DeviceObjects {
   static final String DRIVER = "gpu.example.com";
 
   private DeviceObjects() {}
 
   /** A class that every device belongs to. */
-  static DeviceClass deviceClass(String name) {
+  public static DeviceClass deviceClass(String name) {
     return deviceClass(name, null);
   }
 
@@ -70,12 +70,12 @@ final class DeviceObjects {
   }
 
   /** As above, with devices that are nothing but names. */
-  static ResourceSlice slice(String nodeName, String... devices) {
+  public static ResourceSlice slice(String nodeName, String... devices) {
     return slice(nodeName, Stream.of(devices).map(DeviceObjects::device).toArray(Device[]::new));
   }
 
   /** A claim of so many devices of a class. */
-  static ResourceClaim claim(String name, String deviceClass, long count) {
+  public static ResourceClaim claim(String name, String deviceClass, long count) {
     return new ResourceClaimBuilder()
         .withNewMetadata()
         .withName(name)
@@ -112,7 +112,7 @@ final class DeviceObjects {
   }
 
   /** What a pod writes to use a claim. */
-  static PodResourceClaim use(String claim) {
+  public static PodResourceClaim use(String claim) {
     return new PodResourceClaimBuilder().withName(claim).withResourceClaimName(claim).build();
   }
 }

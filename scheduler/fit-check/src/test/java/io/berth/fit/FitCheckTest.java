@@ -19,8 +19,13 @@ import static io.berth.testkit.Fixtures.pod;
 import static io.berth.testkit.Fixtures.priorityClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.FeatureGates;
+import io.berth.framework.LifecycleExtensions;
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceEventHandler;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.testkit.AffinityKind;
@@ -315,4 +320,23 @@ final class FitCheckTest {
            'nodeAffinity': {'required': {'nodeSelectorTerms': [
              {'matchExpressions': [{'key': 'kubernetes.io/hostname', 'operator': 'In', 'values': ['%s']}]}]}}}}""".formatted(name, node));
   }
+
+  @Test
+  void aHandlerThatThrowsFailsOnlyTheQuestionAboutItsPodAndFreesNoRoom() throws InterruptedException {
+    Profile profile = DefaultProfile.profile().toBuilder().enable("Seats", handle -> {
+      handle.informer(ResourceKind.PODS).addHandler(ResourceEventHandler.onChange(pod -> {
+        if (pod.getMetadata().getName().startsWith("odd")) {
+          throw new NumberFormatException("two");
+        }
+      }));
+      return new Seats("Seats");
+    }).build();
+    try (var check = FitCheck.builder().profile(profile).load(List.of(node("n1", "4"), pod("odd-running").cpu("3").on("n1").obj()))) {
+      assertThatThrownBy(() -> check.ask(about(newPod("odd", "1")))).isInstanceOf(FitCheckException.class)
+          .hasMessage("plugin Seats failed in an event handler: two");
+      assertThat(check.ask(headroom(newPod("web", "1"))).fitting()).isEqualTo(1);
+    }
+  }
+
+  private record Seats(String name) implements LifecycleExtensions {}
 }

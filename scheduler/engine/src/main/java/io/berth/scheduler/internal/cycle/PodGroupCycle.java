@@ -6,6 +6,7 @@ import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.NominationLoss;
+import io.berth.framework.PluginFailedException;
 import io.berth.framework.PodWait;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
@@ -268,10 +269,14 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
             .orElse(Set.of());
     List<PodInfo> placed =
         group.placed().stream().filter(pod -> !replaced.contains(pod) && trial.snapshot().node(pod.nodeName()) != null).toList();
-    return group.pending().stream().limit(1)
-        .flatMap(pod -> new PlacementRunner(profileOf(pod).plugins()).generate(group.root(), 0, cluster(own(trial)), trial.snapshot())
-            .stream())
-        .filter(domain -> placed.stream().map(PodInfo::nodeName).allMatch(domain::contains)).map(Domain::asPlacement).toList();
+    try {
+      return group.pending().stream().limit(1)
+          .flatMap(pod -> new PlacementRunner(profileOf(pod).plugins()).generate(group.root(), 0, cluster(own(trial)), trial.snapshot())
+              .stream())
+          .filter(domain -> placed.stream().map(PodInfo::nodeName).allMatch(domain::contains)).map(Domain::asPlacement).toList();
+    } catch (PluginFailedException reported) {
+      return List.of(); // the group's own cycle names the plugin, and the caller goes on with other jobs
+    }
   }
 
   @Override
