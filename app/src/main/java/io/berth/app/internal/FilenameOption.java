@@ -18,7 +18,7 @@ public final class FilenameOption {
       names = {"-f", "--filename"},
       paramLabel = "FILE",
       parameterConsumer = LeaveValue.class,
-      description = "The same as FILE alone, as with kubectl.")
+      description = "Another way to name an input file, as with kubectl.")
   List<String> unused = List.of();
 
   /** Creates the option. */

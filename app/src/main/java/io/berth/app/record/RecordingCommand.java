@@ -76,7 +76,7 @@ public final class RecordingCommand implements Callable<Integer> {
 
   @Option(
       names = "--anonymise",
-      description = "Replace names, labels, images and the like by numbers, so that what matched still matches; amounts stay.")
+      description = "Replace names, labels and images by numbers. Label selectors still match, and amounts are kept.")
   private boolean anonymise;
 
   @Option(

@@ -54,7 +54,7 @@ import picocli.CommandLine.Spec;
       "  curl http://127.0.0.1:10251/readyz",
       "",
       "Exit status: 0 when it was told to stop, or --check finds no fault; 2 when the command line, the configuration, the kubeconfig, "
-          + "the API server or the Lease cannot be used; 1 when it lost the Lease, lost the cluster for good, or something else failed."
+          + "the API server or the Lease cannot be used; 1 when it lost the Lease or its watches ended, or after any other failure."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,

@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Command(
     name = "dump",
-    header = "Writes everything that Berth reads of a cluster to one file.",
+    header = "Saves the objects of a cluster to one file, for simulations and plans.",
     description = {
       "",
       "Lists nodes, pods, workloads, namespaces, services, classes, budgets, quotas, devices, volumes, queues, pod groups of "

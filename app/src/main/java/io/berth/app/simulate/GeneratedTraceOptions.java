@@ -21,21 +21,21 @@ final class GeneratedTraceOptions {
   private static final Duration LENGTH = Duration.ofHours(2);
   private static final double USAGE = 0.9;
 
-  @Option(names = "--nodes", paramLabel = "N", defaultValue = "16", description = "Nodes of an opsche trace; 16 unless given.")
+  @Option(names = "--nodes", paramLabel = "N", defaultValue = "16", description = "Nodes of an opsche trace (default: 16).")
   private int nodes;
 
   @Option(
       names = "--inter-arrival",
       paramLabel = "TIME",
       defaultValue = "4s",
-      description = "Mean time between workloads of an opsche trace; 4s unless given.")
+      description = "Mean time between workloads of an opsche trace (default: 4s).")
   private String interArrival = "4s";
 
   @Option(
       names = "--priorities",
       paramLabel = "N",
       defaultValue = "1",
-      description = "How many priorities the workloads of an opsche trace have; 1 unless given.")
+      description = "How many priorities the workloads of an opsche trace have (default: 1).")
   private int priorities;
 
   /**

@@ -31,11 +31,11 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 @Command(
     name = "queues",
-    header = "Shows each queue's quota, fair share and use, and who would give to whom. Changes nothing.",
+    header = "Shows each queue's quota, fair share and use, and the pods that would be reclaimed. Changes nothing.",
     description = {
       "",
-      "Reads manifests or a dump as berth simulate does, and simulates a scheduler with QueueCapacity and FairShare until it rests. "
-          + "Without --config it also schedules the pods of kai-scheduler, and KAI's gangs whole.",
+      "Reads manifests or a dump as berth simulate does, and simulates a scheduler with QueueCapacity and FairShare until it is idle. "
+          + "Without --config it also schedules the pods of kai-scheduler, and treats KAI's PodGroups as gangs.",
       ""
     },
     footer = {
@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     usageHelpAutoWidth = true)
 public final class QueuesCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
+  @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "The files or folders to read; - is standard input.")
   private List<String> inputs = new ArrayList<>();
 
   @Mixin FilenameOption filename = new FilenameOption();

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
  */
 @Command(
     name = "simulate",
-    header = "Schedules what is pending in manifests around what is running, without a cluster.",
+    header = "Shows where the pods of manifests or a dump would be placed. Changes nothing.",
     description = {
       "",
       "Reads Kubernetes objects as kubectl prints them: any mix of YAML and JSON documents and lists, from files, directories "

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class SimulationOptions {
 
-  @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
+  @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "The files or folders to read; - is standard input.")
   List<String> inputs = new ArrayList<>();
 
   @Mixin FilenameOption filename = new FilenameOption();
@@ -67,10 +67,10 @@ public final class SimulationOptions {
   @Option(
       names = "--until",
       paramLabel = "TIME",
-      description = "How long to go on, such as 90s, 2h or an instant; until nothing changes any more unless given.")
+      description = "When the simulation ends, such as 90s, 2h or a timestamp (default: when nothing changes any more).")
   @Nullable String until;
 
-  @Option(names = "--script", paramLabel = "FILE", description = "What changes meanwhile, and when: a list of timed steps.")
+  @Option(names = "--script", paramLabel = "FILE", description = "A list of timed steps that change the cluster during the run.")
   @Nullable Path script;
 
   @Option(
@@ -83,29 +83,29 @@ public final class SimulationOptions {
       names = "--job-log-columns",
       paramLabel = "NAME=TITLE",
       split = ",",
-      description = "Which column of the log is which, such as team=vc. The names are those above, time_limit and job_id.")
+      description = "The titles of the log's columns, such as team=vc. NAME is submit, team, gpus, run_time, time_limit or job_id.")
   Map<String, String> jobLogColumns = new LinkedHashMap<>();
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Another number draws anew among equally good nodes, or makes another opsche trace.")
+      description = "The random seed that breaks ties between equally good nodes, and generates an opsche trace.")
   long seed = 1;
 
   @Option(
       names = "--speed",
       paramLabel = "FACTOR",
-      description = "So many times as fast as the clock; as fast as possible unless given.")
+      description = "Run at this multiple of real time (default: as fast as possible).")
   @Nullable Double speed;
 
-  @Option(names = "--timeline", description = "Tell what happened when, and why. With --speed each line is shown when its time comes.")
+  @Option(names = "--timeline", description = "Print what happened when, and why. With --speed, lines appear during the run.")
   boolean timeline;
 
   @Option(
       names = "--replay",
       paramLabel = "FILE",
-      description = "Play a recording of berth record again, and compare what the recorded scheduler decided with what is decided here.")
+      description = "Replay a file of berth record, and compare the recorded decisions with those of this scheduler.")
   @Nullable Path replay;
 
   @Option(

@@ -32,7 +32,7 @@ final class TraceOptions {
       names = "--trace-format",
       paramLabel = "FORMAT",
       converter = WordReaders.OfTrace.class,
-      description = "Replay a workload trace in virtual time; openb: a folder with its two CSV files; opsche: one that is made up.")
+      description = "Simulate a workload trace: openb reads a folder with its two CSV files, and opsche generates a trace.")
   private @Nullable Format format;
 
   @Option(
@@ -41,7 +41,7 @@ final class TraceOptions {
       defaultValue = "devices",
       converter = WordReaders.OfGpus.class,
       description =
-          "What the GPUs of an openb trace are: devices that claims share, or an extended-resource of nodes in thousandths "
+          "How to model the GPUs of an openb trace: as devices that claims share, or as an extended-resource in thousandths "
               + "(default: devices).")
   private OpenbTrace.Gpus gpus = OpenbTrace.Gpus.DEVICES;
 

@@ -29,7 +29,7 @@ final class ServerOptions {
       arity = "0..1",
       paramLabel = "HOST",
       fallbackValue = "localhost",
-      description = "For trials: create a certificate for HOST, localhost and 127.0.0.1, and print it on standard output.")
+      description = "For testing: create a certificate for HOST, localhost and 127.0.0.1, and print it on standard output.")
   private @Nullable String selfSignedHost;
 
   @Option(names = "--address", paramLabel = "ADDRESS", description = "Where to listen (default: 127.0.0.1; use 0.0.0.0 in a pod).")

@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
 final class CheckCommand implements Callable<Integer> {
   private static final int REFUSED = 4;
 
-  @Parameters(paramLabel = "FILE|DIR|-", arity = "1..*", description = "What to read.")
+  @Parameters(paramLabel = "FILE|DIR|-", arity = "1..*", description = "The files or folders to read; - is standard input.")
   private List<String> inputs = new ArrayList<>();
 
   @Mixin FilenameOption filename = new FilenameOption();

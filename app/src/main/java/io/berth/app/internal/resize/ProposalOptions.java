@@ -34,7 +34,7 @@ final class ProposalOptions {
   @Option(
       names = "--proposed",
       paramLabel = "FILE",
-      description = "The pod as it is to be, instead of the four options above: for several containers, or pod-level resources.")
+      description = "A file with the resized pod, instead of the options above. Use it for several containers or pod-level resources.")
   private @Nullable String file;
 
   Stream<String> files() {

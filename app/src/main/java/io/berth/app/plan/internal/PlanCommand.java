@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
     description = {
       "",
       "Reads manifests or a dump as berth simulate does, solves, checks the plan with the scheduler's Filter plugins and the disruption "
-          + "budgets, plays its steps in a simulation, and prints it. Without --empty or --fewest-nodes, the plan places pending pods.",
+          + "budgets, simulates its steps, and prints it. Without --empty or --fewest-nodes, the plan places pending pods.",
       ""
     },
     footer = {
@@ -70,7 +70,7 @@ public final class PlanCommand implements Callable<Integer> {
     }
   }
 
-  @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "What to read.")
+  @Parameters(paramLabel = "FILE|DIR|-", arity = "0..*", description = "The files or folders to read; - is standard input.")
   private List<String> inputs = new ArrayList<>();
 
   @Mixin FilenameOption filename = new FilenameOption();

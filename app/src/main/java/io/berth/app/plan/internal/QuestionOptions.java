@@ -37,7 +37,7 @@ final class QuestionOptions {
   @Option(
       names = "--save",
       paramLabel = "WHAT",
-      description = "Prefer the larger saving to more empty nodes: capacity, or price=LABEL for the number in that node label.")
+      description = "Free the most capacity (capacity), or the highest sum of prices in a node label (price=LABEL), not the most nodes.")
   private @Nullable String save;
 
   @Option(names = "--max-moves", paramLabel = "N", description = "Move or evict at most N running pods (default: no limit).")
@@ -48,7 +48,7 @@ final class QuestionOptions {
       paramLabel = "KIND",
       split = ",",
       description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone, non-preemptible, system, "
-          + "operator-managed, sessions.")
+          + "operator-managed, sessions, volume-claims.")
   private List<String> alsoMove = new ArrayList<>();
 
   @Option(

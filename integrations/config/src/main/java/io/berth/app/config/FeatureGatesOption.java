@@ -22,8 +22,8 @@ public final class FeatureGatesOption {
       names = "--feature-gates",
       paramLabel = "NAME=true|false,...",
       description =
-          "Features to switch on or off, with upstream's names; for example DRAPreemption=true. AllAlpha and AllBeta stand for all of their"
-              + " kind that are not named. May be given several times.")
+          "Features to switch on or off, with kube-scheduler's names, such as DRAPreemption=true. AllAlpha and AllBeta set all alpha or"
+              + " beta gates that are not named. May be given several times.")
   private List<String> given = List.of();
 
   private @Nullable FeatureGates gates;
