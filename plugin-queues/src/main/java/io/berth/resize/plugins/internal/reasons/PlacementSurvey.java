@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Of a gang with unequal members, the largest ones are counted.
  */
 public final class PlacementSurvey implements Refusals.Survey {
+  private static final int LARGE_CLUSTER = 100;
   private static final String PLANS = "OPSche";
   private static final Set<String> COUNTING_ROOM = Set.of("NodeResourcesFit", "DynamicResources");
   /** The other plugins whose rejections the survey explains, or which reject only victims. */
@@ -68,7 +69,11 @@ public final class PlacementSurvey implements Refusals.Survey {
   private Function<PodInfo, @Nullable Hold> holdInQueue = pod -> null;
 
   /** The part of a survey that equal jobs share: why they can never run, or else why too little is free. */
-  private record Finding(FreeRoom room, @Nullable Refusal never, @Nullable Refusal shortage) {}
+  private record Finding(FreeRoom room, @Nullable Refusal never, @Nullable Refusal shortage) {
+    boolean isFull() {
+      return shortage != null && shortage.kind() == RefusalKind.CLUSTER_FULL;
+    }
+  }
 
   private PlacementSurvey(Handle handle) {
     this.handle = handle;
@@ -142,15 +147,23 @@ public final class PlacementSurvey implements Refusals.Survey {
     return lacksRoom ? PlacementRefusals.lacksSomethingElse(finding.room.job()) : Refusal.NOT_NEEDED;
   }
 
-  /** Devices may change without a new snapshot, so findings also expire after a second. */
-  private Finding find(PodInfo pod, Snapshot snapshot) {
+  /**
+   * Findings last until the next snapshot, and for a second at most, since devices may change without one. That a large cluster is full is
+   * kept for the whole second. Otherwise each pod that ends there would cost a pass over all nodes for each shape of job.
+   */
+  private void dropOutdated(Snapshot snapshot) {
     Instant now = handle.timers().now();
-    if (snapshot.version() != snapshotVersion || !now.isBefore(surveyedAt.plusSeconds(1))) {
-      snapshotVersion = snapshot.version();
-      surveyedAt = now;
-      findings.clear();
+    boolean expired = !now.isBefore(surveyedAt.plusSeconds(1));
+    if (expired || snapshot.version() != snapshotVersion) {
+      findings.values().removeIf(finding -> expired || !finding.isFull() || snapshot.nodes().size() < LARGE_CLUSTER);
       gangs.clear();
+      snapshotVersion = snapshot.version();
+      surveyedAt = expired ? now : surveyedAt;
     }
+  }
+
+  private Finding find(PodInfo pod, Snapshot snapshot) {
+    dropOutdated(snapshot);
     PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
     FreeRoom.Job job = gang == null || gang.missingCore().isEmpty()
         ? jobOf(List.of(pod), List.of())
