@@ -67,6 +67,7 @@ public final class HeldRoom {
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
   private @Nullable TurnGiver turns;
   private boolean lastResortClosed;
+  private boolean turnsIgnored;
 
   /** The plugin that holds room for waiting jobs. */
   public interface TurnGiver {
@@ -199,8 +200,23 @@ public final class HeldRoom {
     return here.isEmpty() || node.equals(ownNode(pod)) ? List.of() : here.stream().filter(job -> isAgainst(job, pod)).toList();
   }
 
+  /** Returns whether the pod may use a job's room in the present search. */
+  public JobRoom.Access accessTo(JobRoom job, PodInfo pod) {
+    return turnsIgnored && job.kind() == RoomHold.Kind.TURN ? JobRoom.Access.OPEN : job.accessOf(pod);
+  }
+
+  /** Runs a search about a time by which the present turns may have ended or moved. */
+  public <T> T withoutTurns(Supplier<T> search) {
+    turnsIgnored = true;
+    try {
+      return search.get();
+    } finally {
+      turnsIgnored = false;
+    }
+  }
+
   private boolean isAgainst(JobRoom job, PodInfo pod) {
-    JobRoom.Access access = job.accessOf(pod);
+    JobRoom.Access access = accessTo(job, pod);
     return access == JobRoom.Access.CLOSED || (access == JobRoom.Access.LAST_RESORT && lastResortClosed);
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.Membership;
@@ -85,7 +86,7 @@ public final class JobRoomInQueues {
   /** Returns the holds in a queue that apply to the pod. A pod that has won room by a request passes them. */
   public Stream<JobRoom> against(PodInfo pod, String queue) {
     return List.copyOf(byHold.keySet()).stream()
-        .filter(hold -> hold.accessOf(pod) == JobRoom.Access.CLOSED && queuesOf(hold).contains(queue)
+        .filter(hold -> HeldRoom.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED && queuesOf(hold).contains(queue)
             && handle.room().reservationOf(pod) == null);
   }
 

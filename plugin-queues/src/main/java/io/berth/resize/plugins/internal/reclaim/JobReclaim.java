@@ -53,7 +53,7 @@ final class JobReclaim {
 
   /** As {@link #find}, but the victims of a group are compared with their {@link Alternatives}. */
   List<ReclaimChoice> findBest() {
-    return job.isSingle() ? find() : Alternatives.best(queues, round, this::attempt);
+    return job.isSingle() && !round.ignoresSiblings() ? find() : Alternatives.best(queues, round, job, this::attempt);
   }
 
   Alternatives.Attempt attempt() {
@@ -85,7 +85,8 @@ final class JobReclaim {
 
   /** Returns why {@link #find} found nothing: the first refusal that ends by time alone, or else the one that it met first. */
   Refusal refusal() {
-    return reasons.stream().filter(reason -> reason.kind().isTimed()).min(Refusal.DECIDING_FIRST).orElse(reasons.get(0));
+    return reasons.stream().filter(reason -> reason.kind().isTimed()).min(Refusal.DECIDING_FIRST).or(() -> reasons.stream().findFirst())
+        .orElse(ReclaimRefusals.NO_GIVER);
   }
 
   private List<ReclaimChoice> refuse(Refusal reason) {

@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.refusals.Refusal;
@@ -70,7 +71,7 @@ final class PreemptingReclaim {
     if (lowest == null || !mayPreempt(job, lowest) || (job.isSingle() && refusedShapes.contains(round.shapeOf(lowest)))) {
       return List.of();
     }
-    List<ReclaimChoice> best = Alternatives.best(queues, round, () -> attempt(job, lowest, onRefusal));
+    List<ReclaimChoice> best = Alternatives.best(queues, round, job, () -> attempt(job, lowest, onRefusal));
     if (best.isEmpty() && job.isSingle()) {
       refusedShapes.add(round.shapeOf(lowest));
     }
@@ -108,7 +109,8 @@ final class PreemptingReclaim {
 
   /** Returns whether the job may take from the same queues, on the same ground, when the own victims that find room run again. */
   private boolean isEntitledAfterRestarts(AskingJob job, Asker asker, List<PodInfo> preempted, List<ReclaimChoice> reclaims) {
-    QueueAmounts restarting = chargesOf(restarting(asker.handle(), preempted, reclaims).stream());
+    QueueAmounts restarting =
+        chargesOf(HeldRoom.of(asker.handle()).withoutTurns(() -> restarting(asker.handle(), preempted, reclaims)).stream());
     return restarting.isZero() || round.without(preempted, () -> {
       ReclaimCheck onPaper = round.check(asker, job.demand(queues));
       ReclaimCheck lasting = round.checkBeside(restarting, asker, job.demand(queues));

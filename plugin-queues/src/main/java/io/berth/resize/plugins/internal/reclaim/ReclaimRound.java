@@ -66,6 +66,7 @@ final class ReclaimRound {
   private final List<ReclaimChoice> assumed = new ArrayList<>();
   private final Map<Object, List<PodReclaim.Option>> guessesByShape = new HashMap<>();
   private int missingMembers = 1;
+  private boolean ignoresSiblings;
   private @Nullable Snapshot snapshot;
   private Map<Object, Refusal> refusalsByShape = new HashMap<>();
   private Function<Asker, @Nullable List<String>> allowedNodes = asker -> null;
@@ -93,7 +94,11 @@ final class ReclaimRound {
   }
 
   /** The reclaims of a job, or why it has found none alone and none together with a preemption. */
-  private record Outcome(List<ReclaimChoice> reclaims, Refusal alone, List<Refusal> withPreemption) {}
+  private record Outcome(List<ReclaimChoice> reclaims, Refusal alone, List<Refusal> withPreemption) {
+    boolean needsVictims() {
+      return alone.isNeeded() || !withPreemption.isEmpty();
+    }
+  }
 
   /** A leaf's pods, ranked when the round had made a number of reclaims. */
   private record Turn(Deque<Asker> askers, List<QueueRank> ranks, int reclaims) {}
@@ -162,7 +167,7 @@ final class ReclaimRound {
     spend(job.isSingle() ? 0 : askers.size() / 100);
     Asker first = job.members().get(0);
     Outcome outcome = searchFor(job);
-    if (!outcome.reclaims.isEmpty() && starting.chargeThoseThatFit(first.queue())) {
+    if (!outcome.reclaims.isEmpty() && starting.chargeThoseThatFit(first.queue(), askers)) {
       outcome = searchFor(job);
     }
     if (outcome.reclaims.isEmpty()) {
@@ -173,8 +178,62 @@ final class ReclaimRound {
     return awaitsCheaperVictims(job, outcome.reclaims) ? List.of() : outcome.reclaims;
   }
 
-  /** Searches a reclaim, and then one together with a preemption. */
+  /**
+   * Searches victims for a job. With {@code leastLostWork}, a team's quota also holds while its sibling's loan fills their department's
+   * quota. For example, the team needs a whole node, on which the sibling and another department both borrow. So a second search ignores what
+   * the siblings use, and its victims must {@linkplain #confirms bring the department within its quota}.
+   */
   private Outcome searchFor(AskingJob job) {
+    Outcome outcome = searchAloneOrPreempting(job);
+    if (!outcome.reclaims.isEmpty() || !outcome.needsVictims() || !isLoanOnlyForSiblings(job)) {
+      return outcome;
+    }
+    ignoresSiblings = true;
+    try {
+      Outcome second = withOwnRefusals(() -> searchAloneOrPreempting(job));
+      return second.reclaims.isEmpty() ? outcome : second;
+    } finally {
+      ignoresSiblings = false;
+    }
+  }
+
+  /** Returns whether the job's leaf has the quota for it, without its lower priorities, and a department above the leaf has not. */
+  private boolean isLoanOnlyForSiblings(AskingJob job) {
+    Asker first = job.members().get(0);
+    if (!shared.args.savesWork() || first.queue().path().size() == 1) {
+      return false;
+    }
+    QuotaStanding standing = shared.limits.gangs().standingOf(first.pod());
+    String leaf = first.queue().name();
+    ReclaimCheck check = check(first, job.demand(shared.queues));
+    return (!standing.borrowing().contains(leaf) || hasLowerPriorities(first))
+        && shared.queues.placed().queuesWithPreemptible().flatMap(name -> Stream.ofNullable(shared.shares.byName().get(name)))
+            .anyMatch(other -> !first.queue().branchApartFrom(other).equals(first.queue()) && check.isLoanFrom(other)
+                && !check.isGuaranteed(other, ShareAmounts.ZERO));
+  }
+
+  /** Returns false if a search has ignored the job's siblings, and the job would still borrow from one of its victims' queues. */
+  boolean confirms(AskingJob job, List<ReclaimChoice> reclaims) {
+    if (!ignoresSiblings) {
+      return true;
+    }
+    List<PodInfo> victims = JobReclaim.victims(reclaims).toList();
+    ignoresSiblings = false;
+    ReclaimCheck check = check(job.members().get(0), job.demand(shared.queues));
+    ignoresSiblings = true;
+    return without(victims, () -> victims.stream().flatMap(pod -> Stream.ofNullable(candidates.get(pod)))
+        .noneMatch(victim -> check.isLoanFrom(victim.queue())));
+  }
+
+  private boolean hasLowerPriorities(Asker asker) {
+    return shared.queues.placed().hasBelow(asker.queue().name(), shared.queues.priority(asker.pod()));
+  }
+
+  boolean ignoresSiblings() {
+    return ignoresSiblings;
+  }
+
+  private Outcome searchAloneOrPreempting(AskingJob job) {
     boolean held = job.members().get(0).heldByOwnQueue();
     var search = new JobReclaim(shared, this, job);
     workBeforeSearch = work;
@@ -214,7 +273,7 @@ final class ReclaimRound {
         .orElse(atEntry != null && job.isComplete() ? atEntry : alone);
     Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(first.counted()) > 1);
     job.members().forEach(member -> refusals.accept(member.pod(), ofJob));
-    if ((alone.isNeeded() && atEntry == null) || !withPreemption.isEmpty()) {
+    if ((alone.isNeeded() && atEntry == null) || ((alone.isNeeded() || first.heldByOwnQueue()) && hasLowerPriorities(first))) {
       job.members().forEach(shared.owners::add);
     }
   }
@@ -266,7 +325,7 @@ final class ReclaimRound {
   /** Returns the guesses for the nodes. Pods of one size and queue share them for the round, in which victims only become scarcer. */
   List<PodReclaim.Option> guessesFor(Asker asker, Supplier<List<PodReclaim.Option>> guess) {
     Object shape = List.of(asker.queue(), asker.demand(shared.queues, ""), asker.pod().resources().incoming(), missingMembers,
-        shared.limits.gangs().standingOf(asker.pod()), shared.queues.horizon());
+        shared.limits.gangs().standingOf(asker.pod()), shared.queues.horizon(), ignoresSiblings);
     return avoided != null && !guessesByShape.containsKey(shape) ? guess.get()
         : guessesByShape.computeIfAbsent(shape, unused -> guess.get());
   }
@@ -361,7 +420,7 @@ final class ReclaimRound {
     PodInfo pod = asker.pod();
     PodInfo leader = handle.podGroups().of(pod) == null ? Followers.of(handle).leaderOf(pod) : null;
     return List.of(asker.queue(), asker.preemptible(), shared.queues.priority(pod), asker.demand(shared.queues, ""),
-        pod.nominatedNodeName(),
+        pod.nominatedNodeName(), ignoresSiblings, shared.queues.horizon(),
         asker.isResize() ? pod.uid() : PodShape.of(requireNonNullElse(leader, pod).pod()));
   }
 
@@ -402,9 +461,13 @@ final class ReclaimRound {
   /** Returns the rules as if the preemptible pods of the asker's queue used this much more. */
   ReclaimCheck checkBeside(QueueAmounts more, Asker asker, QueueAmounts demand) {
     Function<String, QueueUsage> planned = starting.addedTo(shared.queues.planned()::of);
-    Function<String, QueueUsage> usage = more.isZero() ? planned
-        : queue -> planned.apply(queue)
-            .plus(shared.queues.pathOf(asker.pod()).anyMatch(queue::equals) ? QueueUsage.placed(more, true) : QueueUsage.ZERO);
+    Function<String, QueueUsage> usage = shared.shares.inPoolOf(asker.queue(), planned);
+    if (ignoresSiblings || !more.isZero()) {
+      Function<String, QueueUsage> actual = usage;
+      Function<String, QueueUsage> ofLevel = ignoresSiblings ? level -> actual.apply(asker.queue().name()) : actual;
+      List<String> path = shared.queues.pathOf(asker.pod()).toList();
+      usage = queue -> path.contains(queue) ? ofLevel.apply(queue).plus(QueueUsage.placed(more, true)) : actual.apply(queue);
+    }
     return shared.shares.check(asker.queue(), demand, asker.preemptible(), usage, starting.addedTo(shared.queues.planned()::reserved))
         .withVisitors(shared.strays.visitorsOf(asker.queue()));
   }

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Hands reclaims to the room service, and reports their progress to observers and metrics. */
@@ -159,7 +160,8 @@ public final class Reclaims {
   private boolean exceedsShare(QueueShare leaf, QueueAmounts demand, boolean preemptible, QueueAmounts charged) {
     PlannedUsage planned = queues.planned();
     QueueUsage own = QueueUsage.placed(charged, preemptible);
-    return shared.shares.check(leaf, demand, preemptible, queue -> planned.of(queue).minus(own), planned::reserved).excess() != null;
+    Function<String, QueueUsage> usage = shared.shares.inPoolOf(leaf, planned::of).andThen(used -> used.minus(own));
+    return shared.shares.check(leaf, demand, preemptible, usage, planned::reserved).excess() != null;
   }
 
   /** A plugin that takes part in evictions, such as one that computes a plan, keeps pods from nodes only for a while. */

@@ -99,17 +99,17 @@ public final class Shares {
   }
 
   /** Returns the part of a usage by queue that lies in the node pool of this leaf. A queue of other pools keeps all of its usage. */
-  private Function<String, QueueUsage> inPoolOf(QueueShare leaf, Function<String, QueueUsage> usage) {
+  Function<String, QueueUsage> inPoolOf(QueueShare leaf, Function<String, QueueUsage> usage) {
     String pool = nodePools.ofQueue(leaf.name());
     return nodePools.named().isEmpty()
         ? usage
         : queue -> nodePools.ofLeaves(queue).contains(pool) ? nodePools.partIn(pool, queue, usage) : usage.apply(queue);
   }
 
-  /** Returns the rules for a job of this leaf, by a usage in which the reserved part does not run yet. */
+  /** Returns the rules for a job of this leaf, by a usage {@linkplain #inPoolOf in its pool} of which the reserved part does not run yet. */
   ReclaimCheck check(QueueShare leaf, QueueAmounts demand, boolean preemptible, Function<String, QueueUsage> usage,
       Function<String, QueueUsage> reserved) {
-    ReclaimCheck check = ReclaimCheck.of(leaf, ShareAmounts.of(demand), preemptible, inPoolOf(leaf, usage))
+    ReclaimCheck check = ReclaimCheck.of(leaf, ShareAmounts.of(demand), preemptible, usage)
         .withReserved(inPoolOf(leaf, reserved))
         .withDonors(queue -> inSamePool(leaf, queue))
         .withPriorityWithinQuota(args.queuePriorityInQuotaReclaim())

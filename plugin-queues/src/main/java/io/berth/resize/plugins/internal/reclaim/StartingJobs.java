@@ -10,14 +10,21 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.limits.WaitingJob;
 import io.berth.resize.queues.QueueUsage;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
- * The jobs that a round has passed, and that get their room without a request. They are charged before a later job of their queue reclaims.
+ * The jobs that get their room without a request: those that a round has passed, and those whose turn it is. They are charged before
+ * another job of their queue reclaims.
  *
  * <p>For example, a queue's job of eight GPUs ends, and its next one is about to take that node. A third job seems to be within the quota
  * of eight for this instant, but would only borrow.
@@ -27,6 +34,7 @@ final class StartingJobs {
   private final Handle handle;
   /** By leaf, the passed jobs that have not been tried in free room. That takes a trial, so it waits until a later job has found victims. */
   private final Map<QueueShare, List<AskingJob>> untried = new HashMap<>();
+  private final Set<String> known = new HashSet<>();
   private final Map<String, QueueUsage> charges = new HashMap<>();
 
   StartingJobs(SchedulerQueues queues, Handle handle) {
@@ -35,22 +43,34 @@ final class StartingJobs {
   }
 
   void passed(AskingJob job) {
-    untried.computeIfAbsent(job.members().get(0).queue(), leaf -> new ArrayList<>()).add(job);
+    if (known.add(job.members().get(0).pod().uid())) {
+      untried.computeIfAbsent(job.members().get(0).queue(), leaf -> new ArrayList<>()).add(job);
+    }
   }
 
-  /** Charges the passed jobs of a leaf that fit free room together, and returns whether there are any. */
-  boolean chargeThoseThatFit(QueueShare leaf) {
+  /**
+   * Charges the jobs of a leaf that fit free room together, and returns whether there are any.
+   *
+   * @param later the leaf's pods that the round has yet to serve
+   */
+  boolean chargeThoseThatFit(QueueShare leaf, Collection<Asker> later) {
+    Deque<Asker> withTurn = later.stream().filter(asker -> queues.jobRoom().holdFor(asker.pod()).isPresent())
+        .collect(Collectors.toCollection(ArrayDeque::new));
+    while (!withTurn.isEmpty()) {
+      passed(AskingJob.takeFirst(withTurn, queues, handle.podGroups()));
+    }
     List<AskingJob> due = requireNonNullElse(untried.remove(leaf), List.<AskingJob>of()).stream().filter(this::isDue).toList();
     List<AskingJob> fitting = due.isEmpty() ? List.of() : queues.nodeTrial(trial -> due.stream().filter(job -> place(job, trial)).toList());
     fitting.forEach(this::charge);
     return !fitting.isEmpty();
   }
 
-  /** Returns whether an event has woken the job, or a release of devices may. A job that rests beside free room does not start in it. */
+  /** Returns whether the job is woken, or its turn or a release of devices will wake it. Otherwise it rests beside free room. */
   private boolean isDue(AskingJob job) {
     PodWait wait = handle.podWait(job.members().get(0).pod().uid());
     return job.isComplete() && !job.core().get(0).isResize() && wait != null && !wait.isHeld()
-        && (wait.stage() != PodWait.Stage.UNSCHEDULABLE || !queues.ended().all().isEmpty());
+        && (wait.stage() != PodWait.Stage.UNSCHEDULABLE || queues.jobRoom().holdFor(wait.pod()).isPresent()
+            || !queues.ended().all().isEmpty());
   }
 
   private static boolean place(AskingJob job, Trial trial) {

@@ -56,7 +56,7 @@ public final class KindHandlers {
       store.put(newObject);
       queue.moveAllToActiveOrBackoffQueue(update, oldObject, newObject, null);
       if (holdsDevices(oldObject) && !holdsDevices(newObject)) {
-        queue.devicesReleased();
+        queue.roomReleased();
       }
       meter.handled(update, start);
     }

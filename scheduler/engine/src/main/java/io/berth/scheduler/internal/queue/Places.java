@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Places {
   private static final Logger LOG = LoggerFactory.getLogger(Places.class);
+  private static final int MOST_REORDERINGS = 8;
 
   final QueuedPods known = new QueuedPods();
   final ActiveQueue active;
@@ -53,6 +54,7 @@ final class Places {
   private Instant nextEarlyTurn = Instant.MIN;
   private long sequence;
   private boolean drained;
+  private int reorderings;
 
   Places(QueueSettings settings, QueueMetrics metrics, boolean popFromBackoff) {
     this.timers = settings.timers();
@@ -187,14 +189,20 @@ final class Places {
     return popFromBackoff && pod.mayPopEarly();
   }
 
-  /** Returns whether a gang in its backoff may lose released room to a pod that comes later in the order of tenant queues. */
-  boolean mayGangBeOvertaken() {
-    return gangsBackOff && active instanceof GroupedQueue;
+  /**
+   * Lets the order of tenant queues decide who gets released room, instead of the end of a backoff. This happens only a few times until the
+   * active queue has run empty, so that hopeless pods cannot starve the others. Returns whether it has happened.
+   */
+  boolean reorderForReleasedRoom() {
+    boolean reorders = popFromBackoff && active instanceof GroupedQueue && backoff.size() > 0 && reorderings++ < MOST_REORDERINGS;
+    if (reorders) {
+      endBackoffOfRejected();
+    }
+    return reorders;
   }
 
   /** Ends the backoff of all pods that an event has woken, gangs included. */
   void endBackoffOfRejected() {
-    gangsBackOff = false;
     for (QueuedPod pod : backoff.sorted()) {
       if (pod.hasRejectors() && backoff.remove(pod)) {
         moveToActive(pod, QueueEvents.POP_FROM_BACKOFF_Q, true);
@@ -287,6 +295,7 @@ final class Places {
     }
     QueuedPod pod = pollActive();
     drained = active.isEmpty();
+    reorderings = drained ? 0 : reorderings;
     if (pod == null && popFromBackoff) {
       pod = backoff.pollRejected();
       if (pod != null) {

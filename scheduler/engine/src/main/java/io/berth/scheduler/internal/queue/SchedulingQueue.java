@@ -385,16 +385,18 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
    * a follower. Events that a failed attempt causes do not count, or two gangs could wake each other without a pause.
    */
   public void roomMayHaveGrown() {
-    if (places.cohorts.wouldStillBeRetrying() || places.mayGangBeOvertaken()) {
+    if (places.cohorts.wouldStillBeRetrying()) {
       places.endBackoffOfRejected();
       settle();
+    } else {
+      roomReleased();
     }
   }
 
-  /** Must be called after the event for a deallocated claim. A gang that was tried between a pod's end and this release keeps its place. */
-  public void devicesReleased() {
-    if (places.mayGangBeOvertaken()) {
-      roomMayHaveGrown();
+  /** Must be called after the event for a deallocated claim too. A job that was tried between a pod's end and that release keeps its place. */
+  public void roomReleased() {
+    if (places.reorderForReleasedRoom()) {
+      settle();
     }
   }
 
