@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A recording has only the annotations of {@link AnnotationKeys}, so a plugin that spells a key itself would decide otherwise in a replay. */
+/** A recording has only the annotations of {@link AnnotationKeys}, so no plugin may spell a key itself. */
 class AnnotationKeysTest {
 
   private static final Pattern OWN_KEY =

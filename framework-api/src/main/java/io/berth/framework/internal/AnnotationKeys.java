@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The annotations of pods, their owners and nodes on which decisions of built-in plugins depend. A recording keeps these and no others, so a
- * plugin takes its keys from here. Those of volumes and claims are recorded as fields of their kinds.
+ * The annotations of pods, their owners and nodes on which decisions of built-in plugins depend. A recording keeps these and no others,
+ * so a plugin takes its keys from here. Those of volumes and claims are recorded as fields of their kinds.
  */
 public final class AnnotationKeys {
 

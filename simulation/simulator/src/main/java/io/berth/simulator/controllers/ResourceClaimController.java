@@ -42,7 +42,7 @@ public final class ResourceClaimController extends Restartable<ClaimSession> {
     return new ResourceClaimController(cluster, time, time.executor(), Duration.ZERO);
   }
 
-  /** Returns this controller, the collector of claims whose pods are gone, and one that makes devices ready a second after their allocation. */
+  /** Returns this controller, the collector of claims whose pods are gone, and one that makes devices ready after a second. */
   public static List<Controller> allForDevices(VirtualTime time, InMemoryCluster cluster) {
     List<ResourceKind<?>> owned = List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS);
     return List.of(

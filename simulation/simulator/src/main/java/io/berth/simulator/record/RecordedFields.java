@@ -232,7 +232,8 @@ final class RecordedFields {
   static Field conditions(String... types) {
     List<String> kept = List.of(types);
     Field fields = object("type", oneOf(types), "status", oneOf("True", "False", "Unknown"), "lastTransitionTime", amount());
-    return unlessEmpty(list((value, names) -> kept.contains(String.valueOf(((Map<?, ?>) value).get("type"))) ? fields.copy(value, names) : null));
+    return unlessEmpty(
+        list((value, names) -> kept.contains(String.valueOf(((Map<?, ?>) value).get("type"))) ? fields.copy(value, names) : null));
   }
 
   /** The metadata of objects, and further fields given as name and field in turn. */
@@ -285,8 +286,8 @@ final class RecordedFields {
         ? object(
                 "type", oneOf(CONDITIONS.toArray(String[]::new)),
                 "status", oneOf("True", "False", "Unknown"),
-                "reason", oneOf("Unschedulable", "SchedulingGated", "SchedulerError", "PreemptionByScheduler", "Deferred", "Infeasible", "Error",
-                    "EvictionByEvictionAPI", "DeferredPodResize"),
+                "reason", oneOf("Unschedulable", "SchedulingGated", "SchedulerError", "PreemptionByScheduler", "Deferred",
+                    "Infeasible", "Error", "EvictionByEvictionAPI", "DeferredPodResize"),
                 "lastTransitionTime", amount(),
                 "observedGeneration", amount(),
                 "message", text())

@@ -128,7 +128,8 @@ public final class RecordingPlayer {
    */
   public boolean allocatesDevices() {
     return mode == Mode.DECIDE
-        && Stream.concat(recording.initial().stream(), recording.changes().stream().map(Change::object)).anyMatch(ResourceSlice.class::isInstance);
+        && Stream.concat(recording.initial().stream(), recording.changes().stream().map(Change::object))
+            .anyMatch(ResourceSlice.class::isInstance);
   }
 
   /** Creates what was there at the start. */

@@ -248,7 +248,7 @@ final class CsvTable {
     }
   }
 
-  /** No Kubernetes object has a capital letter in its name. A job may be named "Sum" in a column that is not read, but its row is complete. */
+  /** No Kubernetes object has a capital letter in its name. A job may be named "Sum" in an unread column, but its row is complete. */
   private boolean isTotal(String first, List<String> values) {
     return Character.isUpperCase(first.charAt(0)) && TOTAL.matcher(first).matches()
         && expected.required().stream().map(header.names()::indexOf)
