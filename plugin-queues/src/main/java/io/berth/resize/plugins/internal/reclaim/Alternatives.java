@@ -39,7 +39,7 @@ final class Alternatives {
   private Alternatives() {}
 
   /** Returns the best reclaims, or none. Under KAI's rules the order of queues has chosen the victims, so the first success is best. */
-  static List<ReclaimChoice> best(SchedulerQueues queues, ReclaimRound round, AskingJob job, Supplier<Attempt> search) {
+  static List<ReclaimChoice> best(SchedulerQueues queues, ReclaimRound round, Supplier<Attempt> search) {
     List<List<ReclaimChoice>> found = new ArrayList<>();
     Deque<Set<String>> untried = new ArrayDeque<>(List.of(Set.of()));
     Set<Set<String>> known = new HashSet<>(untried);
@@ -47,7 +47,7 @@ final class Alternatives {
     do {
       Set<String> avoided = untried.remove();
       Attempt attempt = avoided.isEmpty() ? search.get() : round.avoiding(pod -> avoided.contains(pod.uid()), search);
-      if (attempt.succeeded && round.confirms(job, attempt.reclaims)) {
+      if (attempt.succeeded && round.jobs.confirms(attempt.reclaims)) {
         found.add(attempt.reclaims);
       }
       for (List<PodInfo> victimJob : round.losses().byJob(JobReclaim.victims(attempt.reclaims).toList())) {

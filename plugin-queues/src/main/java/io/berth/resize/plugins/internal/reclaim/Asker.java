@@ -25,6 +25,10 @@ record Asker(PodInfo pod, QueuePod counted, QueueShare queue, boolean preemptibl
     return isResize() ? QueueAmounts.ZERO : queues.planned().demandBesideWinners(counted, node);
   }
 
+  boolean hasLowerPriorities(SchedulerQueues queues) {
+    return queues.placed().hasBelow(queue.name(), queues.priority(pod));
+  }
+
   VictimRules rules() {
     return handle.room().victimRules(EvictionCause.RECLAIM, pod);
   }

@@ -53,7 +53,7 @@ final class JobReclaim {
 
   /** As {@link #find}, but the victims of a group are compared with their {@link Alternatives}. */
   List<ReclaimChoice> findBest() {
-    return job.isSingle() && !round.ignoresSiblings() ? find() : Alternatives.best(queues, round, job, this::attempt);
+    return job.isSingle() && !round.jobs.ignoresSiblings() ? find() : Alternatives.best(queues, round, this::attempt);
   }
 
   Alternatives.Attempt attempt() {

@@ -71,7 +71,7 @@ final class PreemptingReclaim {
     if (lowest == null || !mayPreempt(job, lowest) || (job.isSingle() && refusedShapes.contains(round.shapeOf(lowest)))) {
       return List.of();
     }
-    List<ReclaimChoice> best = Alternatives.best(queues, round, job, () -> attempt(job, lowest, onRefusal));
+    List<ReclaimChoice> best = Alternatives.best(queues, round, () -> attempt(job, lowest, onRefusal));
     if (best.isEmpty() && job.isSingle()) {
       refusedShapes.add(round.shapeOf(lowest));
     }
@@ -154,7 +154,7 @@ final class PreemptingReclaim {
   /** A job that a bound holds preempts only with {@code preemptAtLimit}. */
   private boolean mayPreempt(AskingJob job, Asker lowest) {
     PodInfo pod = lowest.pod();
-    return !lowest.isResize() && queues.placed().hasBelow(lowest.queue().name(), queues.priority(pod)) && !pod.neverPreempts()
+    return !lowest.isResize() && lowest.hasLowerPriorities(queues) && !pod.neverPreempts()
         && job.core().stream().anyMatch(member -> shared.backlog.hasTriedToPreempt(member.pod()))
         && (shared.limits.preemption().hasVictims(pod) || shared.limits.gangs().hold(pod, lowest.counted()) == null);
   }

@@ -59,6 +59,7 @@ final class ReclaimRound {
   private final Handle handle;
   private final BiConsumer<PodInfo, Refusal> refusals;
   private final PreemptingReclaim preempting;
+  final JobSearch jobs;
   private final StartingJobs starting;
   private final Losses losses;
   private final Candidates candidates;
@@ -66,7 +67,6 @@ final class ReclaimRound {
   private final List<ReclaimChoice> assumed = new ArrayList<>();
   private final Map<Object, List<PodReclaim.Option>> guessesByShape = new HashMap<>();
   private int missingMembers = 1;
-  private boolean ignoresSiblings;
   private @Nullable Snapshot snapshot;
   private Map<Object, Refusal> refusalsByShape = new HashMap<>();
   private Function<Asker, @Nullable List<String>> allowedNodes = asker -> null;
@@ -93,13 +93,6 @@ final class ReclaimRound {
     AT_RECLAIM
   }
 
-  /** The reclaims of a job, or why it has found none alone and none together with a preemption. */
-  private record Outcome(List<ReclaimChoice> reclaims, Refusal alone, List<Refusal> withPreemption) {
-    boolean needsVictims() {
-      return alone.isNeeded() || !withPreemption.isEmpty();
-    }
-  }
-
   /** A leaf's pods, ranked when the round had made a number of reclaims. */
   private record Turn(Deque<Asker> askers, List<QueueRank> ranks, int reclaims) {}
 
@@ -108,6 +101,7 @@ final class ReclaimRound {
     this.handle = handle;
     this.refusals = refusals;
     this.preempting = new PreemptingReclaim(shared, this);
+    this.jobs = new JobSearch(shared, this, preempting);
     this.starting = new StartingJobs(shared.queues, handle);
     this.losses = new Losses(shared.queues, handle, new Groups(handle.runner().preemptionExtensions())::of);
     this.candidates = new Candidates(this::snapshot, shared, handle, losses);
@@ -144,7 +138,7 @@ final class ReclaimRound {
     while (queue != null && !askers.isEmpty() && !isExhausted()) {
       AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
       Asker first = job.members().get(0);
-      if (check(first, QueueAmounts.ZERO).mayTakeFrom(queue) && JobReclaim.victims(searchFor(job).reclaims).anyMatch(this::isStarted)) {
+      if (check(first, QueueAmounts.ZERO).mayTakeFrom(queue) && JobReclaim.victims(jobs.find(job).reclaims()).anyMatch(this::isStarted)) {
         return Optional.of(first.pod());
       }
     }
@@ -166,92 +160,23 @@ final class ReclaimRound {
     AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
     spend(job.isSingle() ? 0 : askers.size() / 100);
     Asker first = job.members().get(0);
-    Outcome outcome = searchFor(job);
-    if (!outcome.reclaims.isEmpty() && starting.chargeThoseThatFit(first.queue(), askers)) {
-      outcome = searchFor(job);
+    JobSearch.Outcome outcome = jobs.find(job);
+    if (!outcome.reclaims().isEmpty() && starting.chargeThoseThatFit(first.queue(), askers)) {
+      outcome = jobs.find(job);
     }
-    if (outcome.reclaims.isEmpty()) {
+    if (outcome.reclaims().isEmpty()) {
       starting.passed(job);
-      refuse(job, outcome.alone, outcome.withPreemption);
+      refuse(job, outcome.alone(), outcome.withPreemption());
       return List.of();
     }
-    return awaitsCheaperVictims(job, outcome.reclaims) ? List.of() : outcome.reclaims;
-  }
-
-  /**
-   * Searches victims for a job. With {@code leastLostWork}, a team's quota also holds while its sibling's loan fills their department's
-   * quota. For example, the team needs a whole node, on which the sibling and another department both borrow. So a second search ignores what
-   * the siblings use, and its victims must {@linkplain #confirms bring the department within its quota}.
-   */
-  private Outcome searchFor(AskingJob job) {
-    Outcome outcome = searchAloneOrPreempting(job);
-    if (!outcome.reclaims.isEmpty() || !outcome.needsVictims() || !isLoanOnlyForSiblings(job)) {
-      return outcome;
-    }
-    ignoresSiblings = true;
-    try {
-      Outcome second = withOwnRefusals(() -> searchAloneOrPreempting(job));
-      return second.reclaims.isEmpty() ? outcome : second;
-    } finally {
-      ignoresSiblings = false;
-    }
-  }
-
-  /** Returns whether the job's leaf has the quota for it, without its lower priorities, and a department above the leaf has not. */
-  private boolean isLoanOnlyForSiblings(AskingJob job) {
-    Asker first = job.members().get(0);
-    if (!shared.args.savesWork() || first.queue().path().size() == 1) {
-      return false;
-    }
-    QuotaStanding standing = shared.limits.gangs().standingOf(first.pod());
-    String leaf = first.queue().name();
-    ReclaimCheck check = check(first, job.demand(shared.queues));
-    return (!standing.borrowing().contains(leaf) || hasLowerPriorities(first))
-        && shared.queues.placed().queuesWithPreemptible().flatMap(name -> Stream.ofNullable(shared.shares.byName().get(name)))
-            .anyMatch(other -> !first.queue().branchApartFrom(other).equals(first.queue()) && check.isLoanFrom(other)
-                && !check.isGuaranteed(other, ShareAmounts.ZERO));
-  }
-
-  /** Returns false if a search has ignored the job's siblings, and the job would still borrow from one of its victims' queues. */
-  boolean confirms(AskingJob job, List<ReclaimChoice> reclaims) {
-    if (!ignoresSiblings) {
-      return true;
-    }
-    List<PodInfo> victims = JobReclaim.victims(reclaims).toList();
-    ignoresSiblings = false;
-    ReclaimCheck check = check(job.members().get(0), job.demand(shared.queues));
-    ignoresSiblings = true;
-    return without(victims, () -> victims.stream().flatMap(pod -> Stream.ofNullable(candidates.get(pod)))
-        .noneMatch(victim -> check.isLoanFrom(victim.queue())));
-  }
-
-  private boolean hasLowerPriorities(Asker asker) {
-    return shared.queues.placed().hasBelow(asker.queue().name(), shared.queues.priority(asker.pod()));
-  }
-
-  boolean ignoresSiblings() {
-    return ignoresSiblings;
-  }
-
-  private Outcome searchAloneOrPreempting(AskingJob job) {
-    boolean held = job.members().get(0).heldByOwnQueue();
-    var search = new JobReclaim(shared, this, job);
-    workBeforeSearch = work;
-    List<ReclaimChoice> found = held ? List.of() : search.findBest();
-    Refusal alone = held || !found.isEmpty() ? Refusal.NOT_NEEDED : search.refusal();
-    List<Refusal> withPreemption = new ArrayList<>();
-    if (held || alone.isNeeded()) {
-      workBeforeSearch = work;
-      found = preempting.find(job, withPreemption::add);
-    }
-    return new Outcome(found, alone, withPreemption);
+    return awaitsCheaperVictims(job, outcome.reclaims()) ? List.of() : outcome.reclaims();
   }
 
   /** Refuses and charges a job that waits for {@link CheaperVictims}, and returns whether it does. */
   private boolean awaitsCheaperVictims(AskingJob job, List<ReclaimChoice> found) {
     Refusal wait = CheaperVictims.of(job.members().get(0).pod(), shared.queues, handle)
         .map(rule -> rule.insteadOf(JobReclaim.victims(found).toList(), losses,
-            () -> JobReclaim.victims(withOwnRefusals(() -> searchFor(job).reclaims)).toList()))
+            () -> JobReclaim.victims(jobs.find(job).reclaims()).toList()))
         .orElse(null);
     if (wait != null) {
       starting.charge(job);
@@ -273,7 +198,8 @@ final class ReclaimRound {
         .orElse(atEntry != null && job.isComplete() ? atEntry : alone);
     Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(first.counted()) > 1);
     job.members().forEach(member -> refusals.accept(member.pod(), ofJob));
-    if ((alone.isNeeded() && atEntry == null) || ((alone.isNeeded() || first.heldByOwnQueue()) && hasLowerPriorities(first))) {
+    if ((alone.isNeeded() && atEntry == null)
+        || ((alone.isNeeded() || first.heldByOwnQueue()) && first.hasLowerPriorities(shared.queues))) {
       job.members().forEach(shared.owners::add);
     }
   }
@@ -325,7 +251,7 @@ final class ReclaimRound {
   /** Returns the guesses for the nodes. Pods of one size and queue share them for the round, in which victims only become scarcer. */
   List<PodReclaim.Option> guessesFor(Asker asker, Supplier<List<PodReclaim.Option>> guess) {
     Object shape = List.of(asker.queue(), asker.demand(shared.queues, ""), asker.pod().resources().incoming(), missingMembers,
-        shared.limits.gangs().standingOf(asker.pod()), shared.queues.horizon(), ignoresSiblings);
+        shared.limits.gangs().standingOf(asker.pod()), shared.queues.horizon(), jobs.ignoresSiblings());
     return avoided != null && !guessesByShape.containsKey(shape) ? guess.get()
         : guessesByShape.computeIfAbsent(shape, unused -> guess.get());
   }
@@ -420,7 +346,7 @@ final class ReclaimRound {
     PodInfo pod = asker.pod();
     PodInfo leader = handle.podGroups().of(pod) == null ? Followers.of(handle).leaderOf(pod) : null;
     return List.of(asker.queue(), asker.preemptible(), shared.queues.priority(pod), asker.demand(shared.queues, ""),
-        pod.nominatedNodeName(), ignoresSiblings, shared.queues.horizon(),
+        pod.nominatedNodeName(), jobs.ignoresSiblings(), shared.queues.horizon(),
         asker.isResize() ? pod.uid() : PodShape.of(requireNonNullElse(leader, pod).pod()));
   }
 
@@ -462,9 +388,9 @@ final class ReclaimRound {
   ReclaimCheck checkBeside(QueueAmounts more, Asker asker, QueueAmounts demand) {
     Function<String, QueueUsage> planned = starting.addedTo(shared.queues.planned()::of);
     Function<String, QueueUsage> usage = shared.shares.inPoolOf(asker.queue(), planned);
-    if (ignoresSiblings || !more.isZero()) {
+    if (jobs.ignoresSiblings() || !more.isZero()) {
       Function<String, QueueUsage> actual = usage;
-      Function<String, QueueUsage> ofLevel = ignoresSiblings ? level -> actual.apply(asker.queue().name()) : actual;
+      Function<String, QueueUsage> ofLevel = jobs.ignoresSiblings() ? level -> actual.apply(asker.queue().name()) : actual;
       List<String> path = shared.queues.pathOf(asker.pod()).toList();
       usage = queue -> path.contains(queue) ? ofLevel.apply(queue).plus(QueueUsage.placed(more, true)) : actual.apply(queue);
     }
@@ -522,6 +448,11 @@ final class ReclaimRound {
     work += units;
   }
 
+  void beginSearch() {
+    workBeforeSearch = work;
+  }
+
+  /** Returns whether the present search may go on to look for better victims. */
   boolean mayRefine() {
     return work - workBeforeSearch < MAX_WORK_TO_REFINE;
   }
