@@ -184,6 +184,13 @@ final class NaiveShares {
     return all(r -> used(tree.queueOf(asker), r, List.of()) + takes(asker, r) <= quota(tree.queueOf(asker), r));
   }
 
+  /** Returns whether the asker has GPUs, and its leaf stays within each quota other than one of 0 for CPU or memory. */
+  boolean ownsItsGpus(Pod asker) {
+    String leaf = tree.queueOf(asker);
+    return takes(asker, "gpu") > 0
+        && all(r -> (!r.equals("gpu") && quota(leaf, r) == 0) || used(leaf, r, List.of()) + takes(asker, r) <= quota(leaf, r));
+  }
+
   Duration minRuntime(Pod asker, Pod victim) {
     return tree.path(branch(victim, asker)).stream().flatMap(queue -> Stream.ofNullable(spec(queue).reclaimMinRuntime())).findFirst()
         .map(text -> Duration.parse("PT" + text)).orElse(Duration.ZERO);

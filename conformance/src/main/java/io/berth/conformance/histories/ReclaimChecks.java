@@ -162,8 +162,11 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
         staying(known, open.keySet()).stream().filter(pod -> !pod.getMetadata().getUid().equals(reclaim.pod().uid())).toList();
     var naive = new NaiveShares(Seen.by(known), reader, charged);
     checkShares(naive);
-    require(naive.mayAsk(asker), "reclaim", reclaim + ", but may not ask");
     require(PodStates.hasNode(asker) || naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
+    if (reader.savesWork && naive.ownsItsGpus(asker)) {
+      return; // shares do not decide here, and conformance/judges/promises judges the quotas
+    }
+    require(naive.mayAsk(asker), "reclaim", reclaim + ", but may not ask");
     // The search by brute force knows only KAI's flat groups. GangEvictionChecks judges which members leave together.
     boolean ofGang = victims.stream().anyMatch(victim -> ThemeRun.gangOf(others, victim) != null);
     boolean allowed =
