@@ -23,13 +23,13 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.GroupLosses;
+import io.berth.framework.disruption.internal.Prefixes;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.Attempt.Unit;
-import io.berth.framework.disruption.internal.Prefixes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -135,6 +135,7 @@ final class GangPreemption {
     private final List<Unit> removable = new ArrayList<>();
     private final Set<String> leaving = new HashSet<>();
     private final Set<String> overBudget = new HashSet<>();
+    private final Map<String, Integer> weights = new HashMap<>();
     private List<PodInfo> placed = List.of();
     private Map<String, List<PodInfo>> membersOn = Map.of();
 
@@ -154,7 +155,7 @@ final class GangPreemption {
       if (fit == null || !fit.status().isSuccess()) {
         return noVictims();
       }
-      Choice choice = attempt.ranksByLoss() ? chooseByLoss(fit) : choose(fit, removable);
+      Choice choice = attempt.ranksByLoss() ? keepElasticJobs(chooseByLoss(fit)) : choose(fit, removable);
       return choice == null ? noVictims() : open(choice);
     }
 
@@ -197,6 +198,20 @@ final class GangPreemption {
         choice = isAsGood.test(fit) ? requireNonNullElse(choose(fit, others), choice) : choice;
       }
       return choice;
+    }
+
+    /** Each member of an elastic job looks cheap, but too many of them end it. So the search is repeated with only its surplus. */
+    private @Nullable Choice keepElasticJobs(@Nullable Choice first) {
+      Set<String> cores = first == null ? Set.of() : GroupLosses.coresOfEndedElasticGroups(attempt.rules, first.gone);
+      if (first == null || cores.isEmpty()) {
+        return first;
+      }
+      int highest = first.gone.stream().mapToInt(pod -> attempt.rules.rankOf(pod).priority()).max().orElseThrow();
+      removable.removeIf(unit -> !isLeaving(unit) && unit.pods().stream()
+          .anyMatch(pod -> cores.contains(pod.uid()) || overBudget.contains(pod.uid()) || attempt.rules.rankOf(pod).priority() > highest));
+      PodGroupFit fit = placeWithout(removable);
+      Choice second = fit.status().isSuccess() && fit.placed().size() >= first.placed.size() ? chooseByLoss(fit) : null;
+      return second != null && attempt.lossOf(second.gone).compareTo(attempt.lossOf(first.gone)) < 0 ? second : first;
     }
 
     /** Returns the removable units in runs of equal priority and loss, the cheapest first. */
@@ -302,7 +317,7 @@ final class GangPreemption {
     /** Returns the number of pods that leave with this one, if it is the first of its group. */
     private int weight(PodInfo pod) {
       VictimGroup others = attempt.rules.groupOf(pod);
-      return others == null ? 1 : GroupLosses.of(handle, others, List.of(pod)).size();
+      return others == null ? 1 : weights.computeIfAbsent(pod.uid(), uid -> GroupLosses.of(handle, others, List.of(pod)).size());
     }
 
     private Map<String, Long> nodeCosts(List<PodInfo> victims) {

@@ -63,6 +63,17 @@ public final class GroupLosses {
     return of(handle, group, victims).stream().filter(isEarlierVictim.negate()).toList();
   }
 
+  /** Returns the UIDs of the members that groups with a surplus need, for those groups of which all members are victims. */
+  public static Set<String> coresOfEndedElasticGroups(VictimRules rules, List<PodInfo> victims) {
+    Set<String> lost = victims.stream().map(PodInfo::uid).collect(Collectors.toSet());
+    Set<String> seen = new HashSet<>();
+    return victims.stream().flatMap(pod -> Stream.ofNullable(rules.groupOf(pod)))
+        .filter(
+            group -> group.surplus() > 0 && seen.add(group.name()) && group.members().stream().map(PodInfo::uid).allMatch(lost::contains))
+        .flatMap(group -> group.members().stream().limit(group.members().size() - group.surplus())).map(PodInfo::uid)
+        .collect(Collectors.toSet());
+  }
+
   private static void addDependents(IndexedGroup gang, PodGroupInfo node, Map<PodGroupInfo, List<PodInfo>> running, Set<String> lost) {
     Function<PodGroupInfo, Stream<String>> uidsIn = leaf -> running.getOrDefault(leaf, List.of()).stream().map(PodInfo::uid);
     List<String> members = node.tree().flatMap(uidsIn).toList();

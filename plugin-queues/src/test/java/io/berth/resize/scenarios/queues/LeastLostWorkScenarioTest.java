@@ -109,6 +109,65 @@ class LeastLostWorkScenarioTest {
         .then(evicted()).run();
   }
 
+  private static KaiPodGroup gang(String name, String queue, int minimum) {
+    return KaiPodGroup.of("default", name, queue).withMinMember(minimum);
+  }
+
+  private static PodFixture[] twoMembers(String queue, String gang, int priority) {
+    return IntStream.range(0, 2).mapToObj(i -> member(gang, job(queue, gang + i, 8)).priority(priority)).toArray(PodFixture[]::new);
+  }
+
+  @Test
+  void aGangBorrowsAsAWholeAlthoughItsFirstMemberFitsTheQuota() {
+    started(
+        saving(8, 8).with(queue("a", "", 0).withWeight("gpu", 0), queue("b", "", 8).withWeight("gpu", 1), gang("old", "a", 2),
+            gang("new", "b", 2)),
+        since(60, member("old", job("a", "old0", 8))).on("n0"), since(60, member("old", job("a", "old1", 8))).on("n1"))
+        .arrives(twoMembers("b", "new", 0)).after(SETTLE).then(evicted()).run();
+  }
+
+  @Test
+  void anUrgentGangPreemptsOneGangInsteadOfHalfOfTwo() {
+    started(saving(8, 8, 8, 8).with(queue("a", "", 32), gang("x", "a", 2), gang("y", "a", 2), gang("urgent", "a", 2)),
+        since(60, member("x", job("a", "x0", 8))).on("n0"), since(50, member("y", job("a", "y0", 8))).on("n1"),
+        since(60, member("x", job("a", "x1", 8))).on("n2"), since(50, member("y", job("a", "y1", 8))).on("n3"))
+        .arrives(twoMembers("a", "urgent", 9)).after(SETTLE).then(evicted("y0", "y1")).then(placed("urgent", 2)).run();
+  }
+
+  @Test
+  void anUrgentGangTakesOnlyTheSurplusOfAnElasticJob() {
+    Stream<PodFixture> elastic = IntStream.range(0, 4).mapToObj(i -> since(60 - i, member("e", job("a", "e" + i, 8))).on("n" + i));
+    started(saving(8, 8, 8, 8, 8).with(queue("a", "", 40), gang("e", "a", 3), gang("urgent", "a", 2)),
+        Stream.concat(elastic, Stream.of(since(70, job("a", "single", 8)).on("n4"))).toArray(PodFixture[]::new))
+        .arrives(twoMembers("a", "urgent", 9)).after(SETTLE).then(evicted("e3", "single")).then(placed("urgent", 2)).run();
+  }
+
+  @Test
+  void aPreemptionWaitsForAMuchCheaperVictim() {
+    Scenario scenario = cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork", "defaultPreemptMinRuntime", "2m")), 8, 8)
+        .kubelets(options -> options.withRunTime(pod -> Optional.empty())).with(queue("a", "", 16));
+    started(scenario, since(600, job("a", "old", 8)).on("n0"), since(1, job("a", "young", 8)).on("n1"))
+        .arrives(job("a", "urgent", 8).priority(9)).after(Duration.ofSeconds(30)).then(evicted())
+        .after(ofMinutes(2)).then(evicted("young")).then(placed("urgent", 1)).run();
+  }
+
+  @Test
+  void aTeamFreesANodeOnWhichItsSiblingAndAnotherDepartmentBorrow() {
+    started(saving(4).with(queue("east", "", 4), queue("west", "", 0), queue("a", "east", 0), queue("b", "west", 0), queue("c", "east", 4)),
+        since(60, job("a", "sibling", 1)).on("n0"), since(60, job("b", "stranger", 1)).on("n0"))
+        .arrives(job("c", "owner", 4)).after(SETTLE).then(evicted("sibling", "stranger")).then(placed("owner", 1)).run();
+  }
+
+  @Test
+  void aJobIsNoOwnerWhileALaterOneIsAboutToFillTheQuotaInItsTurn() {
+    Scenario scenario = saving(8, 4).using(Backfill.NAME, Backfill.factory()).with(queue("a", "", 8), queue("b", "", 0));
+    started(scenario, since(60, job("a", "ending", 8)).on("n0"), since(60, job("b", "borrower", 4)).on("n1"))
+        .arrives(job("a", "earlier", 4).schedulingGates("wait")).after(SETTLE).arrives(job("a", "later", 8)).after(ofMinutes(6))
+        .when("the gate is removed", stage -> stage.changePod("earlier", pod -> pod.editSpec().withSchedulingGates(List.of()).endSpec()))
+        .after(SETTLE)
+        .when("the queue's job ends", stage -> stage.delete("ending")).after(SETTLE).then(placed("later", 1)).then(evicted()).run();
+  }
+
   @Test
   void aLoanLeavesTheOtherQueueItsShare() {
     twoBorrowers(since(1, job("a", "large", 8)).on("n0")).then(evicted()).then(waits("b0", "would fall below its share")).run();

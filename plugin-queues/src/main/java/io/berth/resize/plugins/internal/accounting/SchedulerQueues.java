@@ -329,10 +329,19 @@ public final class SchedulerQueues implements QueueListener {
    * {@linkplain EndedPods ended pods} are free in it.
    */
   public <T> T nodeTrial(Function<Trial, T> steps) {
+    return trialWithout(ended.all(), steps);
+  }
+
+  /** Runs such a trial about one node. */
+  public <T> T nodeTrialOn(String node, Function<Trial, T> steps) {
+    return trialWithout(ended.all().stream().filter(pod -> pod.nodeName().equals(node)).toList(), steps);
+  }
+
+  private <T> T trialWithout(List<PodInfo> released, Function<Trial, T> steps) {
     suspended = true;
     try {
       return handle.planning().trial(trial -> {
-        StartCheck.vacate(handle, trial, ended.all());
+        StartCheck.vacate(handle, trial, released);
         return steps.apply(trial);
       });
     } finally {

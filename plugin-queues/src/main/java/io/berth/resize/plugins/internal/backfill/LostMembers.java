@@ -108,6 +108,10 @@ final class LostMembers {
       return JobRoom.Access.OPEN;
     }
     Loss loss = losses.get(gang);
+    if (loss != null && queues.priority(pod) == priority && !loss.gang.isBroken()
+        && handle.podGroups().of(pod) instanceof IndexedGroup other && other.isBroken()) {
+      return JobRoom.Access.OPEN; // only the other gang has survivors that would lose their work
+    }
     return loss != null && queues.isOwnerAgainst(pod, () -> queues.standingOf(loss.entry))
         ? JobRoom.Access.LAST_RESORT
         : JobRoom.Access.CLOSED;

@@ -121,11 +121,11 @@ public final class OptionalQueues {
     return queues == null ? List.of() : queues.ended().all();
   }
 
-  /** Returns a value that is equal for pods of one queue and size whose jobs have the same minimum, and do not have it yet. */
+  /** Returns a value that is equal for pods of one queue and size whose jobs have the same minimums. A spare member differs from a needed one. */
   Object shapeOf(PodInfo pod) {
     PodGroupState gang = handle.podGroups().of(pod);
-    int minimum = gang == null ? 1 : gang.hasMinimum() ? 0 : gang.root().minPods();
-    List<Object> shape = List.of(minimum, pod.resources().onNode());
+    List<Integer> minimums = gang == null ? List.of(1) : gang.root().tree().map(node -> node.minPods() + node.minChildren()).toList();
+    List<Object> shape = List.of(minimums, gang != null && gang.hasMinimum(), pod.resources().onNode());
     QueuePod counted = queues == null ? null : queues.counted(pod);
     return queues == null || counted == null
         ? shape

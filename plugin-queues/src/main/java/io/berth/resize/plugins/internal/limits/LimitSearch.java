@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LimitSearch {
   private static final int COMPARED_NODES = 4;
+  private static final int MOST_SPARED_IN_PREDICTION = 32;
 
   private final Handle handle;
   private final PodInfo preemptor;
@@ -46,6 +47,7 @@ public final class LimitSearch {
   final Losses losses;
   private final List<PodInfo> leaving;
   private final List<PodInfo> candidates;
+  private final List<PodInfo> withinBudgets;
 
   /** The pods that get room, each with its node, and those that leave for them. */
   record Result(List<PodInfo> placed, List<PodInfo> victims) {}
@@ -69,6 +71,7 @@ public final class LimitSearch {
     Map<Boolean, List<PodInfo>> byProtection = lower.stream().filter(pod -> !pod.terminating() && !handle.room().isVictim(pod))
         .filter(this::isAllowed)
         .collect(Collectors.partitioningBy(pod -> account != null && account.take(pod) != null));
+    this.withinBudgets = requireNonNull(byProtection.get(false));
     this.candidates = Stream.of(false, true).flatMap(last -> requireNonNull(byProtection.get(last)).stream()).toList();
   }
 
@@ -85,16 +88,36 @@ public final class LimitSearch {
 
   /** Returns the nodes and the victims, or {@code null}. There are no victims if pods that are leaving release enough. */
   @Nullable Result find(WaitingJob job) {
-    PodGroupState gang = job.gang();
-    return gang == null ? findForPod() : findForGang(gang, job.core());
+    return find(job, Integer.MAX_VALUE);
   }
 
-  private @Nullable Result findForPod() {
+  /** Each member of an elastic job looks cheap, but too many of them end it. So the search is then repeated with only its surplus. */
+  private @Nullable Result find(WaitingJob job, int mostToSpare) {
+    PodGroupState gang = job.gang();
+    Function<List<PodInfo>, @Nullable Result> among =
+        pods -> gang == null ? findForPod(pods) : findForGang(pods, gang, job.core(), mostToSpare);
+    Result first = among.apply(candidates);
+    Set<String> cores = first == null ? Set.of() : GroupLosses.coresOfEndedElasticGroups(rules, first.victims);
+    if (first == null || cores.isEmpty()) {
+      return first;
+    }
+    int highest = first.victims.stream().mapToInt(pod -> rules.rankOf(pod).priority()).max().orElseThrow();
+    Result second = among.apply(
+        withinBudgets.stream().filter(pod -> !cores.contains(pod.uid()) && rules.rankOf(pod).priority() <= highest).toList());
+    return second != null && losses.of(second.victims).compareTo(losses.of(first.victims)) < 0 ? second : first;
+  }
+
+  /** As {@link #find(WaitingJob)}, for a result that evicts no pod. A large gang's may have victims that could be spared. */
+  @Nullable Result predict(WaitingJob job) {
+    return find(job, MOST_SPARED_IN_PREDICTION);
+  }
+
+  private @Nullable Result findForPod(List<PodInfo> among) {
     List<String> nodes = snapshot.nodes().stream().map(NodeInfo::name).toList();
-    if (fitting(candidates, nodes).isEmpty()) {
+    if (fitting(among, nodes).isEmpty()) {
       return null;
     }
-    List<PodInfo> picks = shortestPrefix(candidates, prefix -> !fitting(prefix, nodes).isEmpty());
+    List<PodInfo> picks = shortestPrefix(among, prefix -> !fitting(prefix, nodes).isEmpty());
     Set<String> vacated = Stream.concat(picks.stream(), leaving.stream()).map(PodInfo::nodeName).collect(Collectors.toSet());
     return fitting(picks, nodes).stream().sorted(Comparator.comparing(node -> !vacated.contains(node))).limit(COMPARED_NODES)
         .map(node -> new Result(List.of(preemptor.withNodeName(node)), withGroups(spare(picks, node))))
@@ -103,7 +126,7 @@ public final class LimitSearch {
   }
 
   /** The members take the nodes of the victims first, so that fewer are needed. */
-  private @Nullable Result findForGang(PodGroupState gang, List<PodInfo> core) {
+  private @Nullable Result findForGang(List<PodInfo> among, PodGroupState gang, List<PodInfo> core, int mostToSpare) {
     Function<List<PodInfo>, PodGroupFit> search = picks -> {
       List<PodInfo> gone = Stream.concat(leaving.stream(), withGroups(picks).stream()).toList();
       Set<String> vacated = gone.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
@@ -113,11 +136,11 @@ public final class LimitSearch {
       });
     };
     Predicate<List<PodInfo>> suffices = picks -> search.apply(picks).status().isSuccess();
-    if (!suffices.test(candidates)) {
+    if (!suffices.test(among)) {
       return null;
     }
-    List<PodInfo> picks = shortestPrefix(candidates, suffices);
-    List<PodInfo> kept = Prefixes.spareEach(picks, picks, suffices);
+    List<PodInfo> picks = shortestPrefix(among, suffices);
+    List<PodInfo> kept = Prefixes.spareEach(picks.subList(Math.max(0, picks.size() - mostToSpare), picks.size()), picks, suffices);
     return new Result(search.apply(kept).placed(), withGroups(kept));
   }
 

@@ -20,9 +20,11 @@ import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.ResourceName;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.Losses;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
@@ -154,7 +156,12 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   private boolean mayMeetObjection(PodInfo pod) {
-    return mayOwnerObject(pod) || !queues.ended().all().isEmpty() || CheaperVictims.of(pod, queues, handle).isPresent();
+    return mayOwnerObject(pod) || mayNeedEndedPods(pod) || CheaperVictims.of(pod, queues, handle).isPresent();
+  }
+
+  private boolean mayNeedEndedPods(PodInfo member) {
+    return !queues.ended().all().isEmpty() && membersOfJob(member).stream().map(NodeNeeds::of)
+        .anyMatch(needs -> !needs.claims().isEmpty() || needs.resources().stream().anyMatch(ResourceName::isDraExtended));
   }
 
   private boolean mayOwnerObject(PodInfo pod) {
@@ -224,12 +231,12 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     LimitSearch search = searchInQueue(member);
     boolean mayWait = CheaperVictims.of(member, queues, handle)
         .filter(rule -> rule.atDeadline(() -> searchInQueue(member)).hasMoreCandidatesThan(search)).isPresent();
-    LimitSearch.Result found = mayWait || mayOwnerObject(member) || !queues.ended().all().isEmpty() ? search.find(job) : null;
+    LimitSearch.Result found = mayWait || mayOwnerObject(member) || mayNeedEndedPods(member) ? search.predict(job) : null;
     if (found == null) {
       return null;
     }
     // The dry run of a preemption would see these devices as taken.
-    return queues.ended().onNodesOf(found.placed()).isEmpty()
+    return !mayNeedEndedPods(member) || queues.ended().onNodesOf(found.placed()).isEmpty()
         ? objectionToVictims(job, member, found, search.losses)
         : PreemptionRefusals.DEVICES_COMING_FREE;
   }
@@ -242,7 +249,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   /** Returns a refusal if the job should wait for cheaper victims, or if an owner would take its room. */
   @Nullable Refusal objectionToVictims(WaitingJob job, PodInfo member, LimitSearch.Result found, Losses losses) {
     Refusal wait = CheaperVictims.of(member, queues, handle).map(rule -> rule.insteadOf(found.victims(), losses,
-        () -> Optional.ofNullable(searchInQueue(member).find(job)).map(LimitSearch.Result::victims).orElse(List.of()))).orElse(null);
+        () -> Optional.ofNullable(searchInQueue(member).predict(job)).map(LimitSearch.Result::victims).orElse(List.of()))).orElse(null);
     return wait != null || owners == null ? wait : owners.objectionTo(found.placed(), found.placed(), found.victims());
   }
 

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  */
 final class Alternatives {
   private static final int MOST_ATTEMPTS = 16;
+  /** A job gives up no sooner, however much each attempt costs. */
+  private static final int LEAST_ATTEMPTS = 3;
 
   /**
    * The result of one search.
@@ -56,7 +58,8 @@ final class Alternatives {
           untried.add(more);
         }
       }
-    } while (!untried.isEmpty() && ++attempts < MOST_ATTEMPTS && round.mayRefine() && (found.isEmpty() || queues.savesWork()));
+    } while (!untried.isEmpty() && ++attempts < MOST_ATTEMPTS
+        && (found.isEmpty() ? attempts < LEAST_ATTEMPTS || round.mayRefine() : queues.savesWork() && round.mayRefine()));
     return found.stream().min(cheapestFirst(queues, round)).orElse(List.of());
   }
 

@@ -188,11 +188,13 @@ public final class Backlog implements Remedies.Reclaiming {
   private boolean runRound() {
     List<Entry> first = withoutFollowers();
     if (first.size() < byUid.size()) {
+      Set<String> servedEarlier = Set.copyOf(served);
       ReclaimRound.End end = shared.runRound(askers(first), this::refuse, ReclaimRound.Mode.UP_TO_FIRST_RECLAIM);
       if (end != ReclaimRound.End.AT_RECLAIM) {
         List.copyOf(byUid.values()).forEach(this::answerAsItsLeader);
         return end == ReclaimRound.End.COMPLETE;
       }
+      served.retainAll(servedEarlier); // the jobs that were passed may have to be charged for this reclaim
     }
     return shared.runRound(askers(List.copyOf(byUid.values())), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
   }

@@ -160,7 +160,7 @@ final class JobReclaim {
 
   /** Returns reclaims for all missing members, each on one of its nodes if it has a list; or none. */
   private List<ReclaimChoice> plan(Function<Asker, @Nullable List<String>> nodes) {
-    List<ReclaimChoice> planned = round.dryRun(job, nodes, reasons::add);
+    List<ReclaimChoice> planned = round.dryRun(job, nodes, true, reasons::add);
     if (planned.size() < job.missing()) {
       partial = planned;
       return List.of();
@@ -184,7 +184,7 @@ final class JobReclaim {
     if (!others.removeAll(pods.stream().map(PodInfo::uid).collect(Collectors.toSet()))) {
       return planned;
     }
-    List<ReclaimChoice> fewer = round.avoiding(pod -> !others.contains(pod.uid()), () -> round.dryRun(job, nodes, refusal -> {}));
+    List<ReclaimChoice> fewer = round.avoiding(pod -> !others.contains(pod.uid()), () -> round.dryRun(job, nodes, false, refusal -> {}));
     return fewer.size() == job.missing() && others.containsAll(victimUids(fewer)) ? fewer : planned;
   }
 

@@ -199,7 +199,7 @@ final class NodeReclaim {
   private boolean passesFilters(Stream<Candidate> gone) {
     round.spend(TRIAL_COST);
     List<PodInfo> removed = Stream.concat(leaving.stream(), gone.map(Candidate::pod)).toList();
-    return queues.nodeTrial(trial -> {
+    return queues.nodeTrialOn(node.name(), trial -> {
       removed.forEach(trial::remove);
       Status earlier = round.placeAssumed(trial, asker.pod(), node.name());
       return earlier.isSuccess() ? trial.fits(asker.pod(), node.name()) : earlier;

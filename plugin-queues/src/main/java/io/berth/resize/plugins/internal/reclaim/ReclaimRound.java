@@ -138,7 +138,8 @@ final class ReclaimRound {
     while (queue != null && !askers.isEmpty() && !isExhausted()) {
       AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
       Asker first = job.members().get(0);
-      if (check(first, QueueAmounts.ZERO).mayTakeFrom(queue) && JobReclaim.victims(jobs.find(job).reclaims()).anyMatch(this::isStarted)) {
+      if (!first.queue().equals(queue) && !check(first, job.demand(shared.queues)).isGuaranteed(queue, ShareAmounts.ZERO)
+          && JobReclaim.victims(jobs.find(job).reclaims()).anyMatch(this::isStarted)) {
         return Optional.of(first.pod());
       }
     }
@@ -208,8 +209,10 @@ final class ReclaimRound {
    * Returns the reclaims that the job's core finds, each member beside the earlier ones, and leaves no trace.
    *
    * @param nodes returns the nodes that a member may take, or {@code null} for all
+   * @param avoidedAsLastResort whether a member without other victims may take the {@linkplain #avoiding avoided} pods, after earlier victims
    */
-  List<ReclaimChoice> dryRun(AskingJob job, Function<Asker, @Nullable List<String>> nodes, Consumer<Refusal> onRefusal) {
+  List<ReclaimChoice> dryRun(AskingJob job, Function<Asker, @Nullable List<String>> nodes, boolean avoidedAsLastResort,
+      Consumer<Refusal> onRefusal) {
     PlannedUsage planned = shared.queues.planned();
     allowedNodes = nodes;
     missingMembers = job.missing();
@@ -220,7 +223,7 @@ final class ReclaimRound {
           List<PodInfo> rest = job.core().stream().skip(i).limit(membersWithoutRoom()).map(Asker::pod).toList();
           laterMembers = shared.queues.demandOf(rest).minus(shared.queues.demandOf(List.of(member.pod())));
           ReclaimChoice reclaim = search(member, onRefusal);
-          if (reclaim == null && JobReclaim.victims(assumed).findAny().isPresent() && avoided != null) {
+          if (reclaim == null && avoidedAsLastResort && avoided != null && JobReclaim.victims(assumed).findAny().isPresent()) {
             reclaim = avoiding(null, () -> search(member, onRefusal));
           }
           if (reclaim != null) {
@@ -266,7 +269,7 @@ final class ReclaimRound {
     }
   }
 
-  /** Runs a search that takes these pods only for a later member of a group, and only if that finds no other victims. */
+  /** Runs a search that leaves these pods alone. */
   <T> T avoiding(@Nullable Predicate<PodInfo> pods, Supplier<T> search) {
     Predicate<PodInfo> outer = avoided;
     avoided = pods;

@@ -128,7 +128,7 @@ public final class Reclaims {
       QueuePod counted = queues.counted(progress.reclaim.pod());
       String node = progress.reclaim.node();
       if (counted != null && !counted.placed()) {
-        Status status = queues.nodeTrial(trial -> {
+        Status status = queues.nodeTrialOn(node, trial -> {
           StartCheck.vacate(progress.handle, trial, RoomTracker.of(progress.handle).leavingFor(progress.reclaim.pod()));
           return trial.fits(queues.info(counted), node);
         });

@@ -49,7 +49,7 @@ final class StartingJobs {
   }
 
   /**
-   * Charges the jobs of a leaf that fit free room together, and returns whether there are any.
+   * Charges the jobs of a leaf that together fit room which is free or coming free, and returns whether there are any.
    *
    * @param later the leaf's pods that the round has yet to serve
    */
@@ -60,7 +60,10 @@ final class StartingJobs {
       passed(AskingJob.takeFirst(withTurn, queues, handle.podGroups()));
     }
     List<AskingJob> due = requireNonNullElse(untried.remove(leaf), List.<AskingJob>of()).stream().filter(this::isDue).toList();
-    List<AskingJob> fitting = due.isEmpty() ? List.of() : queues.nodeTrial(trial -> due.stream().filter(job -> place(job, trial)).toList());
+    List<AskingJob> fitting = due.isEmpty() ? List.of() : queues.nodeTrial(trial -> {
+      queues.planned().leaving().forEach(trial::remove);
+      return due.stream().filter(job -> place(job, trial)).toList();
+    });
     fitting.forEach(this::charge);
     return !fitting.isEmpty();
   }
