@@ -88,6 +88,11 @@ final class Attempt {
     return losses != null;
   }
 
+  /** See {@link LossEstimates.Estimate#keepsOrder}. */
+  boolean keepsOrder() {
+    return losses != null && losses.keepsOrder();
+  }
+
   Loss lossOf(List<PodInfo> victims) {
     return losses == null ? Loss.NONE : losses.of(victims);
   }

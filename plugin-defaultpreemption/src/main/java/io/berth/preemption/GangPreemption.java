@@ -148,7 +148,8 @@ final class GangPreemption {
 
     PostFilterResult run() {
       findRemovable();
-      PodGroupFit fit = removable.isEmpty() ? null : placeWithout(removable);
+      boolean isFutile = attempt.keepsOrder() ? removable.stream().allMatch(this::isLeaving) : removable.isEmpty();
+      PodGroupFit fit = isFutile ? null : placeWithout(removable);
       if (fit != null && fit.status().isError()) {
         return new PostFilterResult(fit.status(), NominatingInfo.NOOP);
       }

@@ -15,6 +15,9 @@ public final class LossEstimates {
   public interface Estimate {
     /** Returns the loss of these victims, and of the pods that must leave with them. */
     Loss of(List<PodInfo> victims);
+
+    /** Returns whether a gang without any possible victim leaves the room of leaving pods to the order of the queues. */
+    boolean keepsOrder();
   }
 
   private LossEstimates() {}

@@ -93,6 +93,12 @@ public final class Losses implements LossEstimates.Estimate {
     return byJob(victims).stream().map(members -> jobOf(members.get(0)).without(members)).reduce(Loss.NONE, Loss::plus);
   }
 
+  /** With {@code leastLostWork} an evicted job keeps its place, which a later gang that happens to be retried must not take. */
+  @Override
+  public boolean keepsOrder() {
+    return queues.savesWork();
+  }
+
   /** Splits the victims that lose anything by their jobs. */
   public Collection<List<PodInfo>> byJob(List<PodInfo> victims) {
     return victims.stream().filter(pod -> !pod.terminating() && !handle.room().isVictim(pod) && !queues.isPlaceholder(pod))
