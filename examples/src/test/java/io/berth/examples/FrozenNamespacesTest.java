@@ -51,6 +51,11 @@ class FrozenNamespacesTest {
   @Nested
   class KeepsTheContractOfFilterPlugins extends FilterContract<FrozenNamespaces> {
     @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
+    @Override
     protected FrozenNamespaces create(Handle handle) {
       return new FrozenNamespaces(handle);
     }
@@ -63,6 +68,11 @@ class FrozenNamespacesTest {
 
   @Nested
   class WakesWhomItHasTurnedDown extends EnqueueContract<FrozenNamespaces> {
+    @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
     @Override
     protected FrozenNamespaces create(Handle handle) {
       return new FrozenNamespaces(handle);

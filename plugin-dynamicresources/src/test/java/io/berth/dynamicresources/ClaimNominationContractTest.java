@@ -12,6 +12,11 @@ final class ClaimNominationContractTest extends NominationContract<DynamicResour
   private DeviceHolds holds;
 
   @Override
+  protected boolean usesStrictChecks() {
+    return true;
+  }
+
+  @Override
   protected void prepare(FakeHandle handle, RandomGenerator random) {
     handle.featureGates(FeatureGates.defaults().with(FeatureGates.DRA_PREEMPTION, true));
     FakeHandle source = new PluginBench().devices("n0", "gpu-0").devices("n1", "gpu-0").handle;
@@ -39,5 +44,11 @@ final class ClaimNominationContractTest extends NominationContract<DynamicResour
   @Override
   protected Object holds(DynamicResources plugin) {
     return holds.all();
+  }
+
+  /** A pod's status names its nominated node, but not its devices. */
+  @Override
+  protected boolean restoresHoldsAfterRestart() {
+    return false;
   }
 }

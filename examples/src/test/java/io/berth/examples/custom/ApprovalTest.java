@@ -67,6 +67,11 @@ final class ApprovalTest {
   @Nested
   class Waits extends PermitContract<Approval> {
     @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
+    @Override
     protected Approval create(Handle handle) {
       service.approved.add("trusted/p");
       return plugin(handle);

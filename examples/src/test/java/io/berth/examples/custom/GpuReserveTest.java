@@ -30,6 +30,11 @@ final class GpuReserveTest {
   @Nested
   class Events extends EnqueueContract<GpuReserve> {
     @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
+    @Override
     protected GpuReserve create(Handle handle) {
       return new GpuReserve();
     }
@@ -47,6 +52,11 @@ final class GpuReserveTest {
 
   @Nested
   class Scores extends ScoreContract<GpuReserve> {
+    @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
     @Override
     protected GpuReserve create(Handle handle) {
       return new GpuReserve();

@@ -83,6 +83,11 @@ final class LicencesTest {
   @Nested
   class DryRuns extends PreFilterContract<Licences> {
     @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
+    @Override
     protected Licences create(Handle handle) {
       return (Licences) Licences.factory(Map.of("count", 3)).create(handle);
     }

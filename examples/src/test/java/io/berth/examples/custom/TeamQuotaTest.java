@@ -100,6 +100,11 @@ final class TeamQuotaTest {
   @Nested
   class Blocks extends PreEnqueueContract<TeamQuota> {
     @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
+    @Override
     protected TeamQuota create(Handle handle) {
       return new TeamQuota(handle);
     }

@@ -61,6 +61,11 @@ class TrainingRunsTest {
   @Nested
   class Source extends PodGroupSourceContract<TrainingRuns> {
     @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
+    @Override
     protected TrainingRuns create(Handle handle) {
       return new TrainingRuns(handle);
     }
@@ -78,6 +83,11 @@ class TrainingRunsTest {
 
   @Nested
   class Placements extends PlacementContract<TrainingRuns> {
+    @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
     @Override
     protected TrainingRuns create(Handle handle) {
       return new TrainingRuns(handle);

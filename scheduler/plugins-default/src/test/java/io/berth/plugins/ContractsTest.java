@@ -37,6 +37,11 @@ import org.junit.jupiter.api.Nested;
 class ContractsTest {
   abstract static class Filters<P extends PreFilterPlugin & FilterPlugin> extends PreFilterContract<P> {
     @Override
+    protected boolean usesStrictChecks() {
+      return true;
+    }
+
+    @Override
     protected int cases() {
       return Sweep.share(super.cases());
     }

@@ -13,6 +13,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -123,6 +125,70 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
         });
   }
 
+  @Test
+  void noEvictionResolvesAnUnresolvableRejection() {
+    onEachStrictCase(bench -> {
+      CycleState state = new CycleState();
+      PodInfo pod = randomPod(bench);
+      if (!preFilter(bench.plugin(), state, pod, bench.cache().snapshot())) {
+        return;
+      }
+      for (NodeInfo node : bench.cache().list()) {
+        if (bench.plugin().filter(state, pod, node).code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE) {
+          assertThat(filterEmptied(bench.plugin(), state.copy(), pod, node).isSuccess())
+              .withFailMessage("evictions on %s would help, but preemption skips it; return unschedulable, not unresolvable", node.name())
+              .isFalse();
+        }
+      }
+    });
+  }
+
+  @Test
+  void aRemovalInATrialFreesWhatADeletionFrees() {
+    onEachStrictCase(bench -> {
+      PodInfo pod = randomPod(bench);
+      for (NodeInfo node : bench.cache().list()) {
+        List<String> inTrial = feasibleNodesInTrial(bench, pod, trial -> node.pods().forEach(trial::remove));
+        node.pods().forEach(placed -> Wakeups.deletePlacedPod(bench, placed));
+        assertThat(feasibleNodes(bench, pod))
+            .as("the plugin counts pods that a trial has removed; implement TrialExtensions.removedInTrial, or use handle.usage")
+            .isSubsetOf(inTrial);
+      }
+    });
+  }
+
+  @Test
+  void aPlacementInATrialTakesWhatAReservationTakes() {
+    onEachStrictCase(bench -> {
+      PodInfo first = randomPod(bench);
+      PodInfo second = twin(first, bench);
+      if (!Wakeups.makeJustEnoughRoom(bench, first)) {
+        return;
+      }
+      List<String> inTrial = feasibleNodesInTrial(bench, second, trial -> trial.place(first, Attempt.NODE));
+      if (new Attempt(bench, first).schedule()) {
+        assertThat(inTrial)
+            .as("the plugin misses a pod that a trial has placed; implement TrialExtensions.placedInTrial, or use handle.usage")
+            .isSubsetOf(feasibleNodes(bench, second));
+      }
+    });
+  }
+
+  /** Returns the nodes that accept the pod after the steps of a trial, and checks that the trial's end undoes the steps. */
+  private static List<String> feasibleNodesInTrial(Bench<?> bench, PodInfo pod, Consumer<Trial> steps) {
+    List<String> before = feasibleNodes(bench, pod);
+    List<String> inTrial = bench.handle().planning().trial(trial -> {
+      steps.accept(trial);
+      return feasibleNodes(bench, pod);
+    });
+    assertThat(feasibleNodes(bench, pod)).as("the feasible nodes after a trial; discard its changes in trialEnded").isEqualTo(before);
+    return inTrial;
+  }
+
+  private static List<String> feasibleNodes(Bench<?> bench, PodInfo pod) {
+    return bench.cache().list().stream().map(NodeInfo::name).filter(node -> Attempt.fits(bench, new CycleState(), pod, node)).toList();
+  }
+
   /** What must have the same answer; nodes are compared by identity. */
   record Asked(Object signature, NodeInfo node, boolean emptied) {}
 
@@ -136,11 +202,6 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
     public void allChanged() {
       answers.clear();
     }
-  }
-
-  private static PodInfo twin(PodInfo pod, Bench<?> bench) {
-    PodBuilder twin = new PodBuilder(pod.pod()).editMetadata().withName(pod.name() + "-twin").withUid(pod.uid() + "-twin").endMetadata();
-    return PodInfo.of(twin.build(), bench.handle().effectiveRequests());
   }
 
   private static void compare(Bench<? extends FilterPlugin> bench, PodInfo pod, Map<Asked, Status> answers) {

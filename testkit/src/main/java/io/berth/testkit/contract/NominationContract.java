@@ -3,6 +3,7 @@ package io.berth.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.NominationExtensions;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeHandle;
@@ -24,6 +25,11 @@ public abstract class NominationContract<P extends NominationExtensions> extends
 
   /** Returns a copy of what the plugin holds for nominated pods now, without what it has reserved. Copies are compared by equals. */
   protected abstract Object holds(P plugin);
+
+  /** Returns whether the strict checks expect a hold after a restart. Return false if a hold cannot be computed without its victims. */
+  protected boolean restoresHoldsAfterRestart() {
+    return true;
+  }
 
   @Test
   void preparingHoldsNothing() {
@@ -99,6 +105,58 @@ public abstract class NominationContract<P extends NominationExtensions> extends
       bench.handle().time().run();
       restart.pod.withdraw();
       assertThat(holds(bench.plugin())).as("a hold has leaked: release one that was added without data too").isEqualTo(restart.before);
+    });
+  }
+
+  @Test
+  void withdrawingOnePodKeepsTheHoldOfAnother() {
+    onEachStrictCase(bench -> {
+      PodInfo pod = randomPod(bench);
+      var first = new Nominee(bench, pod);
+      var second = new Nominee(bench, twin(pod, bench));
+      if (!first.reachesPostFilter()) {
+        return;
+      }
+      first.nominate(Attempt.NODE);
+      Object ofFirst = holds(bench.plugin());
+      if (second.reachesPostFilter()) {
+        second.nominate(Attempt.NODE, List.of());
+        second.withdraw();
+        assertThat(holds(bench.plugin())).as("two pods may be nominated to one node; add and remove holds by pod UID").isEqualTo(ofFirst);
+      }
+    });
+  }
+
+  @Test
+  void aHoldDoesNotBlockItsOwnPod() {
+    onEachStrictCase(bench -> {
+      PodInfo pod = randomPod(bench);
+      var nominee = new Nominee(bench, pod);
+      if (Wakeups.makeJustEnoughRoom(bench, pod)) {
+        nominee.nominate(Attempt.NODE, List.of());
+        assertThat(Attempt.fits(bench, new CycleState(), pod, Attempt.NODE))
+            .withFailMessage("the pod fitted until it was nominated; do not count a pod's own hold against it")
+            .isTrue();
+      }
+    });
+  }
+
+  @Test
+  void aNominationWithoutDataStillHolds() {
+    onEachStrictCase(bench -> {
+      var pod = new Nominee(bench, bench.objects().pod("p").nominatedNodeName(Attempt.NODE).info(bench.handle().effectiveRequests()));
+      if (!restoresHoldsAfterRestart() || !pod.reachesPostFilter()) {
+        return;
+      }
+      Object before = holds(bench.plugin());
+      pod.restore();
+      bench.handle().time().run();
+      if (holds(bench.plugin()).equals(before)) {
+        pod.nominate(Attempt.NODE);
+        assertThat(holds(bench.plugin()))
+            .withFailMessage("a hold is lost in a restart; add it also if the data is null, or override restoresHoldsAfterRestart")
+            .isEqualTo(before);
+      }
     });
   }
 

@@ -43,8 +43,11 @@ final class Nominee {
 
   /** Nominates the pod after a preemption of the node's lower priorities. A nomination to another node is removed in between. */
   void nominate(String node) {
+    nominate(node, bench.cache().node(node).pods().stream().filter(other -> other.priority() < pod.priority()).toList());
+  }
+
+  void nominate(String node, List<PodInfo> victims) {
     CycleState state = cycle(node);
-    List<PodInfo> victims = bench.cache().node(node).pods().stream().filter(other -> other.priority() < pod.priority()).toList();
     Object data = plugin.prepareNomination(state, pod, node, victims);
     plugin.addNominatedPod(state, pod, node, victims);
     String earlier = nominator.nominatedNode(pod.uid());

@@ -15,6 +15,7 @@ import io.berth.testkit.PodFixture;
 import io.berth.testkit.RandomObjects;
 import io.berth.testkit.SeededCases;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,14 @@ public abstract class PluginContract<P extends Plugin> {
   /** How many cases each property is checked on; 50 unless this is overridden. */
   protected int cases() {
     return 50;
+  }
+
+  /**
+   * Returns whether the strict checks run too. Override it to return true; the default is false so that existing tests keep passing.
+   * The informers then have the random nodes and pods in every check, and the kits for Filter and nominations look for more mistakes.
+   */
+  protected boolean usesStrictChecks() {
+    return false;
   }
 
   /** Prepares a handle before the plugin is made, such as objects of other kinds; does nothing unless it is overridden. */
@@ -89,6 +98,12 @@ public abstract class PluginContract<P extends Plugin> {
     });
   }
 
+  final void onEachStrictCase(Check<P> check) {
+    if (usesStrictChecks()) {
+      onEachCase(check);
+    }
+  }
+
   /** Checks all cases, and fails if the check applied to none, since it would then prove nothing. */
   final void onEachCaseExpectingSome(String what, Predicate<Bench<P>> check) {
     var applied = new ArrayList<Boolean>();
@@ -100,6 +115,12 @@ public abstract class PluginContract<P extends Plugin> {
 
   static PodInfo randomPod(Bench<?> bench) {
     return bench.handle().lend(bench.objects().pod("p").info(bench.handle().effectiveRequests()));
+  }
+
+  /** Returns an equal pod with another name and UID. */
+  static PodInfo twin(PodInfo pod, Bench<?> bench) {
+    PodBuilder twin = new PodBuilder(pod.pod()).editMetadata().withName(pod.name() + "-twin").withUid(pod.uid() + "-twin").endMetadata();
+    return PodInfo.of(twin.build(), bench.handle().effectiveRequests());
   }
 
   static void assertSuccessOrReason(String method, @Nullable Status status) {
@@ -134,9 +155,15 @@ public abstract class PluginContract<P extends Plugin> {
     }
     cache.snapshot();
     var bench = new Bench<>(plugin, handle, cache, objects, random);
+    if (usesStrictChecks()) {
+      Wakeups.listCachedObjects(bench);
+    }
     beforeStart.on(bench);
     if (plugin instanceof LifecycleExtensions lifecycle) {
       lifecycle.start();
+    }
+    if (usesStrictChecks()) {
+      handle.time().run();
     }
     return bench;
   }

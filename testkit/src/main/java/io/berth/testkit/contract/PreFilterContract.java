@@ -43,28 +43,44 @@ public abstract class PreFilterContract<P extends PreFilterPlugin & FilterPlugin
 
   @Test
   void addingAPodUndoesItsRemoval() {
-    onEachPreparedCase(
-        (bench, state, pod) -> {
-          PreFilterExtensions extensions = bench.plugin().preFilterExtensions();
-          if (extensions == null) {
-            return;
-          }
-          List<NodeInfo> nodes = bench.cache().list();
-          List<Status> before = filterAll(bench.plugin(), state, pod, nodes);
-          for (NodeInfo node : nodes) {
-            CycleState copy = state.copy();
-            NodeInfo.Edit edit = node.edit();
-            for (PodInfo there : node.pods()) {
-              edit.remove(there);
-              assertThat(extensions.removePod(copy, pod, there, edit.view()).isSuccess()).isTrue();
-            }
-            for (int i = node.pods().size() - 1; i >= 0; i--) {
-              edit.add(node.pods().get(i));
-              assertThat(extensions.addPod(copy, pod, node.pods().get(i), edit.view()).isSuccess()).isTrue();
-            }
-            assertThat(filterAll(bench.plugin(), copy, pod, nodes)).as("after emptying and refilling %s", node.name()).isEqualTo(before);
-          }
-        });
+    onEachCase(bench -> {
+      PodInfo pod = randomPod(bench);
+      if (!nodesWhereRefillingChangesAnswers(bench, pod).isEmpty()) {
+        // Without the strict checks, a plugin that counts the informer's pods has seen none yet, which is not its mistake.
+        Wakeups.fillInformers(bench, pod);
+        assertThat(nodesWhereRefillingChangesAnswers(bench, pod))
+            .as("Filter answers differently after emptying and refilling these nodes; addPod must undo removePod")
+            .isEmpty();
+      }
+    });
+  }
+
+  private List<String> nodesWhereRefillingChangesAnswers(Bench<P> bench, PodInfo pod) {
+    P plugin = bench.plugin();
+    CycleState state = new CycleState();
+    PreFilterExtensions extensions = preFilter(plugin, state, pod, bench.cache().lastSnapshot()) ? plugin.preFilterExtensions() : null;
+    if (extensions == null) {
+      return List.of();
+    }
+    List<NodeInfo> nodes = bench.cache().list();
+    List<Status> before = filterAll(plugin, state, pod, nodes);
+    List<String> changed = new ArrayList<>();
+    for (NodeInfo node : nodes) {
+      CycleState copy = state.copy();
+      NodeInfo.Edit edit = node.edit();
+      for (PodInfo there : node.pods()) {
+        edit.remove(there);
+        assertThat(extensions.removePod(copy, pod, there, edit.view()).isSuccess()).isTrue();
+      }
+      for (int i = node.pods().size() - 1; i >= 0; i--) {
+        edit.add(node.pods().get(i));
+        assertThat(extensions.addPod(copy, pod, node.pods().get(i), edit.view()).isSuccess()).isTrue();
+      }
+      if (!filterAll(plugin, copy, pod, nodes).equals(before)) {
+        changed.add(node.name());
+      }
+    }
+    return changed;
   }
 
   @Test
@@ -102,7 +118,11 @@ public abstract class PreFilterContract<P extends PreFilterPlugin & FilterPlugin
             }
           }
           for (Removed each : removed) {
-            bench.cache().remove(each.pod());
+            if (usesStrictChecks()) {
+              Wakeups.deletePlacedPod(bench, each.pod());
+            } else {
+              bench.cache().remove(each.pod());
+            }
             if (extensions != null) {
               extensions.removePod(state, pod, each.pod(), bench.cache().node(each.node()));
             }

@@ -2,6 +2,7 @@ package io.berth.testkit.contract;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.EventPublisher;
 import io.berth.framework.cluster.ResourceKind;
@@ -21,6 +22,7 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -47,13 +49,37 @@ final class Wakeups implements EventPublisher {
 
   /** Adds the cache's nodes and pods, and the waiting pod, to the informers. */
   static void fillInformers(Bench<?> bench, PodInfo pod) {
+    listCachedObjects(bench);
+    addIfAbsent(bench.handle().objects(ResourceKind.PODS), pod.pod());
+    bench.handle().time().run();
+  }
+
+  /** Adds the cache's nodes and pods to the informers. */
+  static void listCachedObjects(Bench<?> bench) {
     FakeHandle handle = bench.handle();
     for (NodeInfo node : bench.cache().list()) {
       addIfAbsent(handle.objects(ResourceKind.NODES), node.node());
       node.pods().forEach(placed -> addIfAbsent(handle.objects(ResourceKind.PODS), placed.pod()));
     }
-    addIfAbsent(handle.objects(ResourceKind.PODS), pod.pod());
-    handle.time().run();
+  }
+
+  /** Deletes a placed pod from the informer and the cache, and lets the plugin react. */
+  static void deletePlacedPod(Bench<?> bench, PodInfo placed) {
+    bench.handle().objects(ResourceKind.PODS).delete(placed.pod());
+    bench.cache().remove(placed);
+    bench.handle().time().run();
+  }
+
+  /** Deletes placed pods until the pod just fits node n0, where counting one pod too many shows. Returns whether it fits. */
+  static boolean makeJustEnoughRoom(Bench<?> bench, PodInfo pod) {
+    Iterator<PodInfo> placed = bench.cache().list().stream().flatMap(node -> node.pods().stream()).iterator();
+    while (!Attempt.fits(bench, new CycleState(), pod, Attempt.NODE)) {
+      if (!placed.hasNext()) {
+        return false;
+      }
+      deletePlacedPod(bench, placed.next());
+    }
+    return true;
   }
 
   static <T extends HasMetadata> void addIfAbsent(FakeInformer<T> informer, T object) {
