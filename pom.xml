@@ -36,6 +36,7 @@
     <module>integrations/manifests</module>
     <module>integrations/config</module>
     <module>simulation/whatif</module>
+    <module>simulation/scenario-runner</module>
     <module>simulation/scenario-core</module>
     <module>simulation/testkit-scenario</module>
     <module>integrations/cluster-fabric8</module>
@@ -177,13 +178,14 @@
               <dependency>org.slf4j:slf4j-api</dependency>
               <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
               <!-- Aggregates declare what they bring. -->
-              <dependency>io.berth:berth-scenario-core</dependency>
+              <dependency>io.berth:berth-scenario-runner</dependency>
               <dependency>io.fabric8:kubernetes-client-api</dependency>
               <dependency>org.junit.jupiter:*</dependency>
               <dependency>com.tngtech.archunit:*</dependency>
               <dependency>io.prometheus:*</dependency>
             </ignoredUsedUndeclaredDependencies>
             <ignoredUnusedDeclaredDependencies>
+              <dependency>io.berth:berth-scenario-core</dependency>
               <dependency>io.berth:berth-testkit-scenario</dependency>
               <dependency>io.fabric8:kubernetes-model-*</dependency>
               <dependency>io.fabric8:kubernetes-client</dependency>

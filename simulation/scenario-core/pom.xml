@@ -9,10 +9,10 @@
   </parent>
   <artifactId>berth-scenario-core</artifactId>
   <name>Berth scenario core</name>
-  <description>The classes of berth-testkit-scenario that need no manifests.</description>
+  <description>Scenarios with the default profile, without manifests.</description>
   <properties>
     <berth.root>${project.basedir}/../..</berth.root>
-    <berth.module.name>io.berth.scenario</berth.module.name>
+    <berth.module.name>io.berth.scenario.core</berth.module.name>
   </properties>
   <dependencies>
     <dependency>
@@ -29,11 +29,11 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-simulator</artifactId>
+      <artifactId>berth-scenario-runner</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-plugins-default</artifactId>
+      <artifactId>berth-plugin-dynamicresources</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
@@ -53,6 +53,18 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <!-- Maven Central requires Javadoc also of an artifact whose only package is internal. -->
+          <excludePackageNames>none</excludePackageNames>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
   <profiles>
     <profile>
       <!-- The launcher's build leaves out the testkit, which this module needs. -->

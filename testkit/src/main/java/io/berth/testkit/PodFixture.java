@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
+import io.fabric8.kubernetes.api.model.PodResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodSchedulingGate;
 import io.fabric8.kubernetes.api.model.PodSchedulingGroup;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -257,6 +258,14 @@ public final class PodFixture extends PlacementVerbs {
   /** Adds resource claims. */
   public PodFixture podResourceClaims(PodResourceClaim... claims) {
     spec.getResourceClaims().addAll(List.of(claims));
+    return this;
+  }
+
+  /** Makes the pod use the ResourceClaims of these names; see {@link DeviceFixtures#claim}. */
+  public PodFixture claims(String... names) {
+    for (String name : names) {
+      podResourceClaims(new PodResourceClaimBuilder().withName(name).withResourceClaimName(name).build());
+    }
     return this;
   }
 

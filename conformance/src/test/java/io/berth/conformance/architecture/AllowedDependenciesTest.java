@@ -24,8 +24,9 @@ class AllowedDependenciesTest {
       testkit                   org.junit.jupiter:* org.assertj:assertj-core
       scheduler
       plugins-default
-      plugin-defaultpreemption
+      plugin-defaultpreemption  scenario-runner:test scheduler:test simulator:test plugins-default:test
       plugin-dynamicresources   dev.cel:cel com.google.protobuf:protobuf-java
+                                scenario-runner:test scheduler:test simulator:test plugins-default:test plugin-defaultpreemption:test
       plugin-opsche             tools.jackson.core:*
                                 scenario-core:test scheduler:test simulator:test default-profile:test plugin*:test
       resize-accounting         *.jackson.core:jackson-databind
@@ -48,7 +49,9 @@ class AllowedDependenciesTest {
       simulator                 api-defaults de.siegmar:fastcsv tools.jackson.core:*
       whatif                    manifests config scheduler simulator plugins-default plugin-* resize-accounting
                                 api-defaults tools.jackson.core:jackson-databind dev.cel:cel
-      scenario-core             testkit scheduler simulator plugins-default default-profile org.junit.jupiter:* org.assertj:assertj-core
+      scenario-runner           testkit scheduler simulator plugins-default org.junit.jupiter:* org.assertj:assertj-core
+      scenario-core             scenario-runner testkit scheduler default-profile plugin-dynamicresources
+                                org.junit.jupiter:* org.assertj:assertj-core
       testkit-scenario          scenario-core testkit scheduler simulator manifests config whatif
                                 org.junit.jupiter:* org.assertj:assertj-core
       admission-resize          plugin-queues

@@ -42,7 +42,7 @@ final class ModuleBoundariesTest {
   /** For each internal package of {@code framework-api}, the modules that may use it. An entry does not cover subpackages. */
   private static final Map<String, Set<String>> FRAMEWORK_FRIENDS = Map.of(
       "io.berth.framework.disruption.internal", Set.of(
-          "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-core"),
+          "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner"),
       "io.berth.framework.podgroup.internal", Set.of("scheduler", "plugins-default", "plugin-queues", "whatif", "testkit"),
       "io.berth.framework.internal.refusals", Set.of("scheduler", "plugin-opsche", "plugin-queues", "whatif", "app"),
       "io.berth.framework.internal.gpus", Set.of("plugin-dynamicresources", "plugin-queues", "resize-accounting", "whatif"),
@@ -50,14 +50,14 @@ final class ModuleBoundariesTest {
       "io.berth.framework.internal", Set.of(
           "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
           "resize-accounting", "simulator", "cluster-fabric8", "admission-webhook", "manifests", "whatif", "app", "testkit",
-          "scenario-core", "api-defaults", "fit-check", "config", "conformance"));
+          "scenario-runner", "api-defaults", "fit-check", "config", "conformance"));
 
   /** For each other module, the modules that may use its internal packages. */
   private static final Map<String, Set<String>> FRIENDS = Map.of(
       "scheduler", Set.of("fit-check"),
       "api-defaults", Set.of("simulator", "fit-check", "whatif"),
       "manifests", Set.of("whatif", "app"),
-      "scenario-core", Set.of("testkit-scenario"),
+      "scenario-runner", Set.of("scenario-core", "testkit-scenario"),
       "cluster-fabric8", Set.of("app"),
       "whatif", Set.of("testkit-scenario", "app", "conformance", "benchmarks"));
 

@@ -7,7 +7,6 @@ import static io.berth.testkit.Fixtures.replicaSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.GpuCluster;
-import io.berth.conformance.dra.DeviceObjects;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
@@ -65,6 +64,7 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.controllers.ReplicaSetController;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.simulator.faults.WriteFault;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
@@ -119,7 +119,7 @@ final class TwinStory {
     ReplicaSetController.on(time, cluster).start();
     cluster.register(CONFIG_MAPS);
     cluster.register(KaiQueue.KIND);
-    cluster.create(DeviceObjects.deviceClass("gpu"));
+    cluster.create(DeviceFixtures.deviceClass("gpu"));
   }
 
   Scheduler startScheduler() {
@@ -220,9 +220,9 @@ final class TwinStory {
       cluster.create((name.equals("shared") ? node.resource(GPU, "8") : node).obj());
     }
     cluster.createAll(List.of(GpuCluster.queue(set + "-owners", 8), GpuCluster.queue(set + "-guests", 0),
-        DeviceObjects.slice(set + "-device", "gpu-0"), DeviceObjects.claim(set + "-low", "gpu", 1),
-        DeviceObjects.claim(set + "-urgent", "gpu", 1)));
-    create(pod(set, "low", "device").podResourceClaims(DeviceObjects.use(set + "-low")),
+        DeviceFixtures.slice(set + "-device", "gpu-0"), DeviceFixtures.claim(set + "-low", "gpu", 1),
+        DeviceFixtures.claim(set + "-urgent", "gpu", 1)));
+    create(pod(set, "low", "device").claims(set + "-low"),
         pod(set, "bystander", "device").on(set + "-device"),
         pod(set, "guest", "shared").res(GPU, "8").label(QUEUE, set + "-guests").on(set + "-shared"),
         pod(set, "blocker", "held").cpu("6").on(set + "-held"),
@@ -239,7 +239,7 @@ final class TwinStory {
   }
 
   private void demandRoom(String set) {
-    create(pod(set, "urgent", "device").priority(10).cpu("8").podResourceClaims(DeviceObjects.use(set + "-urgent")),
+    create(pod(set, "urgent", "device").priority(10).cpu("8").claims(set + "-urgent"),
         pod(set, "owner", "shared").res(GPU, "8").label(QUEUE, set + "-owners"));
   }
 

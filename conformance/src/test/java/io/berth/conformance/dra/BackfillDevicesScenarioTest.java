@@ -1,12 +1,12 @@
 package io.berth.conformance.dra;
 
-import static io.berth.conformance.dra.DeviceObjects.claims;
-import static io.berth.conformance.dra.DeviceObjects.slice;
-import static io.berth.conformance.dra.DevicePreemptions.SETTLED;
-import static io.berth.conformance.dra.DevicePreemptions.user;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.Gangs.group;
+import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.DeviceFixtures.deviceClass;
+import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +16,7 @@ import io.berth.resize.plugins.Backfill;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,23 +25,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Devices are held with and without claim nomination. */
 class BackfillDevicesScenarioTest {
+  private static final Duration SETTLED = Duration.ofSeconds(30);
+
   private static final Duration DUE = Duration.ofMinutes(6);
   private static final Duration LOST_MEMBER_HOLD = Duration.ofMinutes(2);
 
   private static Scenario cluster(boolean nomination, String... devices) {
-    return DevicePreemptions.withNodes(node("n0")).gate(FeatureGates.DRA_PREEMPTION, nomination).gate(FeatureGates.GENERIC_WORKLOAD, true)
-        .using(Backfill.NAME, Backfill.factory()).with(slice("n0", devices)).with(claims("a1", "a2", "a3", "l1", "l2", "l3", "s", "t"));
+    return Scenario.withNodes(node("n0")).strict().with(deviceClass("gpu"))
+        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
+        .gate(FeatureGates.DRA_PREEMPTION, nomination).gate(FeatureGates.GENERIC_WORKLOAD, true)
+        .using(Backfill.NAME, Backfill.factory()).with(slice("n0", devices))
+        .with(Stream.of("a1", "a2", "a3", "l1", "l2", "l3", "s", "t").map(name -> claim(name, "gpu", 1)).toArray(ResourceClaim[]::new));
   }
 
   private static PodFixture job(String name, String... claims) {
-    return user(name, 0, claims).restartPolicy("Never");
+    return pod(name).priority(0).claims(claims).restartPolicy("Never");
   }
 
   /** Ends a pod, and releases its claims five seconds later. */
   private static void end(Stage stage, String pod, String... claims) {
     stage.changePod(pod, ended -> ended.editStatus().withPhase("Failed").endStatus());
     stage.world().advance(Duration.ofSeconds(5));
-    Stream.of(claims).forEach(claim -> DevicePreemptions.release(stage, claim));
+    for (String name : claims) {
+      ResourceClaim claim = stage.cluster().get(ResourceKind.RESOURCE_CLAIMS, "default", name);
+      stage.cluster().updateStatus(ResourceKind.RESOURCE_CLAIMS, claim.edit().withNewStatus().endStatus().build());
+    }
   }
 
   @ParameterizedTest

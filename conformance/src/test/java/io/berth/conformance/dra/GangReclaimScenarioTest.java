@@ -4,15 +4,13 @@ import static io.berth.conformance.GpuCluster.GPU;
 import static io.berth.conformance.GpuCluster.PAST_MINIMUM_RUN_TIME;
 import static io.berth.conformance.GpuCluster.QUEUE;
 import static io.berth.conformance.GpuCluster.queue;
-import static io.berth.conformance.dra.DeviceObjects.claim;
-import static io.berth.conformance.dra.DeviceObjects.claims;
-import static io.berth.conformance.dra.DeviceObjects.deviceClass;
-import static io.berth.conformance.dra.DeviceObjects.selecting;
-import static io.berth.conformance.dra.DeviceObjects.slice;
-import static io.berth.conformance.dra.DeviceObjects.user;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.Gangs.bound;
 import static io.berth.scenario.internal.Gangs.evicted;
+import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.DeviceFixtures.deviceClass;
+import static io.berth.testkit.DeviceFixtures.selecting;
+import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.matching;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
@@ -47,7 +45,7 @@ class GangReclaimScenarioTest {
   }
 
   private static PodFixture member(String gang, int index, String claim) {
-    return user(gang + index, claim).annotation(KaiPodGroup.ANNOTATION, gang).restartPolicy("Never");
+    return pod(gang + index).claims(claim).annotation(KaiPodGroup.ANNOTATION, gang).restartPolicy("Never");
   }
 
   private static ResourceSlice channelOf(String node) {
@@ -57,9 +55,9 @@ class GangReclaimScenarioTest {
   @Test
   void aClaimThatTheMembersShareCountsOnceAgainstTheirQuota() {
     cluster(node("n").cpu("64")).gate(FeatureGates.DRA_PREEMPTION, true)
-        .with(deviceClass("gpu"), slice("n", "d0")).with(claims("borrowed", "shared"))
+        .with(deviceClass("gpu"), slice("n", "d0")).with(claim("borrowed", "gpu", 1), claim("shared", "gpu", 1))
         .with(queue("a", 1).withLimit("gpu", 1), queue("b", 0), gang("owner", "a", 3))
-        .arrives(user("borrower", "borrowed").label(QUEUE, "b")).after(PAST_MINIMUM_RUN_TIME).then(bound("borrower", 1))
+        .arrives(pod("borrower").claims("borrowed").label(QUEUE, "b")).after(PAST_MINIMUM_RUN_TIME).then(bound("borrower", 1))
         .arrives(member("owner", 0, "shared"), member("owner", 1, "shared"), member("owner", 2, "shared")).after(ofMinutes(15))
         .then(stage -> assertThat(stage.pod("owner0")).isOn("n").evictsExactly("borrower"))
         .then(bound("owner", 3))

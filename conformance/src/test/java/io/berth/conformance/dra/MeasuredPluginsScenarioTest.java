@@ -1,9 +1,8 @@
 package io.berth.conformance.dra;
 
-import static io.berth.conformance.dra.DeviceObjects.claim;
-import static io.berth.conformance.dra.DeviceObjects.deviceClass;
-import static io.berth.conformance.dra.DeviceObjects.slice;
-import static io.berth.conformance.dra.DeviceObjects.use;
+import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.DeviceFixtures.deviceClass;
+import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,7 +54,7 @@ class MeasuredPluginsScenarioTest {
         slice("n1", "d1"),
         slice("n2", "d1"),
         claim("c", "gpu", 1),
-        pod("p").cpu("1").podResourceClaims(use("c")).obj());
+        pod("p").cpu("1").claims("c").obj());
 
     assertThat(executions)
         .filteredOn(call -> call.startsWith("DynamicResources "))

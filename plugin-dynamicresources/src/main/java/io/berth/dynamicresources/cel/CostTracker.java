@@ -35,9 +35,4 @@ final class CostTracker implements CelEvaluationListener {
       throw CostLimitExceeded.INSTANCE;
     }
   }
-
-  /** The costs so far. */
-  long cost() {
-    return cost;
-  }
 }

@@ -476,10 +476,6 @@ final class Engine {
     return cycle;
   }
 
-  SnapshotFeed snapshots() {
-    return snapshots;
-  }
-
   Map<String, ProfileRunner> profiles() {
     return profiles;
   }

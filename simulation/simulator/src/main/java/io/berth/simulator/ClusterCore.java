@@ -116,11 +116,6 @@ final class ClusterCore {
     metadataWatches.remove(watch);
   }
 
-  /** Under the lock: all tables, in the order in which their kinds were first used. */
-  List<Table<?>> tables() {
-    return List.copyOf(tables.values());
-  }
-
   /** Under the lock: the version of the last change. */
   long currentVersion() {
     return version;

@@ -85,11 +85,6 @@ public final class ProfileOptions {
     return List.copyOf(skipped);
   }
 
-  /** Returns whether pods are placed as if they had no volumes. */
-  public boolean ignoresVolumes() {
-    return ignoreVolumes;
-  }
-
   /** Returns the configuration, or {@code null} after reporting errors in its file. */
   public @Nullable SchedulerConfiguration read(PluginRegistry plugins, Problems problems) {
     if (schedulerNames.contains("")) {

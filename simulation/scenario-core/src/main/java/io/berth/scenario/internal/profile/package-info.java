@@ -1,0 +1,5 @@
+/** The default profile of scenarios. */
+@NullMarked
+package io.berth.scenario.internal.profile;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,339 @@
+package io.berth.scenario;
+
+import io.berth.framework.Feature;
+import io.berth.framework.FeatureGates;
+import io.berth.framework.Plugin;
+import io.berth.framework.PluginFactory;
+import io.berth.framework.Profile;
+import io.berth.scenario.internal.ManifestCluster;
+import io.berth.scenario.internal.ManifestSupport;
+import io.berth.scheduler.SchedulerOptions;
+import io.berth.simulator.KubeletOptions;
+import io.berth.testkit.NodeFixture;
+import io.berth.testkit.PodFixture;
+import io.berth.testkit.PodGroupFixture;
+import io.berth.testkit.SeededCases;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * A story about a scheduler: a cluster, what happens to it, and what must come of it.
+ *
+ * <pre>{@code
+ * var outcome = Scenario.withNodes(node("n1").cpu("2"), node("n2").cpu("4"))
+ *     .running(pod("low").cpu("3").on("n2"))
+ *     .schedule(pod("high").cpu("2"));
+ * assertThat(outcome).isOn("n1");
+ *
+ * Scenario.withNodes(node("n1").cpu("2"))
+ *     .running(pod("low").cpu("2").on("n1"))
+ *     .arrives(pod("next").cpu("2"))
+ *     .when("low is deleted", stage -> stage.delete("low"))
+ *     .after(Duration.ofSeconds(3))
+ *     .then(stage -> assertThat(stage.pod("next")).isOn("n1"))
+ *     .run();
+ * }</pre>
+ *
+ * <p>Pods that do not say how long they may take to end get the usual 30 seconds; kubelets need one.
+ *
+ * <p>The scheduler is complete and has the default profile's plugins, to which {@code using} adds. The cluster is in memory, with kubelets,
+ * on a clock that only {@link #after} moves. The invariants of cache, queue, nominator, bindings and kubelets are looked at after each
+ * event; a scenario that breaks one fails with an {@link InvariantViolation}.
+ *
+ * <p>A scenario is run several times, each time in a world of its own: with nodes and running pods in the given order, in the reverse
+ * order, and shuffled, since their order must not matter; {@link #inThisOrderOnly} says that it does. Assertions are made on each run.
+ *
+ * <p>Mutable; each method returns the same object. Not thread-safe.
+ */
+public final class Scenario {
+  private static final int SHUFFLES = 2;
+
+  private final List<HasMetadata> objects = new ArrayList<>();
+  private final List<Node> nodes = new ArrayList<>();
+  private final List<Pod> running = new ArrayList<>();
+  private final List<Consumer<Stage>> steps = new ArrayList<>();
+  private final Set<PluginFactory> givenFactories = new HashSet<>();
+  private final PluginFaults faults = new PluginFaults();
+  private WorldSettings settings = WorldSettings.defaults().withSeed(Long.getLong(SeededCases.SEED_PROPERTY, 1));
+  private boolean shuffled = true;
+  private List<Path> manifests = List.of();
+  private List<Profile> furtherProfiles = List.of();
+  private boolean played;
+
+  private Scenario() {
+    ScenarioExtension.built(this);
+  }
+
+  /** A cluster with these nodes; none for an empty one. */
+  public static Scenario withNodes(NodeFixture... nodes) {
+    Scenario scenario = new Scenario();
+    for (NodeFixture node : nodes) {
+      scenario.nodes.add(node.obj());
+    }
+    return scenario;
+  }
+
+  /**
+   * Returns a scenario that begins where {@code berth simulate} ends for these files and directories. Objects get the defaults and the
+   * admission of an API server, workloads have their controllers, and time has passed until nothing changed any more.
+   *
+   * <p>It is run once, in the order of the manifests, and breaks ties between nodes as the command does. Pods are ready as soon as they are
+   * bound, and take their whole grace period to end. The files are read when the scenario runs, which throws an
+   * {@link IllegalArgumentException} if they cannot be used. Plugin factories are called once more, to learn which kinds to read.
+   *
+   * <p>A pod that has a UID, as each fixture does, counts as admitted already. It gets no defaults, and no priority from its class.
+   */
+  public static Scenario fromManifests(Path first, Path... more) {
+    Scenario scenario = new Scenario().inThisOrderOnly();
+    scenario.manifests = Stream.concat(Stream.of(first), Stream.of(more)).toList();
+    return scenario;
+  }
+
+  /** Other objects that are there from the start: namespaces, services. Workloads get pods only in a scenario {@link #fromManifests}. */
+  public Scenario with(HasMetadata... more) {
+    objects.addAll(List.of(more));
+    return this;
+  }
+
+  /** Adds Kubernetes PodGroups, and turns on the gates for them and their topology. */
+  public Scenario withPodGroups(PodGroupFixture... groups) {
+    Stream.of(groups).map(PodGroupFixture::obj).forEach(objects::add);
+    return gate(FeatureGates.GENERIC_WORKLOAD, true).gate(FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING, true);
+  }
+
+  /** Releases the claims of ended pods at once, from this step on; see {@link Stage#startClaimController()}. */
+  public Scenario withClaimController() {
+    return when("the claim controller starts", Stage::startClaimController);
+  }
+
+  /** Pods that run already; each must say where. */
+  public Scenario running(PodFixture... pods) {
+    for (PodFixture fixture : pods) {
+      Pod pod = Stage.defaulted(fixture);
+      if (RestInvariants.nodeName(pod).isEmpty()) {
+        throw new IllegalArgumentException("pod " + pod.getMetadata().getName() + " runs nowhere; say on(\"a node\")");
+      }
+      pod.getStatus().setPhase("Running");
+      running.add(pod);
+    }
+    return this;
+  }
+
+  /** Adds a plugin to the profile, or replaces the one of its name. All runs share it; one that keeps state needs a factory. */
+  public Scenario using(Plugin plugin) {
+    return using(plugin.name(), handle -> plugin);
+  }
+
+  /** As above, with a plugin that is made for each run. */
+  public Scenario using(String name, PluginFactory factory) {
+    return profile(profile -> profile.enable(name, factory));
+  }
+
+  /** As above, with its weight. */
+  public Scenario using(Profile.EnabledPlugin plugin) {
+    return profile(profile -> profile.enable(plugin.name(), plugin.factory(), plugin.weight()));
+  }
+
+  /** Takes a plugin out of the profile. */
+  public Scenario without(String plugin) {
+    return profile(profile -> profile.disable(plugin));
+  }
+
+  /**
+   * Replaces the profile with those of a {@code KubeSchedulerConfiguration}, and takes its options. Pods choose a profile by their
+   * {@code schedulerName}. Later calls of {@code using}, {@code without} and {@code profile} change the file's first profile. Plugins of
+   * earlier calls are dropped, with a warning.
+   *
+   * @throws IllegalArgumentException if the file is missing or invalid
+   */
+  public Scenario withConfiguration(Path file) {
+    return withConfiguration(file, Map.of());
+  }
+
+  /**
+   * As {@link #withConfiguration(Path)}, for a file that names your own plugins. As in {@code Berth.command()}, each is enabled in every
+   * profile unless the file disables it, and replaces a built-in plugin of its name. New plugins follow the others in the order of their names.
+   *
+   * @param plugins for each name, a function from the plugin's {@code args} in the file to its factory
+   */
+  public Scenario withConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins) {
+    SchedulerOptions.Builder options = settings.options().toBuilder();
+    List<Profile> profiles = ManifestSupport.load().readConfiguration(file, new TreeMap<>(plugins), options, PluginFaults::warn);
+    settings.profile().plugins().stream().filter(plugin -> givenFactories.contains(plugin.factory()))
+        .forEach(plugin -> PluginFaults.warn("withConfiguration drops plugin " + plugin.name() + " as it was given before. "
+            + "Give it after that call, or in the second argument."));
+    settings = settings.withProfile(profiles.get(0)).withOptions(options.build());
+    furtherProfiles = profiles.subList(1, profiles.size());
+    return this;
+  }
+
+  /** Changes the profile, which starts as the default one. */
+  public Scenario profile(UnaryOperator<Profile.Builder> change) {
+    List<PluginFactory> before = factories();
+    settings = settings.withProfile(change.apply(settings.profile().toBuilder()).build());
+    factories().stream().filter(factory -> !before.contains(factory)).forEach(givenFactories::add);
+    return this;
+  }
+
+  /** Changes the scheduler's options. */
+  public Scenario options(UnaryOperator<SchedulerOptions.Builder> change) {
+    settings = settings.withOptions(change.apply(settings.options().toBuilder()).build());
+    return this;
+  }
+
+  /** Switches a feature of the scheduler on or off. */
+  public Scenario gate(Feature feature, boolean enabled) {
+    settings = settings.withGates(settings.gates().with(feature, enabled));
+    return this;
+  }
+
+  /** Changes how kubelets behave; not in a scenario {@link #fromManifests}. */
+  public Scenario kubelets(UnaryOperator<KubeletOptions> change) {
+    if (!manifests.isEmpty()) {
+      throw new IllegalStateException("a scenario from manifests has the kubelets of berth simulate, which have no options");
+    }
+    settings = settings.withKubelets(change.apply(settings.kubelets()));
+    return this;
+  }
+
+  /**
+   * Makes the scenario fail if a plugin throws an exception, or has a wrong {@code victimSignature}. Without this call an exception is only
+   * printed, and a Filter that throws leaves its pod pending, as a rejection does. With the {@link ScenarioExtension}, a strict scenario
+   * also fails if it has steps and is never run.
+   */
+  public Scenario strict() {
+    faults.beStrict();
+    return this;
+  }
+
+  /** The scenario depends on the order in which nodes and running pods are there, and is run in this order only. */
+  public Scenario inThisOrderOnly() {
+    shuffled = false;
+    return this;
+  }
+
+  /** Pods come, one after the other, and everything happens that follows at once. */
+  public Scenario arrives(PodFixture... pods) {
+    List<Pod> arriving = new ArrayList<>();
+    for (PodFixture pod : pods) {
+      arriving.add(Stage.defaulted(pod));
+    }
+    return step(stage -> arriving.forEach(stage::create));
+  }
+
+  /**
+   * Something happens, and everything that follows at once.
+   *
+   * @param what told by a scenario that fails
+   */
+  public Scenario when(String what, Consumer<Stage> action) {
+    return step(
+        stage -> {
+          stage.world().story().tell("when " + what);
+          action.accept(stage);
+        });
+  }
+
+  /** One pod is tried, and everything happens that follows at once; for a scheduler whose options say {@code manualCycles}. */
+  public Scenario cycle() {
+    steps.add(
+        stage -> {
+          if (!stage.cycle()) {
+            throw new IllegalStateException("no pod is ready to be tried");
+          }
+        });
+    return this;
+  }
+
+  /** Time passes. */
+  public Scenario after(Duration time) {
+    steps.add(stage -> stage.world().advance(time));
+    return this;
+  }
+
+  /** This must hold now. */
+  public Scenario then(Consumer<Stage> check) {
+    steps.add(check);
+    return this;
+  }
+
+  private Scenario step(Consumer<Stage> action) {
+    steps.add(
+        stage -> {
+          action.accept(stage);
+          stage.world().advance(Duration.ZERO);
+        });
+    return this;
+  }
+
+  /** The story from its start to its end, in each order. */
+  public void run() {
+    for (Order order : Order.all(shuffled ? SHUFFLES : 0)) {
+      play(order, stage -> {});
+    }
+  }
+
+  /** The pod comes, and everything happens that follows at once; then the story ends. */
+  public Outcome schedule(PodFixture pod) {
+    Pod object = Stage.defaulted(pod);
+    String key = KnownCluster.key(object);
+    List<Sight> sights = new ArrayList<>();
+    for (Order order : Order.all(shuffled ? SHUFFLES : 0)) {
+      play(order, stage -> {
+        stage.create(object);
+        stage.world().advance(Duration.ZERO);
+        sights.add(Sight.of(stage.world(), order, key));
+      });
+    }
+    return new Outcome(key, sights);
+  }
+
+  private List<PluginFactory> factories() {
+    return settings.profile().plugins().stream().map(Profile.EnabledPlugin::factory).toList();
+  }
+
+  void checkThatItRan() {
+    if (!played && !steps.isEmpty()) {
+      faults.neverRan();
+    }
+  }
+
+  private void play(Order order, Consumer<Stage> end) {
+    played = true;
+    ManifestCluster input = manifests.isEmpty() ? null : ManifestSupport.load().read(manifests, settings, furtherProfiles);
+    try (World world = input == null ? new World(settings) : World.forManifests(settings, input)) {
+      ScenarioExtension.opened(world, order.toString());
+      world.reportTo(faults);
+      furtherProfiles.forEach(world::addProfile);
+      if (input == null) {
+        createObjects(order, world);
+        world.startScheduler();
+        world.advance(Duration.ZERO);
+      } else {
+        input.simulate(world, world::createScheduler, () -> createObjects(order, world));
+      }
+      Stage stage = new Stage(world, order);
+      steps.forEach(step -> step.accept(stage));
+      end.accept(stage);
+    }
+  }
+
+  private void createObjects(Order order, World world) {
+    objects.forEach(world.cluster()::create);
+    order.of(nodes, settings.seed()).forEach(world.cluster()::create);
+    order.of(running, settings.seed()).forEach(world.cluster()::create);
+  }
+}
