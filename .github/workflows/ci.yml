@@ -7,6 +7,11 @@ permissions:
   contents: read
 jobs:
   check:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [tests, sweeps, fabric8, javadoc, histories, judges, page, chart, compatibility, lint, upstream, packaging]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -25,4 +30,4 @@ jobs:
         with:
           go-version-file: conformance/upstream/go.mod
           cache-dependency-path: conformance/upstream/go.sum
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}
