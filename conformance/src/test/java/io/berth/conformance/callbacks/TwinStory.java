@@ -197,7 +197,7 @@ final class TwinStory {
     }
     if (code.breaks(SchedulingObserver.class)) {
       inTask(() -> Refusals.of(handle).record(handle.pod("default/odd-refused"), Remedy.RECLAIM,
-          Refusal.of(RefusalKind.values()[0], "", "A reason that changes between two cycles.")));
+          Refusal.of(RefusalKind.INVALID_QUEUE, "", "A reason that changes between two cycles.")));
       pass(60);
       inTask(() -> handle.podGroups().changed("a source that does not exist", "")); // reaches pluginThrew
     }
