@@ -1,8 +1,5 @@
-package io.berth.resize.scenarios.gangs;
+package io.berth.preemption.scenarios;
 
-import static io.berth.resize.scenarios.gangs.GangFormats.kai;
-import static io.berth.resize.scenarios.gangs.GangFormats.kaiGroup;
-import static io.berth.resize.scenarios.gangs.GangFormats.kaiMembers;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.Gangs.RACK;
 import static io.berth.scenario.internal.Gangs.bound;
@@ -18,21 +15,15 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.resize.kai.KaiPodGroup;
-import io.berth.scenario.Scenario;
-import io.berth.simulator.WriteInterceptor.Verb;
-import io.berth.simulator.WriteInterceptor.WriteDecision;
-import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.AffinityKind;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroupBuilder;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Preemption for gangs, and gangs as victims. */
+/** Preemption for gangs, and gangs as victims, in Kubernetes' format. */
 class GangPreemptionScenarioTest {
   private static final Duration GONE = Duration.ofMinutes(1);
 
@@ -75,20 +66,6 @@ class GangPreemptionScenarioTest {
   }
 
   @Test
-  void anElasticJobLosesOnlyThePodsThatAreNeeded() {
-    kai(nodes(11)).with(kaiGroup("job", 2), kaiGroup("g", 2)).running(kaiMembers("job", 10, (pod, i) -> pod.on("n0")))
-        .arrives(kaiMembers("g", 2, (pod, i) -> pod.priority(10))).after(GONE).then(bound("g", 2)).then(bound("job", 9)).run();
-  }
-
-  @Test
-  void aGroupThatLeavesWholeSavesOtherVictims() {
-    kai(nodes(2, 1)).with(kaiGroup("job", 2), kaiGroup("g", 2))
-        .running(kaiMembers("job", 2, (pod, i) -> pod.on("n0")))
-        .running(pod("single").label("kai.scheduler/queue", "q").cpu("1").priority(5).on("n1"))
-        .arrives(kaiMembers("g", 2, (pod, i) -> pod.priority(10))).after(GONE).then(evicted("job-0", "job-1")).then(bound("g", 2)).run();
-  }
-
-  @Test
   void aSinglePodEvictsAGroupWithModeAllWholeAndOneWithModeSingleInPart() {
     PodGroup all = new PodGroupBuilder(group("v", 1)).editSpec().withNewDisruptionMode().withNewAll().endAll().endDisruptionMode().endSpec()
         .build();
@@ -97,14 +74,6 @@ class GangPreemptionScenarioTest {
         .run();
     upstream(nodes(1, 1)).with(group("v", 2)).running(victims).arrives(pod("high").priority(10).cpu("1")).after(GONE).then(bound("v", 1))
         .run();
-  }
-
-  @Test
-  void aSubgroupAtItsMinimumTakesTheWholeGroupWithIt() {
-    List<Map<String, Object>> subGroups = List.of(Map.of("name", "s0", "minMember", 1), Map.of("name", "s1", "minMember", 1));
-    kai(nodes(1, 1)).with(kaiGroup("v", 1).withSpec(new KaiPodGroup.Spec("q", null, null, null, null, subGroups, null)))
-        .running(kaiMembers("v", 2, (pod, i) -> pod.label("kai.scheduler/subgroup-name", "s" + i).on("n" + i)))
-        .arrives(pod("high").label("kai.scheduler/queue", "q").priority(10).cpu("1")).after(GONE).then(evicted("v-0", "v-1")).run();
   }
 
   @Test
@@ -185,51 +154,5 @@ class GangPreemptionScenarioTest {
             .matches(held -> held.placements().size() == 2 && held.request().isAllOrNothing()))
         .after(GONE).then(evicted("v0", "v1"))
         .then(bound("g", 2)).run();
-  }
-
-  @Test
-  void aFurtherMemberEvictsNoSiblingOfLowerPriority() {
-    kai(nodes(2)).with(kaiGroup("g", 2)).running(kaiMembers("g", 2, (pod, i) -> pod.on("n0")))
-        .arrives(pod("g-high").annotation(KaiPodGroup.ANNOTATION, "g").priority(10).cpu("1")).after(GONE).then(evicted()).run();
-  }
-
-  @Test
-  void aNewMemberDoesNotCountOnVictimsWhoseDeletionIsUnderWay() {
-    var late = WriteFault.of(new WriteDecision.Late(Duration.ofSeconds(10), Duration.ZERO)).on(Verb.DELETE);
-    kai(nodes(2, 1)).with(kaiGroup("g", 2)).running(kaiMembers("g", 2, (pod, i) -> pod.on("n0")))
-        .when("deletions are late", stage -> stage.world().faults().arm(late))
-        .arrives(pod("high").label("kai.scheduler/queue", "q").priority(10).cpu("2"))
-        .arrives(pod("g-new").annotation(KaiPodGroup.ANNOTATION, "g").cpu("1")).after(GONE).then(evicted("g-0", "g-1"))
-        .then(bound("g", 0)).run();
-  }
-
-  @Test
-  void aMemberWhoseDeletionFailedCountsForTheMinimumAndIsNotDeletedLater() {
-    afterAFailedDeletionOfASurplusMember().when("the first preemptor leaves", stage -> stage.delete("first")).after(GONE)
-        .then(bound("second", 1)).then(bound("g", 2)).run();
-  }
-
-  @Test
-  void aMemberWhoseDeletionFailedTakesItsGangAlongOnceTheSurplusIsGone() {
-    afterAFailedDeletionOfASurplusMember().after(GONE).then(bound("first", 1)).then(bound("second", 1)).then(bound("g", 0)).run();
-  }
-
-  /** A gang has one member above its minimum. A preemptor fails to delete one member, and a second preemptor needs another. */
-  private static Scenario afterAFailedDeletionOfASurplusMember() {
-    return kai(node("n0").zone("z0").cpu("1"), node("n1").zone("z1").cpu("1"), node("n2").cpu("1")).with(kaiGroup("g", 2))
-        .running(kaiMembers("g", 3, (pod, i) -> pod.on("n" + i)))
-        .when("two deletions fail", stage -> stage.world().faults().arm(WriteFault.failing().on(Verb.DELETE).atMost(2)))
-        .arrives(preemptorIn("z0", "first")).arrives(preemptorIn("z1", "second"));
-  }
-
-  private static PodFixture preemptorIn(String zone, String name) {
-    return pod(name).label("kai.scheduler/queue", "q").priority(10).cpu("1").nodeSelector("topology.kubernetes.io/zone", zone);
-  }
-
-  @Test
-  void noPodIsEvictedForMembersOfLowerPriorityThanItsOwn() {
-    kai(nodes(4)).with(kaiGroup("g", 2)).running(running("v", 5, "n0").cpu("4").label("kai.scheduler/queue", "q"))
-        .arrives(kaiMembers("g", 4, (pod, i) -> i < 2 ? pod.priority(10).nodeSelector("missing", "label") : pod.cpu("2")))
-        .after(GONE).then(evicted()).run();
   }
 }
