@@ -108,7 +108,6 @@ public final class Main {
     return count;
   }
 
-  /** Replays NAME.berth with the options in NAME.options, if any. The last line must begin with the text in NAME.expected. */
   private String replayNewRecording() throws IOException, InterruptedException {
     String file = scratch.resolve("released.berth").toString();
     released.run(BERTH, List.of("record", released.root().resolve("examples/manifests/shop").toString(), "--out", file));
@@ -123,6 +122,7 @@ public final class Main {
     return text.lines().reduce("", (earlier, later) -> later);
   }
 
+  /** Replays NAME.berth with the options in NAME.options, if any. The last line must begin with the text in NAME.expected. */
   private String replay(Path recording) throws IOException, InterruptedException {
     String name = recording.toString().replaceFirst("\\.berth$", "");
     List<String> arguments = new ArrayList<>(List.of("simulate", "--replay", recording.toString()));

@@ -9,6 +9,7 @@ import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
@@ -19,12 +20,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Records the planner's answers to waiting jobs, with the pods that a plan may not move. Nothing here affects a plan. */
 final class PlanRefusals {
   private static final String SEARCHED = "searched";
+  private static final String POSTPONED = "postponed";
   private static final int LISTED_PODS = 20;
   private static final Refusal NO_PLAN = Refusal.of(RefusalKind.NO_PLAN, SEARCHED, "No placement plan makes room for the job.")
       .withClause("no placement plan makes room for the pod.");
@@ -40,6 +43,9 @@ final class PlanRefusals {
   /** Answers all jobs of a run that has found no plan. */
   void noPlanIn(PlanSnapshot snapshot) {
     Map<Object, Refusal> byShape = new HashMap<>();
+    Map<String, Resources> freeByNode = new HashMap<>();
+    Function<SnapshotNode, Resources> free =
+        node -> freeByNode.computeIfAbsent(node.name(), name -> without(node.allocatable(), node.pods()));
     Stream.concat(snapshot.pending().stream().map(List::of), snapshot.gangs().stream()).forEach(job -> {
       PodInfo first = job.get(0).info();
       Resources requests = job.stream().map(SnapshotPod::requests).reduce(Resources.EMPTY, Resources::plus);
@@ -47,7 +53,7 @@ final class PlanRefusals {
       Object shape = Arrays.asList(requests, first.requiredNodeAffinity(), first.tolerations(), pool);
       Refusal refusal = isClusterFull(first)
           ? NO_PLAN
-          : byShape.computeIfAbsent(shape, unused -> explain(requests, suitableNodes(snapshot, job.get(0), pool)));
+          : byShape.computeIfAbsent(shape, unused -> explain(requests, suitableNodes(snapshot, job.get(0), pool), free));
       answer(first, refusal);
     });
   }
@@ -65,12 +71,12 @@ final class PlanRefusals {
   }
 
   /** Pods that may not move are the cause only if these nodes have enough room in all. */
-  private static Refusal explain(Resources requests, List<SnapshotNode> nodes) {
-    List<SnapshotPod> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
-    Resources offered = nodes.stream().map(SnapshotNode::allocatable).reduce(Resources.EMPTY, Resources::plus);
-    List<SnapshotPod> pinned = running.stream().filter(pod -> pod.pin() != null && pod.occupiesNode()).toList();
-    boolean fitsOneNode = nodes.stream().anyMatch(node -> covers(without(node.allocatable(), node.pods()), requests));
-    if (pinned.isEmpty() || fitsOneNode || !covers(without(offered, running), requests)) {
+  private static Refusal explain(Resources requests, List<SnapshotNode> nodes, Function<SnapshotNode, Resources> free) {
+    boolean isFragmented = nodes.stream().map(free).noneMatch(room -> covers(room, requests))
+        && covers(nodes.stream().map(free).reduce(Resources.EMPTY, Resources::plus), requests);
+    List<SnapshotPod> pinned =
+        isFragmented ? nodes.stream().flatMap(node -> pinnedInTheWay(node, free.apply(node), requests)).toList() : List.of();
+    if (pinned.isEmpty()) {
       return NO_PLAN;
     }
     Pin pin = requireNonNull(pinned.get(0).pin());
@@ -81,6 +87,12 @@ final class PlanRefusals {
     List<String> details = pinned.stream().limit(LISTED_PODS)
         .map(pod -> pod.info().key() + " on " + pod.node() + " " + requireNonNull(pod.pin()).description()).toList();
     return new Refusal(RefusalKind.PODS_UNMOVABLE, SEARCHED, null, sentence, NO_PLAN.clause(), details);
+  }
+
+  private static Stream<SnapshotPod> pinnedInTheWay(SnapshotNode node, Resources free, Resources requests) {
+    List<ResourceName> lacking = requests.names().stream().filter(name -> free.get(name) < requests.get(name)).toList();
+    return node.pods().stream()
+        .filter(pod -> pod.pin() != null && pod.occupiesNode() && lacking.stream().anyMatch(name -> pod.holds().get(name) > 0));
   }
 
   private static Resources without(Resources room, List<SnapshotPod> pods) {
@@ -96,13 +108,13 @@ final class PlanRefusals {
     answer(pod, last(pod).filter(known -> known.subject().equals(SEARCHED)).orElse(NO_PLAN));
   }
 
-  /** Answers a job for which no run can start now. That does not replace an earlier answer. */
+  /** Answers a job for which no run can start now. That does not replace the answer of a run. */
   void postponed(PodInfo pod, String clause) {
-    answer(pod, last(pod).orElse(withoutPlan(clause)));
+    answer(pod, last(pod).filter(known -> !known.subject().equals(POSTPONED)).orElse(withoutPlan(POSTPONED, clause)));
   }
 
   void failed(PodInfo pod, String clause) {
-    answer(pod, withoutPlan(clause));
+    answer(pod, withoutPlan("", clause));
   }
 
   void searching(PodInfo pod) {
@@ -113,8 +125,8 @@ final class PlanRefusals {
     refusals.withdraw(pod, Remedy.PLAN);
   }
 
-  private static Refusal withoutPlan(String clause) {
-    return Refusal.of(RefusalKind.NO_PLAN, "", "The job has no plan: " + clause).withClause(clause);
+  private static Refusal withoutPlan(String subject, String clause) {
+    return Refusal.of(RefusalKind.NO_PLAN, subject, "The job has no plan: " + clause).withClause(clause);
   }
 
   private Optional<Refusal> last(PodInfo pod) {

@@ -75,7 +75,7 @@ class EnforcementScenarioTest {
     w.figureOne().create(four()).after(5);
 
     assertThat(w.world.cluster().events()).filteredOn(event -> event.regarding().equals("default/three"))
-        .anyMatch(event -> event.reason().equals("EvictedByPlan") && event.note().endsWith("by a plan that makes room for pod four"));
+        .anyMatch(event -> event.reason().equals("PodsEvictedByPlan") && event.note().endsWith("by a plan that makes room for pod four"));
   }
 
   @Test

@@ -129,9 +129,10 @@ class HeldPodsScenarioTest {
 
     harness.advance(ofMillis(1));
     assertThat(conditions()).containsExactly("SchedulingHeld: held in PreEnqueue by Quota: team web is full" + SINCE);
+    assertThat(harness.cluster.events()).singleElement().asString().contains("SchedulingHeld", "Quota: team web is full" + SINCE);
     harness.advance(ofHours(1));
     assertThat(conditions()).hasSize(1);
-    assertThat(harness.cluster.events()).singleElement().asString().contains("SchedulingHeld", "Quota: team web is full" + SINCE);
+    assertThat(harness.cluster.events()).as("renewed before it expires").hasSize(2).containsOnly(harness.cluster.events().get(0));
     assertThat(state().since()).isEqualTo(FakeTimers.START);
   }
 

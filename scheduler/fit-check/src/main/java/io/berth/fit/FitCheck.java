@@ -204,7 +204,11 @@ public final class FitCheck implements AutoCloseable {
    * requires and cannot list, an unreachable API server, or a watch that has ended. Meant for a readiness probe.
    */
   public Optional<String> notReadyReason() {
-    return closed ? Optional.of("the fit check is closed") : scheduler.problem().or(scheduler::notReadyReason);
+    if (closed) {
+      return Optional.of("the fit check is closed");
+    }
+    // A long question keeps the thread busy, which is no problem here.
+    return scheduler.healthy() ? scheduler.notReadyReason() : scheduler.problem();
   }
 
   /**

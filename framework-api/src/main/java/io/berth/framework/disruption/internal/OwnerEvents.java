@@ -41,7 +41,7 @@ public final class OwnerEvents implements RoomListener {
       int others = Collections.frequency(
           request.victims().stream().map(each -> GroupWarnings.subjectOf(each.pod())).toList(), owner) - 1;
       String note = "Evicting pod " + victim.pod().name() + (others > 0 ? " and " + others + " more" : "") + ": " + why(request, victim);
-      String reason = request.cause().isPlan() ? "EvictedByPlan" : request.cause().isPreemption() ? "Preempted" : "Reclaimed";
+      String reason = request.cause().isPlan() ? "PodsEvictedByPlan" : request.cause().isPreemption() ? "PodsPreempted" : "Reclaimed";
       room.handle().eventRecorder().event(owner, EventNote.warning(reason, "Preempting", note, victim.pod().schedulerName()));
     }
   }

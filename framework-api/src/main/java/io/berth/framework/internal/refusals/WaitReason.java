@@ -98,9 +98,13 @@ public record WaitReason(List<Entry> entries) {
 
   /** Returns whether one known cause decides both, and both have the same turn or none. A plugin's reason is not known by its kind. */
   public boolean hasSameCauseAndTurn(WaitReason other) {
-    return heldNodes().equals(other.heldNodes())
+    return hasSameTurn(other)
         && deciding().filter(first -> first.kind().isCause() && first.kind() != RefusalKind.FILTERED)
             .filter(first -> first.hasSameCause(other.deciding().orElse(null))).isPresent();
+  }
+
+  public boolean hasSameTurn(WaitReason other) {
+    return heldNodes().equals(other.heldNodes());
   }
 
   private Optional<String> heldNodes() {

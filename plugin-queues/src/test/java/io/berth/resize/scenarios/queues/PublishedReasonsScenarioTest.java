@@ -113,7 +113,7 @@ class PublishedReasonsScenarioTest {
     Pod victim = in("a", "web-0", 8).on("n0").obj().edit().editMetadata().addNewOwnerReference().withApiVersion("apps/v1")
         .withKind("ReplicaSet").withName("web").withUid("web").withController(true).endOwnerReference().endMetadata().build();
     cluster(8).with(queue("a", "", 8), victim).arrives(in("a", "urgent", 8).namespace(namespace).priority(60)).after(Duration.ofMinutes(2))
-        .then(stage -> assertThat(events(stage, "web", "Preempted"))
+        .then(stage -> assertThat(events(stage, "web", "PodsPreempted"))
             .containsExactly("Evicting pod web-0: Preempted for " + winner + " of queue a, which has a higher priority"))
         .run();
   }

@@ -62,6 +62,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   private final Map<FreeRoom.Job, Finding> findings = new HashMap<>();
   /** By the identity of a gang's core, since its members fail in a row. */
   private final IdentityHashMap<List<PodInfo>, FreeRoom.Job> gangs = new IdentityHashMap<>();
+  private final IdentityHashMap<List<PodInfo>, Optional<Refusal>> heldAgainstGangs = new IdentityHashMap<>();
   private long snapshotVersion = -1;
   private Instant surveyedAt = Instant.MIN;
   private NodeAmounts amounts = new NodeAmounts(null);
@@ -94,6 +95,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   }
 
   private void holdChanged(RoomHold hold, boolean inForce) {
+    heldAgainstGangs.clear();
     if (hold.kind() != RoomHold.Kind.REQUEST) {
       return;
     }
@@ -134,7 +136,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (!others.isEmpty() && !lacksRoom) {
       return PlacementRefusals.filtered(others);
     }
-    Refusal ofRoom = finding.shortage != null ? finding.shortage : heldAgainst(pod, finding.room);
+    Refusal ofRoom = finding.shortage != null ? finding.shortage : heldAgainstJob(pod, finding.room);
     if (ofRoom != null) {
       return ofRoom;
     }
@@ -157,6 +159,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (expired || snapshot.version() != snapshotVersion) {
       findings.values().removeIf(finding -> expired || !finding.isFull() || snapshot.nodes().size() < LARGE_CLUSTER);
       gangs.clear();
+      heldAgainstGangs.clear();
       snapshotVersion = snapshot.version();
       surveyedAt = expired ? now : surveyedAt;
     }
@@ -186,6 +189,13 @@ public final class PlacementSurvey implements Refusals.Survey {
     boolean shareClaim = queues != null && equal.size() > 1 && gpus.signum() > 0
         && queues.demandOf(equal).get(QueueResource.GPU).compareTo(gpus) == 0;
     return new FreeRoom.Job(needs, NodeConfinement.of(handle).ruleFor(largest), each, shareClaim ? 1 : equal.size(), topology);
+  }
+
+  private @Nullable Refusal heldAgainstJob(PodInfo pod, FreeRoom room) {
+    PodGroupState gang = handle.podGroups().of(pod);
+    return gang == null || gang.missingCore().isEmpty()
+        ? heldAgainst(pod, room)
+        : heldAgainstGangs.computeIfAbsent(gang.missingCore(), core -> Optional.ofNullable(heldAgainst(pod, room))).orElse(null);
   }
 
   /** Returns the refusal of the first hold, if the nodes without a hold have too little room. */

@@ -130,10 +130,12 @@ final class WaitReporter {
   private boolean reword(PodInfo pod, Report report) {
     String message = compose(pod, report);
     Instant now = context.timers().now();
-    if (message.equals(report.published.text()) || report.published.postpones(message, now)) {
+    WaitReason reason = refusals.reasonOf(pod);
+    // The names of held nodes may look like figures.
+    if (message.equals(report.published.text())
+        || (report.published.postpones(message, now) && reason.hasSameTurn(report.publishedReason))) {
       return false;
     }
-    WaitReason reason = refusals.reasonOf(pod);
     boolean asksForNode = report.whyNoNodeIsNeeded == null;
     if (report.published.postponesDetails(now) && reason.hasSameCauseAndTurn(report.publishedReason)
         && asksForNode == report.publishedAskedForNode) {
