@@ -110,6 +110,7 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   @Override
   public void afterEvent(World here) {
     KnownCluster.Told told = here.known() == null ? null : here.known().told();
+    boolean finished = told != null && told.after() instanceof Pod pod && hasFinished(pod);
     if (told != null && told.before() instanceof Pod before) {
       succeeded.remove(before.getMetadata().getUid());
       if (before.getMetadata().getOwnerReferences().isEmpty() || !"Never".equals(before.getSpec().getRestartPolicy())) {
@@ -117,9 +118,16 @@ final class GroupsRun implements ThemeRun, WorldObserver {
       }
     }
     if (told != null && told.after() instanceof Pod after && hasSucceeded(after)) {
-      succeeded.put(after.getMetadata().getUid(), after);
+      if (finished) {
+        succeeded.put(after.getMetadata().getUid(), after);
+      }
       everSucceeded.put(after.getMetadata().getUid(), after);
     }
+  }
+
+  /** A pod that was terminating before it succeeded was stopped. */
+  private boolean hasFinished(Pod pod) {
+    return hasSucceeded(pod) && (!pod.isMarkedForDeletion() || succeeded.containsKey(pod.getMetadata().getUid()));
   }
 
   /** A server or session that has stopped has finished no work. */
@@ -131,7 +139,7 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   NaiveGangs gangs(Seen seen) {
     World here = requireNonNull(world);
     return new NaiveGangs(kaiProfiles, seen, seen.isSchedulers()
-        ? succeeded.values() : here.cluster().list(ResourceKind.PODS).stream().filter(GroupsRun::hasSucceeded).toList());
+        ? succeeded.values() : here.cluster().list(ResourceKind.PODS).stream().filter(this::hasFinished).toList());
   }
 
   /** Returns the gangs as the running scheduler knows them. */

@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param missing the number of pods that its controller has yet to create
  * @param failedIndexes the indexes that get no further pod, such as {@code 1,3-5}; or the empty string
  * @param deadline when the Job's {@code activeDeadlineSeconds} are over, or {@link Instant#MAX}
+ * @param awaitsTermination whether a deleted pod is judged by its final phase; otherwise it counts as failed, and is replaced at once
  */
-public record JobState(boolean goesOn, int missing, int succeeded, int failed, String failedIndexes, Instant deadline) {
+public record JobState(boolean goesOn, int missing, int active, int succeeded, int failed, String failedIndexes, Instant deadline,
+    boolean awaitsTermination) {
   private static final Set<String> ENDS = Set.of("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet");
   private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
@@ -40,8 +42,9 @@ public record JobState(boolean goesOn, int missing, int succeeded, int failed, S
     boolean goesOn = wanted > 0 && !suspended && !ended && !job.isMarkedForDeletion();
     boolean awaitsTermination = "Failed".equals(spec.getPodReplacementPolicy()) || spec.getPodFailurePolicy() != null;
     int present = orZero(status.getActive()) + (awaitsTermination ? orZero(status.getTerminating()) : 0);
-    return new JobState(goesOn, goesOn && status.getStartTime() != null ? Math.max(0, wanted - present) : 0, succeeded,
-        orZero(status.getFailed()), failedIndexes, suspended ? Instant.MAX : deadline(status, spec.getActiveDeadlineSeconds()));
+    return new JobState(goesOn, goesOn && status.getStartTime() != null ? Math.max(0, wanted - present) : 0,
+        orZero(status.getActive()), succeeded, orZero(status.getFailed()), failedIndexes,
+        suspended ? Instant.MAX : deadline(status, spec.getActiveDeadlineSeconds()), awaitsTermination);
   }
 
   private static int orZero(@Nullable Integer count) {

@@ -5,6 +5,8 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.Usage;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A Job's controller waits before it replaces a pod: 10 s, doubled with each failure, up to ten minutes. No object shows the count, which
  * includes ignored failures. The backoff is therefore observed: it lasts while the Job's status lacks pods, and at most ten minutes from
- * the last loss.
+ * the last loss. Before Kubernetes 1.37, the controller may be unable to write the status during a backoff (kubernetes#139428). So a pod
+ * also lacks if the status counts it as active, and the scheduler no longer has it.
  */
 public final class WatchedJobs implements EventSink<Job> {
   private static final Duration SHORTEST_BACKOFF = Duration.ofSeconds(10);
@@ -37,8 +40,12 @@ public final class WatchedJobs implements EventSink<Job> {
   private final Map<String, JobState> states = new HashMap<>();
   /** When each Job's last backoff has ended, or ends at the latest. */
   private final Map<String, Instant> backoffEnds = new HashMap<>();
+  /** The number of pods that each Job in a backoff lacks. */
+  private final Map<String, Integer> lacking = new HashMap<>();
   private final List<Listener> listeners = new ArrayList<>();
   private BiConsumer<Job, Boolean> onObject = (job, exists) -> {};
+  /** The pods that are not terminating, by Job. They are counted from the first listener on. */
+  private @Nullable Usage<String> activePods;
   private boolean watching;
   private boolean warned;
 
@@ -74,6 +81,32 @@ public final class WatchedJobs implements EventSink<Job> {
   public void addListener(Listener listener) {
     FitCheckLink.of(handle).mayWatch(ResourceKind.of(Job.class));
     listeners.add(listener);
+    if (activePods == null) {
+      activePods = handle.usage(pod -> pod.terminating() || jobOf(pod).isEmpty() ? null : jobOf(pod));
+      activePods.addListener((before, after) -> {
+        podChanged(before);
+        podChanged(after);
+      });
+    }
+  }
+
+  private void podChanged(@Nullable Charge<String> pod) {
+    JobState job = pod == null ? null : states.get(pod.key());
+    if (pod != null && job != null && !handle.planning().isInTrial()) {
+      observeBackoff(pod.key(), job, false);
+    }
+  }
+
+  private void observeBackoff(String uid, JobState job, boolean hasNewFailure) {
+    int unreported = activePods == null || !job.goesOn() ? 0 : job.active() - activePods.allocatedPods(uid) - activePods.pendingPods(uid);
+    int missing = job.missing() + Math.max(0, unreported);
+    Integer before = missing == 0 ? lacking.remove(uid) : lacking.put(uid, missing);
+    Instant now = handle.timers().now();
+    if (missing == 0) {
+      backoffEnds.computeIfPresent(uid, (key, end) -> end.isBefore(now) ? end : now);
+    } else if (before == null || missing > before || hasNewFailure) {
+      backoffEnds.put(uid, now.plus(LONGEST_BACKOFF));
+    }
   }
 
   /** Adds a callback for each version of a Job, and whether the Job still exists. Call it before the scheduler starts. */
@@ -102,12 +135,7 @@ public final class WatchedJobs implements EventSink<Job> {
     onObject.accept(job, true);
     JobState after = JobState.of(job);
     JobState before = states.put(uid, after);
-    Instant now = handle.timers().now();
-    if (after.missing() == 0) {
-      backoffEnds.computeIfPresent(uid, (key, end) -> end.isBefore(now) ? end : now);
-    } else if (before == null || after.missing() > before.missing() || after.failed() > before.failed()) {
-      backoffEnds.put(uid, now.plus(LONGEST_BACKOFF));
-    }
+    observeBackoff(uid, after, before != null && after.failed() > before.failed());
     if (!after.equals(before)) {
       listeners.forEach(listener -> listener.changed(uid, before, after));
     }
@@ -127,6 +155,7 @@ public final class WatchedJobs implements EventSink<Job> {
     onObject.accept(job, false);
     JobState before = states.remove(uid);
     backoffEnds.remove(uid);
+    lacking.remove(uid);
     listeners.forEach(listener -> listener.changed(uid, before, null));
   }
 

@@ -201,14 +201,18 @@ public final class PodGroupIndex implements PodGroups {
     return byUid.computeIfAbsent(pod.uid(), uid -> linksOf(pod).isEmpty() ? null : new Member(pod));
   }
 
-  /** Reports a pod that has succeeded or failed, or with {@code null} that such a pod is deleted. */
+  /**
+   * Reports a pod that has succeeded or failed, or with {@code null} that such a pod is deleted. A pod that was terminating before it
+   * succeeded has only exited with 0 on SIGTERM. It counts through the status of its Job, or not at all.
+   */
   public void podEnded(String key, @Nullable PodInfo pod) {
     Member before = succeededByKey.remove(key);
     if (before != null) {
       before.succeeded = false;
       mark(before);
     }
-    Member member = pod != null && LongRunning.hasCompleted(pod) ? memberFor(pod) : null;
+    boolean wasStopped = pod != null && pod.terminating() && (before == null || !before.pod.uid().equals(pod.uid()));
+    Member member = pod != null && LongRunning.hasCompleted(pod) && !wasStopped ? memberFor(pod) : null;
     if (pod != null && member != null) {
       member.pod = pod;
       member.succeeded = true;

@@ -80,9 +80,7 @@ final class Runs {
     run.leaf = member.leaf;
     if (member.phase == Member.Phase.SUCCEEDED) {
       run.setSucceeded(member.pod.key(), member.leaf);
-      // An evicted pod also ends as succeeded if it exits with 0, but it may be replaced.
-      if (!run.uid.isEmpty() && !member.pod.terminating()
-          && !requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always")) {
+      if (!run.uid.isEmpty() && !requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always")) {
         run.lasting.add(member.pod.key());
       }
       run.lastEnd = pod.getStatus().getContainerStatuses().stream().map(ContainerStatus::getState).filter(Objects::nonNull)

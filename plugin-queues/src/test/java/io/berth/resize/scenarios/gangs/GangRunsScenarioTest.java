@@ -87,6 +87,30 @@ class GangRunsScenarioTest {
         .then(stage -> assertThat(events(stage, "a", "EvictedPodSucceeded")).singleElement().asString().contains("another code")).run();
   }
 
+  /** Returns a gang of three, of which a-0 was drained and has exited with 0. A finalizer keeps that pod. */
+  private static Scenario stoppedWithZero(String replacementPolicy) {
+    return gangOfThree(3).with(job(replacementPolicy, 0)).arrives(ofJob("a", 0), ofJob("a", 1), ofJob("a", 2))
+        .when("one is drained", stage -> stage.changePod("a-0", pod -> pod.editMetadata().addToFinalizers("example.com/keep").endMetadata()
+            .editStatus().addNewCondition().withType("DisruptionTarget").withStatus("True").endCondition().endStatus()))
+        .when("it exits with 0", stage -> {
+          stage.delete("a-0");
+          end("Succeeded", "a-0").accept(stage);
+        });
+  }
+
+  private static Job job(String replacementPolicy, int succeeded) {
+    return new JobBuilder().withNewMetadata().withNamespace("default").withName("a").withUid("a").endMetadata()
+        .withNewSpec().withPodReplacementPolicy(replacementPolicy).endSpec().withNewStatus().withSucceeded(succeeded).endStatus().build();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TerminatingOrFailed, 0", "Failed, 1"})
+  void aPodThatSucceedsWhileTerminatingCountsOnlyIfItsJobCountsIt(String replacementPolicy, int counted) {
+    stoppedWithZero(replacementPolicy).when("the Job counts", stage -> stage.update(job(replacementPolicy, counted)))
+        .when("another fails", end("Failed", "a-1")).arrives(ofJob("a", 3)).after(SETTLE).then(bound("a-3", counted))
+        .then(stage -> assertThat(events(stage, "a", "EvictedPodSucceeded")).hasSize(counted)).run();
+  }
+
   @Test
   void aJobGetsOneEventForTheReclaimOfItsGang() {
     twoQueues(8).with(KaiPodGroup.of("default", "g", "a").withMinMember(2)).arrives(ofJob("train", 0).cpu("4"), ofJob("train", 1).cpu("4"))

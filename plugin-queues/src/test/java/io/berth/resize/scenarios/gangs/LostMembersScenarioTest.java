@@ -49,11 +49,15 @@ class LostMembersScenarioTest {
   }
 
   private static Scenario running(String kind) {
+    return running(kind, UnaryOperator.identity());
+  }
+
+  private static Scenario running(String kind, UnaryOperator<PodFixture> change) {
     Scenario cluster = kai(nodes(2)).inThisOrderOnly().using(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "24h")))
         .using(StaleGangEviction.NAME, StaleGangEviction.factory(Map.of()))
         .kubelets(options -> options.withTerminationDelay(Duration.ZERO).withRunTime(pod -> Optional.empty()))
         .with(kaiGroup("g", 2), job(2), KaiQueue.of("other", "").withQuota("cpu", 1000));
-    return cluster.running(member(kind, 0).on("n0"), member(kind, 1).on("n0"))
+    return cluster.running(change.apply(member(kind, 0)).on("n0"), change.apply(member(kind, 1)).on("n0"))
         .arrives(pod("small").cpu("1").label("kai.scheduler/queue", "q"));
   }
 
@@ -95,6 +99,29 @@ class LostMembersScenarioTest {
         .then(stage -> assertThat(events(stage, "g", "GangBroken")).singleElement().asString().contains("backoff of its Job"))
         .arrives(member("Job", 2).cpu("2")).when("it counts", jobHas(2)).after(Duration.ofSeconds(110)).then(bound("small", 0))
         .after(MINUTE).then(RELEASED).then(evicted()).after(Duration.ofMinutes(3)).then(evicted("g-1")).run();
+  }
+
+  @Test
+  void aBackoffIsSeenWhileTheJobsStatusStillCountsTheCrashedPod() {
+    running("Job").when("one crashes", crash(0)).after(Duration.ofMinutes(8)).then(evicted()).then(LostMembersScenarioTest::isHeld)
+        .arrives(member("Job", 2)).after(SETTLE).then(bound("g-2", 1)).run();
+  }
+
+  @Test
+  void aJobSetKeepsItsRoomForOnePeriodWithoutItsFailedJob() {
+    running("Job", pod -> pod.label("jobset.sigs.k8s.io/jobset-name", "train")).when("both crash", crash(0, 1))
+        .when("the Job is deleted", stage -> stage.cluster().delete(ObjectRef.of(ResourceKind.of(Job.class), job(0))))
+        .after(MINUTE).then(LostMembersScenarioTest::isHeld).after(Duration.ofMinutes(2)).then(RELEASED).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aLeaderWorkerSetKeepsTheRoomOfDeletedPodsOnlyAfterAContainerHasRestarted(int restarts) {
+    running("StatefulSet", pod -> pod.label("leaderworkerset.sigs.k8s.io/name", "train").restartPolicy("Always"))
+        .when("the kubelet reports", stage -> stage.changePod("g-0",
+            pod -> pod.editStatus().addNewContainerStatus().withName("worker").withRestartCount(restarts).endContainerStatus().endStatus()))
+        .when("the group is deleted", stage -> Stream.of("g-0", "g-1").forEach(stage::delete)).after(MINUTE)
+        .then(restarts == 0 ? RELEASED : LostMembersScenarioTest::isHeld).run();
   }
 
   @Test

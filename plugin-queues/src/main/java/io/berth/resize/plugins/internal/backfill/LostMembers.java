@@ -45,6 +45,8 @@ final class LostMembers {
   private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
   /** No event shows that the PodGroup of a gang without pods is deleted. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
+  private static final String JOB_SET_LABEL = "jobset.sigs.k8s.io/jobset-name";
+  private static final String LEADER_WORKER_SET_LABEL = "leaderworkerset.sigs.k8s.io/name";
 
   private final Handle handle;
   private final OptionalQueues queues;
@@ -165,7 +167,21 @@ final class LostMembers {
     if (!gang.isIncomplete() || (!hasSurvivors && gang.hasMinimum())) {
       return "the gang no longer lacks a member";
     }
-    return loss.lost.stream().anyMatch(pod -> mayBeReplaced(pod, hasSurvivors)) ? null : "the gang's owner does not replace its members";
+    boolean comesBack = loss.lost.stream().anyMatch(pod -> restartsItsGroup(pod) || mayBeReplaced(pod, hasSurvivors));
+    return comesBack ? null : "the gang's owner does not replace its members";
+  }
+
+  /**
+   * Returns whether the pod has failed under an owner that recovers by deleting all pods and creating them again. A JobSet lets the pod's
+   * Job fail for that, and a LeaderWorkerSet reacts to the restart of a container. Job and PodGroup may be gone in between.
+   */
+  private static boolean restartsItsGroup(PodInfo pod) {
+    boolean failed = !pod.terminating() || Evictor.isDisrupted(pod);
+    if (pod.labels().containsKey(LEADER_WORKER_SET_LABEL)) {
+      return failed || Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getContainerStatuses().stream())
+          .anyMatch(container -> container.getRestartCount() != null && container.getRestartCount() > 0);
+    }
+    return failed && pod.labels().containsKey(JOB_SET_LABEL);
   }
 
   /**
