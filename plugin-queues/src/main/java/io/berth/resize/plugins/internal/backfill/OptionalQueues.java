@@ -20,6 +20,7 @@ import io.berth.resize.plugins.internal.reclaim.SharedFairShare;
 import io.berth.resize.plugins.internal.reclaim.Shares;
 import io.berth.resize.queues.Breach;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
@@ -99,6 +100,10 @@ public final class OptionalQueues {
   /** Returns whether the pod yields to all pods of queues, so that no room is held for it. */
   boolean isPlaceholder(PodInfo pod) {
     return queues != null && queues.isPlaceholder(pod);
+  }
+
+  @Nullable OwnerRef topOwner(PodInfo pod) {
+    return queues == null ? null : queues.job(pod).topOwner();
   }
 
   int priority(PodInfo pod) {

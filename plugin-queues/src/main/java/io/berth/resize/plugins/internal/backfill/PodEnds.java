@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When pods end. A pod ends if it is terminating, has a deadline, or is not {@link LongRunning}. The time is known from its own
- * {@code activeDeadlineSeconds} or its Job's, plus its grace period. Jobs are watched once a pod of one is seen.
+ * When pods end. A pod ends if it is terminating, has a deadline, is not {@link LongRunning}, or ends with its RayJob. The time is known
+ * from its own {@code activeDeadlineSeconds} or its Job's, plus its grace period. Jobs are watched once a pod of one is seen.
  */
 final class PodEnds {
   /** The end of a pod that will end at a time that nothing tells. It sorts after every known end. */
@@ -36,6 +36,7 @@ final class PodEnds {
   private final Handle handle;
   private final Duration patience;
   private final WatchedJobs jobs;
+  private final EndingRayJobs rayJobs;
   /** The UIDs of the pods that have outlasted a hold. */
   private final Set<String> stuck = new HashSet<>();
 
@@ -45,9 +46,10 @@ final class PodEnds {
    * @param patience how long before its known end a pod that has outlasted a hold is awaited again
    * @param onDeadlineChange is called with the UID of a Job
    */
-  PodEnds(Handle handle, Duration patience, Consumer<String> onDeadlineChange) {
+  PodEnds(Handle handle, Duration patience, EndingRayJobs rayJobs, Consumer<String> onDeadlineChange) {
     this.handle = handle;
     this.patience = patience;
+    this.rayJobs = rayJobs;
     jobs = WatchedJobs.of(handle);
     jobs.addListener((uid, before, after) -> {
       if (after != null && !after.deadline().equals(before == null ? UNKNOWN : before.deadline())) {
@@ -66,7 +68,8 @@ final class PodEnds {
       return null;
     }
     if (end.equals(UNKNOWN)) {
-      return LongRunning.restartsAlways(pod) || LongRunning.isSession(pod) ? null : UNKNOWN;
+      boolean longRunning = LongRunning.restartsAlways(pod) || LongRunning.isSession(pod);
+      return longRunning && !rayJobs.owns(pod) ? null : UNKNOWN;
     }
     return end.plus(OVERDUE).isAfter(now) ? end : null;
   }

@@ -91,7 +91,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     this.args = args;
     alarm = new Alarm(handle, this::review);
     queues = OptionalQueues.of(handle);
-    ends = new PodEnds(handle, args.progressDeadline(), this::deadlineChanged);
+    ends = new PodEnds(handle, args.progressDeadline(), new EndingRayJobs(handle, queues, this::clusterChanged), this::deadlineChanged);
     waiting = new WaitingOrder(handle, queues, args.holdAfter());
     lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> leading && profiles.contains(pod.schedulerName()));
     parts = new Turn.Parts(handle, args, ends, queues, lostMembers, new LaterPods(handle, queues));
