@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlanChecks implements WorldObserver {
   private static final Duration SOLVER_MARGIN = Duration.ofSeconds(3);
-  private static final Duration EVICTION_MARGIN = Duration.ofSeconds(5);
+  private static final Duration EVICTION_MARGIN = Duration.ofSeconds(30);
 
   private final World world;
   private final OpscheArgs args;

@@ -130,7 +130,7 @@ public final class OpscheArgs {
     return get(Timing.EVICTION_POLL_INTERVAL);
   }
 
-  /** Returns the time limit of a plan's evictions; zero stands for the victims' longest grace period plus 5 s. */
+  /** Returns the time limit of a plan's evictions; zero stands for the victims' longest grace period plus 30 s. */
   public Duration evictionTimeout() {
     return get(Timing.EVICTION_TIMEOUT);
   }

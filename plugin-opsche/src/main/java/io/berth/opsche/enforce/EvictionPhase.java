@@ -7,6 +7,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.OpscheArgs;
@@ -19,7 +20,6 @@ import java.util.List;
 /** Watches over the evictions of one plan, which the room service carries out. The phase is over when the plan's room is free. */
 final class EvictionPhase implements RoomListener {
   private static final long DEFAULT_GRACE_SECONDS = 30;
-  private static final Duration MARGIN = Duration.ofSeconds(5);
 
   private final Handle handle;
   private final OpscheArgs args;
@@ -45,7 +45,7 @@ final class EvictionPhase implements RoomListener {
   /** Without a configured time-out, a victim has its grace period and a margin, counted from its own eviction. */
   private void allowTimeFor(PodInfo victim) {
     long grace = requireNonNullElse(victim.pod().getSpec().getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS);
-    Duration needed = elapsed().plus(MARGIN).plusSeconds(Math.min(Math.max(0, grace), Integer.MAX_VALUE));
+    Duration needed = elapsed().plus(LeavingPods.OVERRUN).plusSeconds(Math.min(Math.max(0, grace), Integer.MAX_VALUE));
     if (args.evictionTimeout().isZero() && needed.compareTo(limit) > 0) {
       limit = needed;
     }

@@ -182,7 +182,7 @@ class EnforcementScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 35", "4, 4"})
+  @CsvSource({"0, 60", "4, 4"})
   void evictionsTimeOutAfterTheGracePeriodOrTheOption(int option, int seconds) {
     w.args.evictionTimeout(Duration.ofSeconds(option));
     w.figureOne().after(5).world.kubelets().stop();

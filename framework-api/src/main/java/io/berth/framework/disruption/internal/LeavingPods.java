@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class LeavingPods {
+  /** How long a victim is awaited after its grace period. A kubelet needs further seconds for hooks and for the sandbox. */
+  public static final Duration OVERRUN = OpenReservation.PATIENCE;
+
   private final Supplier<Handle> handle;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
   Consumer<PodInfo> onChange = pod -> {};
@@ -57,7 +61,7 @@ public final class LeavingPods {
   /** Returns when a pod that overruns its grace period begins to count as staying. */
   public static Instant overdueAt(PodInfo pod) {
     try {
-      return pod.terminating() ? Instant.parse(pod.pod().getMetadata().getDeletionTimestamp()).plus(OpenReservation.PATIENCE) : Instant.MAX;
+      return pod.terminating() ? Instant.parse(pod.pod().getMetadata().getDeletionTimestamp()).plus(OVERRUN) : Instant.MAX;
     } catch (DateTimeParseException e) {
       return Instant.MAX;
     }
@@ -66,7 +70,7 @@ public final class LeavingPods {
   /** Returns the same for a leaving pod, whose grace period begins now if it has not begun. */
   public static Instant dueAt(PodInfo pod, Instant now) {
     long grace = Math.min(requireNonNullElse(pod.pod().getSpec().getTerminationGracePeriodSeconds(), 0L), Integer.MAX_VALUE);
-    return pod.terminating() ? overdueAt(pod) : now.plusSeconds(grace).plus(OpenReservation.PATIENCE);
+    return pod.terminating() ? overdueAt(pod) : now.plusSeconds(grace).plus(OVERRUN);
   }
 
   Stream<PodInfo> onNodes() {
