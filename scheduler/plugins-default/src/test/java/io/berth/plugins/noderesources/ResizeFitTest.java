@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -59,5 +60,19 @@ final class ResizeFitTest {
       assertThat(fit.check(pod, alone.apply("6")).isSuccess()).isTrue();
       assertThat(fit.check(pod, alone.apply("5999m")).isSuccess()).isFalse();
     }
+  }
+
+  @Test
+  void aPodThatShiftsRequestsBetweenContainersNeedsRoomForItsNewSum() {
+    Pod shifting = deferred(pod("p").cpu("1").sidecarReq("cpu", "8"));
+    shifting.getStatus().setContainerStatuses(List.of(allocated(shifting.getSpec().getContainers())));
+    shifting.getStatus().setInitContainerStatuses(List.of(allocated(shifting.getSpec().getInitContainers())));
+    PodInfo pod = PodInfo.of(shifting, EffectiveRequests.perContainer());
+    FitRequest request = new FitRequests(List.of(), List.of(), DeviceClassResolver.NONE).of(pod.resources().incoming());
+    ResizeFit fit = new ResizeFit(request, pod, null, EffectiveRequests.perContainer());
+
+    assertThat(pod.resources().onNode()).hasToString("{cpu=12000m}");
+    assertThat(fit.check(pod, node("n").cpu("9").info().withPod(pod)).isSuccess()).isTrue();
+    assertThat(fit.check(pod, node("n").cpu("8999m").info().withPod(pod)).isSuccess()).isFalse();
   }
 }
