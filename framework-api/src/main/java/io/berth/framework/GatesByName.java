@@ -28,6 +28,11 @@ final class GatesByName {
   private static final Set<String> ONLY_UPSTREAM = Set.of("ComponentFlagz", "ComponentStatusz", "NominatedNodeNameForExpectation",
       "OpportunisticBatching", "PodLevelResourcesFixInitContainerLimits", "SchedulerAsyncPreemption", "VolumeAttributesClass");
 
+  /** Gates that are off in kube-scheduler, and whose features Berth lacks. */
+  private static final Set<String> UNSUPPORTED = Set.of("CoordinatedLeaderElection", "DRAExtendedResourceCapacity",
+      "DRANodeAllocatableResources", "DRASharedConsumableCapacity", "DRAWorkloadResourceClaims", "InterPodAffinityHostnameFastPath",
+      "SchedulerAsyncAPICalls");
+
   /** Gates that 1.37 could switch off. Command lines that do so must still start. */
   private static final Set<Feature> NEWLY_LOCKED =
       Set.of(
@@ -84,6 +89,8 @@ final class GatesByName {
     features.keySet().removeAll(REMOVED);
     List<String> problems = new ArrayList<>();
     checkNames(byName.keySet(), features.keySet(), problems, warnings);
+    UNSUPPORTED.stream().filter(name -> byName.getOrDefault(name, false)).sorted()
+        .forEach(name -> problems.add("feature gate " + name + " is not supported in Berth; set it to false or leave it out"));
     Map<Feature, Boolean> set = new LinkedHashMap<>();
     for (Feature feature : features.values()) {
       Boolean given = byName.get(feature.name());
@@ -114,7 +121,7 @@ final class GatesByName {
         warnings.accept("feature gate " + name + " has no effect: it was removed in Kubernetes 1.38");
       } else if (ONLY_UPSTREAM.contains(name)) {
         warnings.accept("feature gate " + name + " has no effect in Berth");
-      } else if (!known.contains(name) && !GROUPS.containsKey(name)) {
+      } else if (!known.contains(name) && !GROUPS.containsKey(name) && !UNSUPPORTED.contains(name)) {
         unknown.add(name);
       }
     }

@@ -156,4 +156,14 @@ final class FeatureGatesTest {
     assertThat(GatesByName.resolve(gates, warnings::add)).isEmpty();
     assertThat(warnings).hasSize(3).allMatch(warning -> warning.endsWith("has no effect in Berth"));
   }
+
+  @Test
+  void aGateOfAFeatureThatBerthLacksMayOnlyBeOff() {
+    List<String> warnings = new ArrayList<>();
+
+    assertThat(GatesByName.resolve(Map.of("DRANodeAllocatableResources", false, "SchedulerAsyncAPICalls", false), warnings::add)).isEmpty();
+    assertThat(warnings).isEmpty();
+    assertThatIllegalArgumentException().isThrownBy(() -> GatesByName.resolve(Map.of("DRANodeAllocatableResources", true), warnings::add))
+        .withMessageContaining("DRANodeAllocatableResources is not supported");
+  }
 }
