@@ -13,12 +13,14 @@ import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.internal.FitCheckLink;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceSpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,12 +39,16 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
   private final EventPublisher events;
   private final Handle handle;
   private final Map<PoolId, Long> warned = new HashMap<>();
+  /** The drivers of the slices whose devices take resources of their node, by slice. */
+  private final Map<String, String> takingNodeResources = new HashMap<>();
   private DevicePools pools;
 
   SliceFeed(Handle handle, Features features) {
     events = handle.events();
     this.handle = handle;
     pools = DevicePools.empty(features);
+    FitCheckLink.of(handle)
+        .addStandingDoubts(() -> takingNodeResources.values().stream().distinct().sorted().map(SliceFeed::uncountedResources).toList());
     if (hasTaintRules(handle.featureGates())) {
       handle.informer(ResourceKind.DEVICE_TAINT_RULES).addHandler(new RuleHandler());
     }
@@ -69,6 +75,22 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
     }
     pools = pools.with(slices.put(slice));
     warnOnce(slice);
+    checkNodeResources(slice);
+  }
+
+  /** Warns once for each driver that relies on DRANodeAllocatableResources. */
+  private void checkNodeResources(ResourceSlice slice) {
+    boolean takesAny = Stream.ofNullable(slice.getSpec().getDevices()).flatMap(List::stream)
+        .anyMatch(device -> device.getNodeAllocatableResources() != null && !device.getNodeAllocatableResources().isEmpty());
+    String driver = slice.getSpec().getDriver();
+    if (takesAny && !takingNodeResources.containsValue(driver)) {
+      warn(slice, "NodeResourcesIgnored", uncountedResources(driver));
+    }
+    takingNodeResources.compute(slice.getMetadata().getName(), (name, before) -> takesAny ? driver : null);
+  }
+
+  private static String uncountedResources(String driver) {
+    return "the nodeAllocatableResources of driver " + driver + " are not counted, so its nodes may be overcommitted";
   }
 
   @Override
@@ -101,6 +123,7 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
 
   private void remove(String name) {
     slices.remove(name);
+    takingNodeResources.remove(name);
     pools = pools.without(name);
   }
 

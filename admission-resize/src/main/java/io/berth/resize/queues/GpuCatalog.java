@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The facts from nodes, slices, classes and claims that turn a {@link GpuRequest} into a number of GPUs. */
@@ -81,10 +82,34 @@ final class GpuCatalog {
     }
     BigDecimal sum = claim.allocatedGpus();
     for (List<GpuClaim.Option> options : claim.content.requests()) {
-      sum = sum.add(options.stream().map(option -> estimates.cost(option.ask(), node).multiply(BigDecimal.valueOf(option.count())))
-          .reduce(BigDecimal.ZERO, BigDecimal::max));
+      sum = sum.add(requested(options, node));
     }
     return sum;
+  }
+
+  /**
+   * Returns the cost of the largest alternative whose GPUs the node has. For example, "one H100, or else four L4" costs 1 on a node of
+   * H100s and 4 on a node of L4s. Without such a node, it costs the least among the GPUs that the cluster has.
+   */
+  private BigDecimal requested(List<GpuClaim.Option> options, String node) {
+    List<Ask> offered = offeredAsks(options);
+    if (offered.isEmpty()) {
+      return largest(options, ask -> true, node);
+    }
+    if (!node.isEmpty() && offered.stream().anyMatch(ask -> estimates.selectsGpusOn(ask, node))) {
+      return largest(options, ask -> estimates.selectsGpusOn(ask, node), node);
+    }
+    return offered.stream().map(ask -> largest(options, ask::equals, node)).reduce(BigDecimal::min).orElseThrow();
+  }
+
+  private List<Ask> offeredAsks(List<GpuClaim.Option> options) {
+    return options.stream().map(GpuClaim.Option::ask).filter(estimates::selectsGpus).distinct().toList();
+  }
+
+  private BigDecimal largest(List<GpuClaim.Option> options, Predicate<Ask> counts, String node) {
+    return options.stream().filter(option -> counts.test(option.ask()))
+        .map(option -> estimates.cost(option.ask(), node).multiply(BigDecimal.valueOf(option.count())))
+        .reduce(BigDecimal.ZERO, BigDecimal::max);
   }
 
   /**
@@ -132,7 +157,8 @@ final class GpuCatalog {
     }
     for (String key : pod.gpus().claims()) {
       Claim claim = claims.get(key);
-      if (claim != null && claim.content.asks().anyMatch(estimates::dependsOnNode)) {
+      if (claim != null && (claim.content.asks().anyMatch(estimates::dependsOnNode)
+          || claim.content.requests().stream().anyMatch(options -> offeredAsks(options).size() > 1))) {
         return true;
       }
     }

@@ -115,6 +115,10 @@ final class GpuEstimates {
     return of(ask).varies() || (ask.all() && selectsGpus(ask));
   }
 
+  boolean selectsGpusOn(Ask ask, String node) {
+    return of(ask).byNode.containsKey(node) || of(ask).byNode.containsKey(GpuPool.NO_NODE);
+  }
+
   boolean selectsGpus(Ask ask) {
     return !of(ask).byNode.isEmpty();
   }

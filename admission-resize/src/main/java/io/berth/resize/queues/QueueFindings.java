@@ -2,6 +2,7 @@ package io.berth.resize.queues;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.config.GoDurations;
+import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.internal.gpus.GpuSupply;
 import io.berth.resize.kai.KaiQueue;
 import java.math.BigDecimal;
@@ -49,6 +50,7 @@ final class QueueFindings {
     checks.gpuModels(pools.named().isEmpty() ? gpuModels : Set.of(), tree);
     Stream.ofNullable(pools.findingOf(queue)).forEach(checks.findings::add);
     checks.uncountedAccelerators(supply, tree);
+    checks.migBesideWholeGpus(pools.named().isEmpty() ? supply.published() : List.of(), tree);
     return checks.findings;
   }
 
@@ -80,6 +82,17 @@ final class QueueFindings {
     if (!names.isEmpty() && tree.queues().get(0).name().equals(queue.name())) {
       add("UncountedAccelerator", "no queue counts " + String.join(", ", names) + ", so no quota, limit or share applies to it;"
           + " to count it as GPUs, add it to the argument extraResources of QueueCapacity");
+    }
+  }
+
+  /** The cluster gets one warning, on the first of several queues. */
+  private void migBesideWholeGpus(List<String> resources, QueueTree tree) {
+    List<String> profiles = resources.stream().filter(GpuNames::isMigProfile).toList();
+    if (!profiles.isEmpty() && resources.contains("nvidia.com/gpu") && tree.queues().size() > 1
+        && tree.queues().get(0).name().equals(queue.name())) {
+      add("MixedGpuSizes",
+          "each slice of " + String.join(", ", profiles) + " counts as one GPU, so while slices are idle, one queue can keep"
+              + " all of nvidia.com/gpu within its fair share, whatever the weights; set limits, or give the MIG nodes a node pool");
     }
   }
 

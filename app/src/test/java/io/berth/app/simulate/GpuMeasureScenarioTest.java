@@ -166,4 +166,68 @@ final class GpuMeasureScenarioTest {
 
     assertThat(claims(input, 8, ONE_SLICE).run().out()).containsPattern("gpu.example.com +2 GPUs +0 \\(0%\\) +2 \\(100%\\)");
   }
+
+  @ParameterizedTest
+  @CsvSource({"amdgpu-partition, amdgpu-partition, 2", "gpu, vfio, 1"})
+  void devicesAtOnePciAddressAreOneGpu(String type, String otherType, int placed) {
+    String devices =
+        "devices: " + list(4, i -> "{name: d%d, attributes: {type: {string: %s}, resource.kubernetes.io/pciBusID: {string: b%d}}}"
+            .formatted(i, i % 2 == 0 ? type : otherType, i / 2));
+    GpuInput input = claims(limitedTo(1).node("n0", "").slice("n0", DRIVER, 1, devices), 4, "");
+
+    assertThat(input.simulateQueues().nodesOf("q-")).hasSize(placed);
+    assertThat(input.run().out()).containsPattern("gpu.example.com +2 GPUs");
+  }
+
+  @Test
+  void sharesThatFillAGpuCostOneAlthoughTheyTakeNoMemory() {
+    String device = "allowMultipleAllocations: true, capacity: {memory: {value: 80Gi, requestPolicy: {default: 0, validRange: {min: 0}}},"
+        + " shares: {value: 4, requestPolicy: {default: 1, validRange: {min: 1}}}}";
+
+    assertThat(claims(limitedTo(1).deviceNode("n0", DRIVER, 2, device), 8, "").simulateQueues().nodesOf("q-")).hasSize(4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 0, 3, 3", "2, 8, 3, 2", "0, 8, 7, 1"})
+  void aFallbackCostsOnlyOnNodesThatHaveIt(int large, int small, int limit, int placed) {
+    GpuInput input = limitedTo(limit).deviceNode("large", DRIVER, large, "attributes: {slices: {int: 7}}")
+        .deviceNode("small", DRIVER, small, "attributes: {slices: {int: 1}}")
+        .add(
+            "{apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: t},"
+                + " spec: {spec: {devices: {requests: [{name: r,"
+                + " firstAvailable: [{name: a, deviceClassName: devices, %s}, {name: b, deviceClassName: devices, count: 4, %s}]}]}}}}",
+            ONE_SLICE.replace("== 1", "== 7"), ONE_SLICE)
+        .pods("q-", 4, "cpu: 1", "resourceClaims: [{name: r, resourceClaimTemplateName: t}]");
+
+    assertThat(input.simulateQueues().nodesOf("q-")).hasSize(placed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nvidia.com/a100, 1", "nvidia.com/TU104GL_Tesla_T4, 1", "amd.com/mi300x, 1", "nvidia.com/sriov_p0, 0",
+    "nvidia.com/hostdev, 0"})
+  void gpusThatAreNamedByModelGetAWarning(String resource, int warnings) {
+    assertThat(limitedTo(0).node("n0", resource + ": 8").pod("q-0", resource + ": 1", "").simulateQueues().queueWarnings())
+        .hasSize(warnings).allMatch(warning -> warning.contains(resource));
+  }
+
+  @Test
+  void migSlicesBesideWholeGpusGetOneWarning() {
+    GpuInput input = limitedTo(-1).queue("r", "quota: 0").node("n0", "nvidia.com/gpu: 6, nvidia.com/mig-1g.10gb: 14");
+
+    assertThat(input.pod("q-0", "nvidia.com/gpu: 1", "").simulateQueues().queueWarnings()).singleElement().asString()
+        .contains("nvidia.com/mig-1g.10gb", "weights");
+  }
+
+  @Test
+  void claimsAndRequestsShareTheResourceQuotaOfTheirExtendedResource() {
+    GpuInput input = new GpuInput().deviceClass(DRIVER, "extendedResourceName: example.com/card").deviceNode("n0", DRIVER, 8, "")
+        .add("{apiVersion: v1, kind: ResourceQuota, metadata: {name: cards}, spec: {hard: {requests.example.com/card: 3}}}")
+        .add("{apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: t},"
+            + " spec: {spec: {devices: {requests: [{name: r, exactly: {deviceClassName: devices}}]}}}}")
+        .pod("request", "example.com/card: 1", "").pods("claim", 4, "cpu: 1", "resourceClaims: [{name: r, resourceClaimTemplateName: t}]");
+    GpuInput.Outcome outcome = input.simulate();
+
+    assertThat(outcome.nodesOf("request")).hasSize(1);
+    assertThat(outcome.nodesOf("claim")).hasSize(2);
+  }
 }

@@ -3,6 +3,7 @@ package io.berth.framework.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FitCheckLink {
   private final Set<WatchScope<?>> lateScopes = new LinkedHashSet<>();
+  private final List<Supplier<List<String>>> standingDoubts = new ArrayList<>();
   private @Nullable Consumer<String> doubts;
   private boolean started;
   private ShownHolds holds = unknown -> () -> {};
@@ -57,12 +59,18 @@ public final class FitCheckLink {
     return Collections.unmodifiableSet(lateScopes);
   }
 
+  /** Adds a source of doubts that apply to every answer. */
+  public void addStandingDoubts(Supplier<List<String>> source) {
+    standingDoubts.add(source);
+  }
+
   public void setShownHolds(ShownHolds value) {
     holds = value;
   }
 
   /** Returns the result of the steps, during which the shown holds are in force and the consumer receives each {@link #doubt}. */
   public <T> T answering(Consumer<String> consumer, Supplier<T> steps) {
+    standingDoubts.forEach(source -> source.get().forEach(consumer));
     Runnable release = holds.restore(consumer);
     doubts = consumer;
     try {

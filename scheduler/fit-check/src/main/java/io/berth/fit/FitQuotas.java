@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ResourceQuotas of the cluster. Usage is counted for each question from the watched objects, and is at least a quota's
@@ -28,6 +30,7 @@ import java.util.stream.Stream;
 final class FitQuotas {
   private final DryRunScheduler dryRun;
   private final Lister<ResourceQuota> quotas;
+  private final @Nullable Lister<DeviceClass> classes;
   private final Map<ResourceKind<?>, Lister<? extends HasMetadata>> listers = new HashMap<>();
 
   /** Asks the scheduler, which must not have started, for the quotas. */
@@ -36,6 +39,7 @@ final class FitQuotas {
     dryRun.watches().stream().filter(WatchScope::isAll).map(WatchScope::kind)
         .filter(kind -> kind.namespaced() && !kind.equals(ResourceKind.PODS)).forEach(kind -> listers.put(kind, dryRun.lister(kind)));
     quotas = dryRun.lister(ResourceKind.of(ResourceQuota.class));
+    classes = dryRun.watches().contains(ResourceKind.DEVICE_CLASSES.all()) ? dryRun.lister(ResourceKind.DEVICE_CLASSES) : null;
   }
 
   /** Begins the accounts of a question that supposes these pods to be gone, with the claims that they own. */
@@ -77,14 +81,15 @@ final class FitQuotas {
         return List.of();
       }
       String namespace = object.getMetadata().getNamespace();
-      return byKindAndNamespace.computeIfAbsent(List.of(builtIn.kind(), namespace),
+      return byKindAndNamespace.computeIfAbsent(List.of(QuotaLedger.kindsChargedWith(builtIn.kind()), namespace),
           key -> quotas.list(namespace).stream().filter(quota -> quota.getSpec() != null).map(quota -> count(builtIn.kind(), quota))
               .toList());
     }
 
     private QuotaLedger count(ResourceKind<?> kind, ResourceQuota quota) {
-      var ledger = new QuotaLedger(kind, quota);
-      List<? extends HasMetadata> existing = existing(kind, quota.getMetadata().getNamespace());
+      var ledger = new QuotaLedger(kind, quota, classes == null ? List.of() : classes.list());
+      List<HasMetadata> existing = QuotaLedger.kindsChargedWith(kind).stream()
+          .<HasMetadata>flatMap(each -> existing(each, quota.getMetadata().getNamespace()).stream()).toList();
       existing.forEach(object -> ledger.charge(object, 1));
       if (quota.getStatus() != null) {
         ledger.raiseTo(quota.getStatus().getUsed(), dryRun.timers().now());

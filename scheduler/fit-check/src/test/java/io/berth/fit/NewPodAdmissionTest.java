@@ -25,7 +25,9 @@ import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.NodeAllocatableResource;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class NewPodAdmissionTest {
@@ -117,6 +119,23 @@ final class NewPodAdmissionTest {
       assertThat(unknown.ask(GPU_ROOM).doubts()).singleElement().asString().contains("3 would fit", "extendedResourceToleration()");
       assertThat(unknown.ask(about(pod("huge").withoutUid().lim(GPU, "8"))).doubts()).isEmpty();
       assertThat(on.ask(GPU_ROOM).fitting()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void aQuotaOfAnExtendedResourceCountsTheClaimsOfItsClass() throws InterruptedException {
+    var named = gpuClass().edit().editOrNewSpec().withExtendedResourceName("example.com/gpu").endSpec().build();
+    try (var check = load(node("n1", "16"), named, gpus("n1", 8), oneGpu(), quota("'requests.example.com/gpu': 3", ""))) {
+      assertThat(check.ask(headroom(withGpu(newPod("train", "1")))).fitting()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void devicesThatTakeResourcesOfTheirNodePutAnAnswerInDoubt() throws InterruptedException {
+    var slice = gpus("n1", 1);
+    slice.getSpec().getDevices().get(0).setNodeAllocatableResources(Map.of("cpu", new NodeAllocatableResource()));
+    try (var check = load(node("n1", "16"), slice)) {
+      assertThat(check.ask(about(pod("a").cpu("1"))).doubts()).singleElement().asString().contains("nodeAllocatableResources");
     }
   }
 }

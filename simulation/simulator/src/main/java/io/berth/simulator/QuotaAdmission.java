@@ -22,12 +22,13 @@ final class QuotaAdmission {
       new ResourceKind<>("", "v1", "resourcequotas", "ResourceQuota", true, ResourceQuota.class);
 
   private final ClusterCore core;
-  private final Map<String, Map<ResourceKind<?>, List<QuotaLedger>>> byNamespace = new HashMap<>();
+  private final Map<String, Map<List<ResourceKind<?>>, List<QuotaLedger>>> byNamespace = new HashMap<>();
   private final Set<ResourceKind<?>> observed = new HashSet<>();
 
   QuotaAdmission(ClusterCore core) {
     this.core = core;
     core.table(QUOTAS).observe((quota, sign) -> byNamespace.remove(namespace(quota)));
+    core.table(ResourceKind.DEVICE_CLASSES).observe((deviceClass, sign) -> byNamespace.clear());
   }
 
   /** Returns the API server's reason for refusing the object, if there is one. */
@@ -45,20 +46,22 @@ final class QuotaAdmission {
       return Optional.empty();
     }
     String namespace = namespace(object);
-    List<QuotaLedger> all =
-        byNamespace.computeIfAbsent(namespace, key -> new HashMap<>()).computeIfAbsent(kind, key -> count(kind, namespace));
+    List<QuotaLedger> all = byNamespace.computeIfAbsent(namespace, key -> new HashMap<>())
+        .computeIfAbsent(QuotaLedger.kindsChargedWith(kind), key -> count(kind, namespace));
     return QuotaLedger.refusal(all, object, charged, core.timers().now());
   }
 
   private List<QuotaLedger> count(ResourceKind<?> kind, String namespace) {
-    if (observed.add(kind)) {
-      core.table(kind).observe((object, sign) -> byNamespace.getOrDefault(namespace(object), Map.of())
-          .getOrDefault(kind, List.of()).forEach(ledger -> ledger.charge(object, sign)));
+    List<QuotaLedger> ledgers = core.table(QUOTAS).list(namespace).stream().filter(quota -> quota.getSpec() != null)
+        .map(quota -> new QuotaLedger(kind, quota, core.table(ResourceKind.DEVICE_CLASSES).list())).toList();
+    List<ResourceKind<?>> kinds = QuotaLedger.kindsChargedWith(kind);
+    for (ResourceKind<?> each : kinds) {
+      if (observed.add(each)) {
+        core.table(each).observe((object, sign) -> byNamespace.getOrDefault(namespace(object), Map.of())
+            .getOrDefault(kinds, List.of()).forEach(ledger -> ledger.charge(object, sign)));
+      }
+      ledgers.forEach(ledger -> core.table(each).list(namespace).forEach(object -> ledger.charge(object, 1)));
     }
-    List<QuotaLedger> ledgers =
-        core.table(QUOTAS).list(namespace).stream().filter(quota -> quota.getSpec() != null).map(quota -> new QuotaLedger(kind, quota))
-            .toList();
-    ledgers.forEach(ledger -> core.table(kind).list(namespace).forEach(object -> ledger.charge(object, 1)));
     return ledgers;
   }
 

@@ -29,6 +29,9 @@ public record GpuNames(Set<String> extra) {
   private static final String THOUSANDTHS = "/gpu-milli";
   private static final String MIG_CLASS = "mig.nvidia.com";
   private static final Pattern ACCELERATOR = Pattern.compile("(?i).*(gpu|neuron|gaudi|ascend|\\b[tn]pu\\b).*");
+  /** Names such as {@code nvidia.com/a100}. The domain alone does not tell, since NVIDIA's network cards have it too. */
+  private static final Pattern MODEL = Pattern.compile("(?i)(nvidia|amd)\\.com/(.*[-_.])?"
+      + "(tesla|geforce|quadro|titan|[rg]tx|radeon|instinct|a2|[lt]4|(g[abhpv]|tu|ad|mi|[abhklpv])[1-9]\\d).*");
   private static final Pattern NO_DEVICE = Pattern.compile("(?i).*/.*(mem|cores|core$|tiles|monitoring|direct).*");
   private static final Map<ResourceName, BigDecimal> USUAL_UNITS = new ConcurrentHashMap<>();
 
@@ -106,7 +109,12 @@ public record GpuNames(Set<String> extra) {
   /** Returns whether an extended resource or a driver has the name of an accelerator, but does not count. */
   public boolean isUncountedAccelerator(String name) {
     boolean counts = name.contains("/") ? isResource(ResourceName.of(name)) : isDriver(name);
-    return !counts && ACCELERATOR.matcher(name).matches() && !NO_DEVICE.matcher(name).matches();
+    return !counts && (ACCELERATOR.matcher(name).matches() || MODEL.matcher(name).matches()) && !NO_DEVICE.matcher(name).matches();
+  }
+
+  /** Returns whether an extended resource is a MIG profile, which counts as one GPU for each of its slices. */
+  public static boolean isMigProfile(String name) {
+    return MIG.matcher(name).matches();
   }
 
   /** Returns the last two parts of the domain of a resource or driver: {@code intel.com} for {@code gpu.intel.com/xe}. */

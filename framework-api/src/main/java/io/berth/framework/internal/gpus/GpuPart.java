@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * fractions of the device's capacities. Charges are rounded down to millionths, so those of one GPU never add up to more than 1.
  * Immutable, and equal for devices that cost the same on the same node.
  *
+ * <p>A capacity of which a claim takes nothing by default is left out, unless all are such. With four shares and optional memory, four
+ * claims fill the GPU, so each costs 0.25.
+ *
  * @param node the device's node, or the empty string if several nodes can use it
  * @param size the GPUs that the whole device stands for
  * @param capacities by name without a domain
@@ -30,6 +33,10 @@ public record GpuPart(String node, Ratio size, boolean shareable, Map<String, Ca
 
   /** One capacity of a device, in thousandths, with the policy that rounds requests up. */
   public record Capacity(BigInteger value, @Nullable CapacityRequestPolicy policy) {
+    boolean isOptional() {
+      return takenBy(null).signum() == 0;
+    }
+
     BigInteger takenBy(@Nullable BigInteger requested) {
       if (requested == null) {
         return policy == null || policy.getDefault() == null ? value : milli(policy.getDefault());
@@ -90,7 +97,12 @@ public record GpuPart(String node, Ratio size, boolean shareable, Map<String, Ca
       return size;
     }
     Map<String, BigInteger> totals = new HashMap<>();
-    capacities.forEach((name, capacity) -> totals.put(name, capacity.value));
+    boolean allOptional = capacities.values().stream().allMatch(Capacity::isOptional);
+    capacities.forEach((name, capacity) -> {
+      if (allOptional || !capacity.isOptional()) {
+        totals.put(name, capacity.value);
+      }
+    });
     return size.times(Ratio.meanFraction(consumed, totals));
   }
 }

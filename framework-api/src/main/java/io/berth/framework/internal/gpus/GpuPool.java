@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +25,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The physical GPUs behind the devices of one DRA pool. Immutable.
  *
- * <p>A counter set is one GPU, and so are the fixed partitions that name one parent. Any other device is a GPU by itself. A partition is the
- * mean of its fractions of the set's counters; a fixed one is its fraction of its siblings' memory. The largest fraction would not do, since
- * drivers give each memory slice a counter of its own, which one partition takes whole. A device beside which no other fits is the whole GPU.
+ * <p>A counter set is one GPU, and so are the fixed partitions that name one parent or one PCI address. Any other device is a GPU by
+ * itself.
+ *
+ * <p>A partition is the mean of its fractions of the set's counters; a fixed one is its fraction of its siblings' memory. The largest
+ * fraction would not do, since drivers give each memory slice a counter of its own, which one partition takes whole. A device beside which
+ * no other fits is the whole GPU.
  *
  * <p>For example, a set has 80Gi of memory and 100 cores. A partition of 20Gi and 15 cores is (0.25 + 0.15) / 2 = 0.2 GPUs. The partitions
  * that fit together never add up to more than 1.
@@ -37,6 +41,8 @@ public final class GpuPool {
 
   /** The attributes by which the drivers of NVIDIA and AMD name the GPU of a fixed partition. */
   private static final List<String> PARENT = List.of("parentUUID", "parentPciAddr", "parentDeviceID");
+  /** The types of devices that are a whole GPU. NVIDIA's driver may offer one GPU both for containers and for pass-through. */
+  private static final Set<String> WHOLE_TYPES = Set.of("gpu", "vfio", "amdgpu");
   private static final String MEMORY = "memory";
 
   private final String driver;
@@ -108,7 +114,8 @@ public final class GpuPool {
 
     private void group(Device device) {
       List<DeviceCounterConsumption> uses = requireNonNullElse(device.getConsumesCounters(), List.of());
-      String parent = PARENT.stream().flatMap(name -> attribute(device, name)).findFirst().orElse(null);
+      boolean isWhole = attribute(device, "type").anyMatch(WHOLE_TYPES::contains);
+      String parent = PARENT.stream().flatMap(name -> attribute(device, name)).findFirst().orElse(isWhole ? null : addressOf(device));
       if (!uses.isEmpty()) {
         uses.forEach(use -> bySet.computeIfAbsent(use.getCounterSet(), unused -> new ArrayList<>())
             .add(new Draw(device.getName(), amounts(use.getCounters()))));
@@ -119,12 +126,21 @@ public final class GpuPool {
       }
     }
 
+    /** Returns the device's node and its PCI address there, or {@code null} if it lacks either. */
+    private @Nullable String addressOf(Device device) {
+      String node = nodeOf(device.getName());
+      return node.equals(NO_NODE) ? null : attribute(device, "pciBusID").findFirst().map(bus -> node + "/" + bus).orElse(null);
+    }
+
     void measure() {
       bySet.forEach((set, draws) -> measureSet(draws, counters.getOrDefault(set, Map.of())));
       byParent.values().forEach(this::measureFixedPartitions);
+      Set<String> counted = new HashSet<>(byParent.keySet());
       for (Device device : whole) {
         sizes.put(device.getName(), Ratio.ONE);
-        if (attribute(device, "uuid").noneMatch(byParent::containsKey)) { // or its partitions have counted it
+        String address = addressOf(device);
+        boolean isFirstAtAddress = address == null || counted.add(address);
+        if (isFirstAtAddress && attribute(device, "uuid").noneMatch(byParent::containsKey)) { // or its partitions have counted it
           countGpu(Stream.of(device.getName()));
         }
       }

@@ -9,8 +9,10 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.ResourceQuotaSpec;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The usage of one ResourceQuota by the objects of one kind. Not thread-safe.
+ * The usage of one ResourceQuota by the objects of one kind, or of {@linkplain #kindsChargedWith kinds that share amounts}.
+ * Not thread-safe.
  *
  * <p>Source: apiserver/pkg/admission/plugin/resourcequota/controller.go (CheckRequest), v0.38.
  */
@@ -35,6 +38,7 @@ public final class QuotaLedger {
 
   private final ResourceKind<?> kind;
   private final String name;
+  private final Map<String, String> resourceByClass = new HashMap<>();
   private final ResourceQuotaSpec spec;
   private final SortedMap<String, ExactQuantity> hard;
   private final Map<String, ExactQuantity> used = new HashMap<>();
@@ -44,11 +48,19 @@ public final class QuotaLedger {
       new TreeSet<>(Comparator.comparing(QuotaLedger::chargedUntil).thenComparing(pod -> pod.getMetadata().getName()));
 
   /** Creates an empty ledger for a quota that has a spec. */
-  public QuotaLedger(ResourceKind<?> kind, ResourceQuota quota) {
+  public QuotaLedger(ResourceKind<?> kind, ResourceQuota quota, Collection<DeviceClass> classes) {
     this.kind = kind;
     name = quota.getMetadata().getName();
     spec = quota.getSpec();
     hard = PodAmounts.exact(spec.getHard());
+    classes.stream().filter(each -> each.getSpec() != null && each.getSpec().getExtendedResourceName() != null)
+        .forEach(each -> resourceByClass.put(each.getMetadata().getName(), each.getSpec().getExtendedResourceName()));
+  }
+
+  /** Returns the kinds that must be charged to one ledger, this one included. Pods and claims both use extended resources. */
+  public static List<ResourceKind<?>> kindsChargedWith(ResourceKind<?> kind) {
+    List<ResourceKind<?>> sharing = List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS);
+    return sharing.contains(kind) ? sharing : List.of(kind);
   }
 
   /**
@@ -84,19 +96,24 @@ public final class QuotaLedger {
         released = !terminating.remove(pod);
       }
     }
-    add(released ? QuotaUsage.ofExistence(kind) : QuotaUsage.of(kind, object), sign);
+    add(released ? QuotaUsage.ofExistence(ResourceKind.PODS) : usageOf(object), sign);
   }
 
   /** A pod that outlasts its deletion by another grace period, as on a lost node, counts like a finished one. */
   private void releaseStuckPods(Instant now) {
     while (!terminating.isEmpty() && chargedUntil(terminating.first()).isBefore(now)) {
       charge(terminating.first(), -1);
-      add(QuotaUsage.ofExistence(kind), 1);
+      add(QuotaUsage.ofExistence(ResourceKind.PODS), 1);
     }
   }
 
   private static Instant chargedUntil(Pod pod) {
     return Instant.parse(pod.getMetadata().getDeletionTimestamp()).plusSeconds(pod.getMetadata().getDeletionGracePeriodSeconds());
+  }
+
+  private Map<String, ExactQuantity> usageOf(HasMetadata object) {
+    ResourceKind<?> own = kindsChargedWith(kind).stream().filter(each -> each.type().isInstance(object)).findFirst().orElse(kind);
+    return QuotaUsage.of(own, object, resourceByClass);
   }
 
   private void add(Map<String, ExactQuantity> usage, int sign) {
@@ -115,8 +132,8 @@ public final class QuotaLedger {
   }
 
   private Optional<String> exceeded(HasMetadata object, @Nullable HasMetadata earlier) {
-    Map<String, ExactQuantity> charged = earlier == null ? Map.of() : QuotaUsage.of(kind, earlier);
-    Map<String, ExactQuantity> requested = new HashMap<>(QuotaUsage.of(kind, object));
+    Map<String, ExactQuantity> charged = earlier == null ? Map.of() : usageOf(earlier);
+    Map<String, ExactQuantity> requested = new HashMap<>(usageOf(object));
     requested.replaceAll((resource, amount) -> amount.plus(amount(charged, resource).times(-1)));
     List<String> over = hard.keySet().stream()
         .filter(resource -> amount(requested, resource).compareTo(ExactQuantity.ZERO) > 0)

@@ -40,7 +40,8 @@ final class QuotaUsage {
     return Map.of("count/" + kind.plural() + (kind.group().isEmpty() ? "" : "." + kind.group()), ONE);
   }
 
-  static Map<String, ExactQuantity> of(ResourceKind<?> kind, HasMetadata object) {
+  /** Returns the charge of an object, given the extended resources of the device classes that have one. */
+  static Map<String, ExactQuantity> of(ResourceKind<?> kind, HasMetadata object, Map<String, String> resourceByClass) {
     var usage = new HashMap<>(ofExistence(kind));
     if (object instanceof Pod pod && !isFinished(pod)) {
       usage.put(kind.plural(), ONE);
@@ -56,8 +57,8 @@ final class QuotaUsage {
       }
     } else if (object instanceof ResourceClaim claim && claim.getSpec() != null && claim.getSpec().getDevices() != null) {
       for (DeviceRequest request : claim.getSpec().getDevices().getRequests()) {
-        devicesByClass(request).forEach(
-            (name, count) -> usage.merge(name + ".deviceclass.resource.k8s.io/devices", ExactQuantity.ofValue(count), ExactQuantity::plus));
+        devicesByClass(request).forEach((deviceClass, count) -> quotaNames(claim, deviceClass, resourceByClass.get(deviceClass))
+            .forEach(name -> usage.merge(name, ExactQuantity.ofValue(count), ExactQuantity::plus)));
       }
     }
     return usage;
@@ -77,6 +78,15 @@ final class QuotaUsage {
       }
     });
     return usage;
+  }
+
+  /** Devices also count as the extended resources of their class, unless the claim was made for a pod that is charged for those. */
+  private static List<String> quotaNames(ResourceClaim claim, String deviceClass, @Nullable String extendedResource) {
+    String devices = deviceClass + ".deviceclass.resource.k8s.io/devices";
+    Map<String, String> annotations = Objects.requireNonNullElse(claim.getMetadata().getAnnotations(), Map.of());
+    return extendedResource == null || "true".equals(annotations.get("resource.kubernetes.io/extended-resource-claim"))
+        ? List.of(devices)
+        : List.of(devices, "requests." + extendedResource, "requests.deviceclass.resource.kubernetes.io/" + deviceClass);
   }
 
   private static boolean isFinished(Pod pod) {

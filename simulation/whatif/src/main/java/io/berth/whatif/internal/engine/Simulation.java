@@ -201,6 +201,7 @@ public final class Simulation {
 
   /** Warns of what the input lacks for the decisions so far, which include evictions or not. */
   public void warnOfGaps(boolean evictions, Problems out) {
+    Caveats.tellIgnoredDevices(world.cluster().events(), out);
     List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
     List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
     world.warnOfTimedRefusals(out);
@@ -252,7 +253,6 @@ public final class Simulation {
     TolerationGaps.warn(input, world, outcome.pending(), problems);
     Caveats.warnOfLostPods(plane.nodes().lostBarePods(), problems);
     Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), problems);
-    Caveats.tellIgnoredDevices(world.cluster().events(), problems);
     warnOfGaps(!plane.nodes().drains().isEmpty() || !world.preempted().isEmpty() || world.plans().isEnabled(), problems);
     return new Report(
         counts(wishes, outcome),

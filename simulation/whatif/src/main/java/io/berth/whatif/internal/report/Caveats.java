@@ -58,6 +58,9 @@ public final class Caveats {
     for (RecordedEvent event : events) {
       if (event.reason().equals("ResourcePoolIgnored") || event.reason().equals("ResourceSliceIgnored")) {
         problems.guess(event.note(), new Problem(null, "ResourceSlice " + event.regarding(), "", event.note(), "none of its devices is given away"));
+      } else if (event.reason().equals("NodeResourcesIgnored")) {
+        problems.guess(event.note(),
+            new Problem(null, "ResourceSlice " + event.regarding(), "", event.note(), "let the pods request them"));
       } else if (event.reason().matches("FailedResourceClaimCreation|FailedBinding") && event.note().contains("exceeded quota")) {
         problems.warning("claim quota", new Problem(null, "Pod " + event.regarding(), "", event.note(), "the pod waits for its claim"));
       }
