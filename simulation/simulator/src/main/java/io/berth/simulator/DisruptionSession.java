@@ -60,6 +60,8 @@ final class DisruptionSession {
   /** The most pods seen of each controller whose scale a snapshot lacks, by UID. */
   private final Map<String, Integer> assumedScales = new HashMap<>();
 
+  /** The reasons why the cluster's controller could not compute budgets of a snapshot, such as an owner without a scale subresource. */
+  private final Map<ObjectKey, String> syncFailures = new HashMap<>();
   private boolean synced;
 
   /** The number of replicas that the object with this UID asks for. */
@@ -94,6 +96,12 @@ final class DisruptionSession {
     }
     if (snapshot && before == null && after != null && isCounted(after.getStatus())) {
       trusted.add(key);
+    }
+    if (after == null) {
+      syncFailures.remove(key);
+    } else if (snapshot && before == null && after.getStatus() != null) {
+      after.getStatus().getConditions().stream().filter(condition -> "SyncFailed".equals(condition.getReason()))
+          .forEach(condition -> syncFailures.put(key, Objects.requireNonNullElse(condition.getMessage(), "")));
     }
     queue.add(key);
   }
@@ -154,13 +162,13 @@ final class DisruptionSession {
     int expected = 0;
     int desired = 0;
     if (most != null) {
-      expected = expectedScale(covered);
+      expected = expectedScale(budget, covered);
       desired = Math.max(0, expected - scaled(most, expected));
     } else if (least != null && least.getStrVal() == null) {
       expected = covered.size();
       desired = scaled(least, expected);
     } else if (least != null) {
-      expected = expectedScale(covered);
+      expected = expectedScale(budget, covered);
       desired = scaled(least, expected);
     }
     status.setCurrentHealthy(healthy);
@@ -208,7 +216,11 @@ final class DisruptionSession {
     counts.forEach((uid, count) -> assumedScales.merge(uid, count, Math::max));
   }
 
-  private int expectedScale(List<Pod> covered) throws UnknownScaleException {
+  private int expectedScale(PodDisruptionBudget budget, List<Pod> covered) throws UnknownScaleException {
+    String failure = syncFailures.get(ObjectKey.of(budget));
+    if (failure != null) {
+      throw new UnknownScaleException(failure);
+    }
     Set<Scale> scales = new HashSet<>();
     Set<String> owners = new HashSet<>();
     for (Pod pod : covered) {

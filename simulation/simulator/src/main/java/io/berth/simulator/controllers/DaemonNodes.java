@@ -44,7 +44,7 @@ final class DaemonNodes {
 
   /** The properties of a node that the status and the rollout count. */
   private enum Trait {
-    DESIRED, SCHEDULED, MISSCHEDULED, READY, AVAILABLE, UPDATED, SURGING
+    DESIRED, SCHEDULED, MISSCHEDULED, READY, AVAILABLE, UPDATED, SURGING, MISSCHEDULED_UNAVAILABLE
   }
 
   private final DaemonSet set;
@@ -61,6 +61,8 @@ final class DaemonNodes {
 
   /** Available pods of an old revision that wait for their turn, by node. */
   private final Map<String, Pod> outdated = new TreeMap<>();
+  /** In a rollout with a surge, those on nodes that get no new pod. They go while more pods are available than desired. */
+  private final Map<String, Pod> surplus = new TreeMap<>();
 
   DaemonNodes(DaemonSet set, Revisions revisions) {
     this.set = set;
@@ -114,9 +116,11 @@ final class DaemonNodes {
     }
     int desired = count(Trait.DESIRED);
     int limit = Math.max(1, Rollout.share(surges ? maxSurge : maxUnavailable, desired, true));
-    int turns = Math.max(0, limit - (surges ? count(Trait.SURGING) : desired - count(Trait.AVAILABLE)));
+    int unavailable = desired - count(Trait.AVAILABLE) + count(Trait.MISSCHEDULED_UNAVAILABLE);
+    int turns = Math.max(0, limit - (surges ? count(Trait.SURGING) : unavailable));
     if (surges) {
       outdated.keySet().stream().limit(turns).forEach(actions.createOn::add);
+      surplus.values().stream().limit(Math.max(0, count(Trait.AVAILABLE) + surplus.size() - desired)).forEach(actions.delete::add);
     } else {
       outdated.values().stream().limit(turns).forEach(actions.delete::add);
     }
@@ -128,14 +132,17 @@ final class DaemonNodes {
     List<Pod> kept = node != null && template.shouldContinueRunning(node) ? keep(OwnedPods.active(pods), sync) : List.of();
     pods.stream().filter(pod -> !PodRules.isTerminating(pod) && !kept.contains(pod)).forEach(actions.delete::add);
     outdated.remove(name);
+    surplus.remove(name);
     if (desired && (surges ? kept : pods).isEmpty()) {
       actions.createOn.add(name);
-    } else if (desired && rolling && kept.size() == 1 && !isUpdated(kept.get(0))) {
-      replace(name, kept.get(0), actions, sync);
+    } else if (rolling && kept.size() == 1 && !isUpdated(kept.get(0))) {
+      retire(name, desired, kept.get(0), actions, sync);
     }
     mark(name, Trait.DESIRED, desired);
     mark(name, Trait.SCHEDULED, desired && !pods.isEmpty());
     mark(name, Trait.MISSCHEDULED, !desired && node != null && !pods.isEmpty());
+    mark(name, Trait.MISSCHEDULED_UNAVAILABLE,
+        !desired && node != null && !pods.isEmpty() && kept.stream().noneMatch(pod -> isAvailable(pod, sync)));
     mark(name, Trait.READY, desired && kept.stream().anyMatch(PodRules::isReady));
     mark(name, Trait.AVAILABLE, desired && kept.stream().anyMatch(pod -> isAvailable(pod, sync)));
     mark(name, Trait.UPDATED, desired && kept.size() == 1 && isUpdated(kept.get(0)));
@@ -152,11 +159,12 @@ final class DaemonNodes {
     return isAvailable(fresh, sync) || !PodRules.isReady(old) ? List.of(fresh) : List.of(old, fresh);
   }
 
-  /** An old pod that is unavailable anyway does not wait for its turn. */
-  private void replace(String node, Pod old, Actions actions, Sync sync) {
+  /** An old pod that is unavailable anyway does not wait for its turn. A node that is no longer desired gets no new pod. */
+  private void retire(String node, boolean desired, Pod old, Actions actions, Sync sync) {
     if (isAvailable(old, sync)) {
-      outdated.put(node, old);
-    } else if (surges) {
+      Map<String, Pod> waiting = surges && !desired ? surplus : outdated;
+      waiting.put(node, old);
+    } else if (surges && desired) {
       actions.createOn.add(node);
     } else {
       actions.delete.add(old);
