@@ -86,7 +86,7 @@ final class GangPreemption {
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
-    if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsRelease(it))) {
+    if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsVictimsOfAnother(it) || awaitsRelease(it))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes", Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
@@ -115,6 +115,14 @@ final class GangPreemption {
     Set<String> releasingLate = handle.runner().victimExtensions().stream().map(Plugin::name).collect(Collectors.toSet());
     return reservation.expires() && handle.planning().trial(trial -> reservation.placements().stream()
         .anyMatch(placement -> releasingLate.contains(trial.fits(placement.pod(), placement.node()).plugin())));
+  }
+
+  /** The winner of a later request counts on its node already. Until its victims are gone too, the gang's room there seems to be taken. */
+  private boolean awaitsVictimsOfAnother(Reservation reservation) {
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    return reservation.placements().stream().map(RoomRequest.Placement::node).distinct()
+        .flatMap(node -> Stream.ofNullable(snapshot.node(node))).flatMap(node -> node.pods().stream())
+        .anyMatch(pod -> handle.room().isVictim(pod) && handle.room().isLeaving(pod));
   }
 
   private static PostFilterResult result(Code code, String message, Set<String> waitsFor) {
