@@ -34,7 +34,7 @@ final class Attempt {
   final VictimRules rules;
   private final Handle handle;
   private final LossEstimates.@Nullable Estimate losses;
-  private final Map<Unit, Loss> lossByUnit = new IdentityHashMap<>(0);
+  private final IdentityHashMap<Unit, Loss> lossByUnit = new IdentityHashMap<>(0);
   private final PreemptionEvaluator.PossibleVictims possible;
   private final VictimOrder order;
   private final Snapshot snapshot;

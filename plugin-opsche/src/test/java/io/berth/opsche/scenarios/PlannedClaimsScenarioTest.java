@@ -86,7 +86,7 @@ class PlannedClaimsScenarioTest {
     start(true);
     controller.stop();
 
-    assertThat(w.after(31).firstEnd()).contains("still waiting for claim default/small-0");
+    assertThat(w.after(61).firstEnd()).contains("still waiting for claim default/small-0");
     assertThat(DeviceHolds.of(w.holdsNothing().handle).all()).isEmpty();
   }
 

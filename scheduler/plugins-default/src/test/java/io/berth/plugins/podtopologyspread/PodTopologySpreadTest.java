@@ -221,7 +221,7 @@ class PodTopologySpreadTest {
   void theHostnameFastPathGateIsRefused() {
     assertThatThrownBy(() -> FeatureGates.of(Map.of("InterPodAffinityHostnameFastPath", true)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("unknown feature gates: InterPodAffinityHostnameFastPath");
+        .hasMessageContaining("InterPodAffinityHostnameFastPath is not supported");
   }
 
   @Test

@@ -68,7 +68,8 @@ public final class CheaperVictims {
   }
 
   private static boolean isMuchLess(Loss later, Loss now) {
-    return now.gpuSeconds() > 0 || later.gpuSeconds() > 0
+    boolean losesGpus = now.gpuSeconds() > 0 || later.gpuSeconds() > 0;
+    return losesGpus
         ? now.gpuSeconds() - later.gpuSeconds() > Math.max(later.gpuSeconds(), (double) GPU_SECONDS)
         : now.cpuSeconds() - later.cpuSeconds() > Math.max(later.cpuSeconds(), (double) CPU_SECONDS);
   }

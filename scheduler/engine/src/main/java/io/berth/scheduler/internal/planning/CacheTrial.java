@@ -99,7 +99,7 @@ final class CacheTrial implements SearchTrial {
     checkOpen();
     PodInfo placed = placed(pod);
     Consumer<TrialExtensions> announce = placed == null ? null : plugin -> plugin.removedInTrial(placed);
-    if (placed != null) {
+    if (placed != null && announce != null) {
       draft.remove(placed);
       tellPlugins(announce); // a plugin that fails goes on counting the pod, which is safe
     }
