@@ -153,7 +153,8 @@ class SimulateScenarioTest {
         .contains("default/going\n  is being deleted\n");
     assertThat(Ran.withStdin(input, "simulate", "-", "--explain", "foreign").err())
         .isEqualTo(
-            "warning: --explain default/foreign: the pod asks for a scheduler that is not simulated; only default-scheduler is; see --scheduler-name\n");
+            "warning: --explain default/foreign: the pod asks for a scheduler that is not simulated; only default-scheduler is; see --scheduler-name,"
+                + " or give that scheduler's file with --config\n");
     ran = Ran.withStdin(input, "simulate", "-", "--scheduler-name", "other", "-o", "yaml");
     assertThat(ran.out()).contains("placed: 1\n").contains("pod: foreign\n  node: n1\n");
   }
