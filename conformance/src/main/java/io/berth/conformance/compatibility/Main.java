@@ -71,14 +71,14 @@ public final class Main {
     return current.with(compileForBoth(sources)).run(ApiProgram.MAIN_CLASS, List.of());
   }
 
-  /** Runs the release's samples that need no arguments. */
+  /** Compiles the release's samples, and runs those that need neither arguments nor a real cluster. */
   private String runSamples() throws IOException, InterruptedException {
     Path sources = released.root().resolve("examples/src/main/java");
     Path classes = compileForBoth(sources);
     int count = 0;
     for (Path file : Build.filesUnder(sources, ".java")) {
       String source = Files.readString(file);
-      if (source.contains("void main(") && !source.contains("(args)")) {
+      if (source.contains("void main(") && !source.contains("(args)") && !source.contains("KubernetesClientBuilder")) {
         current.with(classes).run(Build.className(sources.relativize(file)), List.of());
         count++;
       }
