@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pods that have ended while their claims are still reserved for them. A device plugin's GPUs are free at once, but a claim's only when a
- * controller has released it. Until then these devices are room that is coming free, and no job is evicted in their place.
+ * The pods that have ended while their claims are still reserved for them. A device plugin's GPUs are free at once, but a claim's only
+ * when a controller has released it. Until then these devices are room that is coming free, and no job is evicted for them.
  */
 public final class EndedPods {
   /** How long a release is counted on. */

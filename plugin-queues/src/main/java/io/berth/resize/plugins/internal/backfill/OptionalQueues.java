@@ -126,7 +126,7 @@ public final class OptionalQueues {
     return queues == null ? List.of() : queues.ended().all();
   }
 
-  /** Returns a value that is equal for pods of one queue and size whose jobs have the same minimums. A spare member differs from a needed one. */
+  /** Returns a value that is equal for needed pods of one queue and size whose jobs have the same minimums. */
   Object shapeOf(PodInfo pod) {
     PodGroupState gang = handle.podGroups().of(pod);
     List<Integer> minimums = gang == null ? List.of(1) : gang.root().tree().map(node -> node.minPods() + node.minChildren()).toList();

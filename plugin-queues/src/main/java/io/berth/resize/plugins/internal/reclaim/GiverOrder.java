@@ -21,8 +21,8 @@ import java.util.PriorityQueue;
  * The order in which queues give to one job. Placeholders and queues without a root come first, then the branches above their share, and
  * otherwise the queue that is last in the order of queues.
  *
- * <p>Queues are ranked anew after each victim. For example, two equal queues run four pods each on a node, and an owner needs the room of four.
- * They give in turn. If one gave three, it would be below its share, and would reclaim from the other.
+ * <p>Queues are ranked anew after each victim. For example, two equal queues run four pods each on a node, and an owner needs the
+ * room of four. They give in turn. If one gave three, it would be below its share, and would reclaim from the other.
  */
 final class GiverOrder {
   private static final Comparator<Rank> GIVES_FIRST = Comparator.comparing((Rank rank) -> !ReclaimCheck.isOrphan(rank.queue))

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a queue with a quota of 4 GPUs runs two small pods, and another queue has borrowed the other two GPUs. An urgent gang of
  * four may not reclaim, because its queue would then use six, and a preemption frees only two. It gets all four in one request.
  *
- * <p>An own victim that can simply start again frees no quota. If the small pods had room on a third node, the queue would soon use six GPUs,
- * and the other queue would reclaim in turn. So the job must be entitled to its reclaim with such victims running.
+ * <p>An own victim that can simply start again frees no quota. If the small pods had room on a third node, the queue would soon use
+ * six GPUs, and the other queue would reclaim in turn. So the job must be entitled to its reclaim with such victims running.
  */
 final class PreemptingReclaim {
   private final SharedFairShare shared;

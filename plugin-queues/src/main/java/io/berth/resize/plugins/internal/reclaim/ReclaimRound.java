@@ -209,7 +209,7 @@ final class ReclaimRound {
    * Returns the reclaims that the job's core finds, each member beside the earlier ones, and leaves no trace.
    *
    * @param nodes returns the nodes that a member may take, or {@code null} for all
-   * @param avoidedAsLastResort whether a member without other victims may take the {@linkplain #avoiding avoided} pods, after earlier victims
+   * @param avoidedAsLastResort whether a later member without other victims may take the {@linkplain #avoiding avoided} pods
    */
   List<ReclaimChoice> dryRun(AskingJob job, Function<Asker, @Nullable List<String>> nodes, boolean avoidedAsLastResort,
       Consumer<Refusal> onRefusal) {

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * The latest division of the cluster, and the ranks of queues under it.
  *
  * <p>Each node pool is divided by itself. A queue whose leaves are in several pools takes part in each of these divisions with the usage and
- * quota of the leaves there, and its published share is the sum. For example, a department has one team on H100s and one on T4s. Its first team
- * competes only with other teams on H100s, however many T4s the second uses.
+ * quota of the leaves there, and its published share is the sum. For example, a department has one team on H100s and one on T4s. Its
+ * first team competes only with other teams on H100s, however many T4s the second uses.
  */
 public final class Shares {
   private final QueueTree tree;
