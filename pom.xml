@@ -37,8 +37,10 @@
     <module>integrations/config</module>
     <module>simulation/whatif</module>
     <module>simulation/scenario-runner</module>
-    <module>simulation/scenario-core</module>
     <module>simulation/testkit-scenario</module>
+    <module>packaging/scenario-core</module>
+    <module>test-helpers/sweep</module>
+    <module>test-helpers/gangs</module>
     <module>integrations/cluster-fabric8</module>
     <module>integrations/admission-webhook</module>
     <module>integrations/metrics-micrometer</module>
@@ -78,6 +80,17 @@
         <version>${project.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- The test helpers are not published, so the BOM does not list them. -->
+        <groupId>io.berth</groupId>
+        <artifactId>berth-test-sweep</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.berth</groupId>
+        <artifactId>berth-test-gangs</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -185,7 +198,6 @@
               <dependency>io.prometheus:*</dependency>
             </ignoredUsedUndeclaredDependencies>
             <ignoredUnusedDeclaredDependencies>
-              <dependency>io.berth:berth-scenario-core</dependency>
               <dependency>io.berth:berth-testkit-scenario</dependency>
               <dependency>io.fabric8:kubernetes-model-*</dependency>
               <dependency>io.fabric8:kubernetes-client</dependency>

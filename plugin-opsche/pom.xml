@@ -36,7 +36,17 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-scenario-core</artifactId>
+      <artifactId>berth-test-sweep</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-test-gangs</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-scenario-runner</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -21,7 +21,15 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-scenario-core</artifactId>
+      <artifactId>berth-scenario-runner</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-default-profile</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-plugin-dynamicresources</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>

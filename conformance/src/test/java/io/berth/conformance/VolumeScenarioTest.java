@@ -9,7 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.plugins.DefaultPlugins;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.profile.DefaultProfile;
-import io.berth.scenario.internal.Gangs;
+import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerBuilder;
 import io.berth.simulator.Controller;

@@ -19,7 +19,7 @@ import org.xml.sax.SAXException;
  *     only tests have them
  */
 public record MavenModule(String name, Path folder, List<String> dependencies) {
-  private static final Set<String> NOT_LIBRARIES = Set.of("benchmarks", "conformance", "examples");
+  private static final Set<String> NOT_LIBRARIES = Set.of("benchmarks", "conformance", "examples", "test-gangs", "test-sweep");
 
   public MavenModule {
     dependencies = List.copyOf(dependencies);

@@ -19,7 +19,7 @@ class AllowedDependenciesTest {
    */
   private static final String TABLE = """
       (all)                     framework-api io.fabric8:kubernetes-model-* org.jspecify:jspecify org.slf4j:slf4j-api
-                                testkit:test org.junit.jupiter:*:test org.assertj:*:test
+                                testkit:test test-sweep:test test-gangs:test org.junit.jupiter:*:test org.assertj:*:test
       framework-api             tools.jackson.core:* com.fasterxml.jackson.core:jackson-databind
       testkit                   org.junit.jupiter:* org.assertj:assertj-core
       scheduler
@@ -28,10 +28,10 @@ class AllowedDependenciesTest {
       plugin-dynamicresources   dev.cel:cel com.google.protobuf:protobuf-java
                                 scenario-runner:test scheduler:test simulator:test plugins-default:test plugin-defaultpreemption:test
       plugin-opsche             tools.jackson.core:*
-                                scenario-core:test scheduler:test simulator:test default-profile:test plugin*:test
+                                scenario-runner:test scheduler:test simulator:test default-profile:test plugin*:test
       resize-accounting         *.jackson.core:jackson-databind
       plugin-queues             resize-accounting *.jackson.core:jackson-databind io.fabric8:kubernetes-client-api:test
-                                scenario-core:test scheduler:test simulator:test default-profile:test plugin*:test
+                                scenario-runner:test scheduler:test simulator:test default-profile:test plugin*:test
       default-profile           plugins-default plugin-defaultpreemption plugin-dynamicresources
       api-defaults
       fit-check                 scheduler api-defaults tools.jackson.core:*
@@ -50,10 +50,11 @@ class AllowedDependenciesTest {
       whatif                    manifests config scheduler simulator plugins-default plugin-* resize-accounting
                                 api-defaults tools.jackson.core:jackson-databind dev.cel:cel
       scenario-runner           testkit scheduler simulator plugins-default org.junit.jupiter:* org.assertj:assertj-core
-      scenario-core             scenario-runner testkit scheduler default-profile plugin-dynamicresources
-                                org.junit.jupiter:* org.assertj:assertj-core
-      testkit-scenario          scenario-core testkit scheduler simulator manifests config whatif
-                                org.junit.jupiter:* org.assertj:assertj-core
+      testkit-scenario          scenario-runner testkit scheduler simulator default-profile plugin-dynamicresources
+                                manifests config whatif org.junit.jupiter:* org.assertj:assertj-core
+      test-sweep
+      test-gangs                scenario-runner testkit simulator org.assertj:assertj-core
+      scenario-core             testkit-scenario
       admission-resize          plugin-queues
       bom
       bom-modules

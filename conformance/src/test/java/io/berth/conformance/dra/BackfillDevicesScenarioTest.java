@@ -1,7 +1,7 @@
 package io.berth.conformance.dra;
 
 import static io.berth.scenario.ScenarioAssertions.assertThat;
-import static io.berth.scenario.internal.Gangs.group;
+import static io.berth.scenario.internal.gangs.Gangs.group;
 import static io.berth.testkit.DeviceFixtures.claim;
 import static io.berth.testkit.DeviceFixtures.deviceClass;
 import static io.berth.testkit.DeviceFixtures.slice;

@@ -1,14 +1,14 @@
 package io.berth.conformance.gangs;
 
 import static io.berth.scenario.ScenarioAssertions.assertThat;
-import static io.berth.scenario.internal.Gangs.SETTLE;
-import static io.berth.scenario.internal.Gangs.bound;
-import static io.berth.scenario.internal.Gangs.condition;
-import static io.berth.scenario.internal.Gangs.evicted;
-import static io.berth.scenario.internal.Gangs.group;
-import static io.berth.scenario.internal.Gangs.members;
-import static io.berth.scenario.internal.Gangs.nodes;
-import static io.berth.scenario.internal.Gangs.upstream;
+import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
+import static io.berth.scenario.internal.gangs.Gangs.bound;
+import static io.berth.scenario.internal.gangs.Gangs.condition;
+import static io.berth.scenario.internal.gangs.Gangs.evicted;
+import static io.berth.scenario.internal.gangs.Gangs.group;
+import static io.berth.scenario.internal.gangs.Gangs.members;
+import static io.berth.scenario.internal.gangs.Gangs.nodes;
+import static io.berth.scenario.internal.gangs.Gangs.upstream;
 import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

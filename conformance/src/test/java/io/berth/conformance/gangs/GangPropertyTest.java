@@ -1,10 +1,10 @@
 package io.berth.conformance.gangs;
 
-import static io.berth.scenario.internal.Gangs.RACK;
-import static io.berth.scenario.internal.Gangs.group;
-import static io.berth.scenario.internal.Gangs.in;
-import static io.berth.scenario.internal.Gangs.members;
-import static io.berth.scenario.internal.Gangs.upstream;
+import static io.berth.scenario.internal.gangs.Gangs.RACK;
+import static io.berth.scenario.internal.gangs.Gangs.group;
+import static io.berth.scenario.internal.gangs.Gangs.in;
+import static io.berth.scenario.internal.gangs.Gangs.members;
+import static io.berth.scenario.internal.gangs.Gangs.upstream;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;

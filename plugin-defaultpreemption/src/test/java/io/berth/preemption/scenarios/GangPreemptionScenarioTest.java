@@ -1,15 +1,15 @@
 package io.berth.preemption.scenarios;
 
 import static io.berth.scenario.ScenarioAssertions.assertThat;
-import static io.berth.scenario.internal.Gangs.RACK;
-import static io.berth.scenario.internal.Gangs.bound;
-import static io.berth.scenario.internal.Gangs.evicted;
-import static io.berth.scenario.internal.Gangs.group;
-import static io.berth.scenario.internal.Gangs.in;
-import static io.berth.scenario.internal.Gangs.members;
-import static io.berth.scenario.internal.Gangs.nodes;
-import static io.berth.scenario.internal.Gangs.racks;
-import static io.berth.scenario.internal.Gangs.upstream;
+import static io.berth.scenario.internal.gangs.Gangs.RACK;
+import static io.berth.scenario.internal.gangs.Gangs.bound;
+import static io.berth.scenario.internal.gangs.Gangs.evicted;
+import static io.berth.scenario.internal.gangs.Gangs.group;
+import static io.berth.scenario.internal.gangs.Gangs.in;
+import static io.berth.scenario.internal.gangs.Gangs.members;
+import static io.berth.scenario.internal.gangs.Gangs.nodes;
+import static io.berth.scenario.internal.gangs.Gangs.racks;
+import static io.berth.scenario.internal.gangs.Gangs.upstream;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;

@@ -1,6 +1,6 @@
 package io.berth.opsche.scenarios;
 
-import static io.berth.scenario.internal.Gangs.group;
+import static io.berth.scenario.internal.gangs.Gangs.group;
 import static io.berth.testkit.Fixtures.matching;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
@@ -20,7 +20,7 @@ import io.berth.opsche.plan.Step;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
-import io.berth.scenario.internal.Gangs;
+import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;

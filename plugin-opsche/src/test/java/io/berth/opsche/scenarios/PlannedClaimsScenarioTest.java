@@ -10,7 +10,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.resize.plugins.Backfill;
-import io.berth.scenario.internal.Gangs;
+import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;

@@ -20,6 +20,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.PendingPod;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,5 +210,10 @@ class ScenarioTest {
     assertThatThrownBy(() -> Scenario.withNodes().when("p goes", stage -> stage.delete("p")).run())
         .hasMessage("there is no Pod p; there are []");
     assertThatThrownBy(() -> new Outcome("p", List.of())).hasMessage("nobody looked at pod p");
+  }
+
+  @Test
+  void manifestsWithoutTheirModuleFailWithItsName() {
+    assertThatThrownBy(Scenario.fromManifests(Path.of("cluster.yaml"))::run).hasMessageContaining("io.berth:berth-testkit-scenario");
   }
 }

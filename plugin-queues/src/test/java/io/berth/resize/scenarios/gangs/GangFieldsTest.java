@@ -1,8 +1,8 @@
 package io.berth.resize.scenarios.gangs;
 
 import static io.berth.resize.scenarios.gangs.GangFormats.kai;
-import static io.berth.scenario.internal.Gangs.SETTLE;
-import static io.berth.scenario.internal.Gangs.nodes;
+import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
+import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;

@@ -3,9 +3,9 @@ package io.berth.resize.scenarios.gangs;
 import static io.berth.resize.scenarios.gangs.GangFormats.kai;
 import static io.berth.resize.scenarios.gangs.GangFormats.kaiGroup;
 import static io.berth.resize.scenarios.gangs.GangFormats.kaiMembers;
-import static io.berth.scenario.internal.Gangs.bound;
-import static io.berth.scenario.internal.Gangs.evicted;
-import static io.berth.scenario.internal.Gangs.nodes;
+import static io.berth.scenario.internal.gangs.Gangs.bound;
+import static io.berth.scenario.internal.gangs.Gangs.evicted;
+import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 

@@ -3,11 +3,11 @@ package io.berth.resize.scenarios.gangs;
 import static io.berth.resize.scenarios.gangs.GangFormats.kai;
 import static io.berth.resize.scenarios.gangs.GangFormats.kaiGroup;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
-import static io.berth.scenario.internal.Gangs.SETTLE;
-import static io.berth.scenario.internal.Gangs.bound;
-import static io.berth.scenario.internal.Gangs.events;
-import static io.berth.scenario.internal.Gangs.evicted;
-import static io.berth.scenario.internal.Gangs.nodes;
+import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
+import static io.berth.scenario.internal.gangs.Gangs.bound;
+import static io.berth.scenario.internal.gangs.Gangs.events;
+import static io.berth.scenario.internal.gangs.Gangs.evicted;
+import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,9 @@
 package io.berth.resize.scenarios.gangs;
 
 import static io.berth.scenario.ScenarioAssertions.assertThat;
-import static io.berth.scenario.internal.Gangs.SETTLE;
-import static io.berth.scenario.internal.Gangs.bound;
-import static io.berth.scenario.internal.Gangs.upstream;
+import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
+import static io.berth.scenario.internal.gangs.Gangs.bound;
+import static io.berth.scenario.internal.gangs.Gangs.upstream;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;

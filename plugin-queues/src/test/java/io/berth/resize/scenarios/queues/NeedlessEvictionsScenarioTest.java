@@ -19,7 +19,7 @@ import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
-import io.berth.scenario.internal.Gangs;
+import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.Map;

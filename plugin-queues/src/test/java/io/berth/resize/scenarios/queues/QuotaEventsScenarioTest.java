@@ -28,7 +28,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
-import io.berth.scenario.internal.Gangs;
+import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.simulator.RecordedEvent;
 import io.berth.testkit.AffinityKind;
 import io.berth.testkit.PodFixture;

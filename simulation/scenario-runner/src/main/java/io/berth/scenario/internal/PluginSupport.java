@@ -7,7 +7,7 @@ import java.util.ServiceLoader;
 
 /**
  * The parts of a scenario that need the plugins for devices and preemption. The tests of those plugins are scenarios themselves, so
- * {@code berth-scenario-core} provides this service to users, and the modules below it provide it in their tests.
+ * {@code berth-testkit-scenario} provides this service to users, and the modules below it provide it in their tests.
  */
 public interface PluginSupport {
   /** Returns the provider on the class path. */

@@ -1,5 +1,11 @@
 package io.berth.scenario;
 
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
@@ -22,7 +28,6 @@ import io.berth.framework.model.PodInfo;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,12 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static io.berth.testkit.Fixtures.node;
-import static io.berth.testkit.Fixtures.pod;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Faults of plugins that a scheduler survives, and that a test must not overlook. */
 class StrictScenarioTest {
@@ -225,10 +224,5 @@ class StrictScenarioTest {
       assertThatThrownBy(() -> world.advance(Duration.ofSeconds(2))).hasMessageContaining("boom in task");
       assertThatThrownBy(world::strict).hasMessage("call strict() before the scheduler starts");
     }
-  }
-
-  @Test
-  void manifestsWithoutTheirModuleFailWithItsName() {
-    assertThatThrownBy(Scenario.fromManifests(Path.of("cluster.yaml"))::run).hasMessageContaining("io.berth:berth-testkit-scenario");
   }
 }

@@ -7,12 +7,14 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>berth-scenario-core</artifactId>
-  <name>Berth scenario core</name>
-  <description>Scenarios with the default profile, without manifests.</description>
+  <artifactId>berth-test-gangs</artifactId>
+  <name>Berth test helper for gangs</name>
+  <description>Fixtures for Berth's own scenarios with pod groups. Not published.</description>
   <properties>
     <berth.root>${project.basedir}/../..</berth.root>
-    <berth.module.name>io.berth.scenario.core</berth.module.name>
+    <berth.module.name>io.berth.scenario.gangs</berth.module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
   <dependencies>
     <dependency>
@@ -25,46 +27,17 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-scheduler</artifactId>
+      <artifactId>berth-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
       <artifactId>berth-scenario-runner</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.berth</groupId>
-      <artifactId>berth-plugin-dynamicresources</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
-      <artifactId>berth-default-profile</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <!-- Maven Central requires Javadoc also of an artifact whose only package is internal. -->
-          <excludePackageNames>none</excludePackageNames>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
   <profiles>
     <profile>
       <!-- The launcher's build leaves out the testkit, which this module needs. -->

@@ -1,4 +1,4 @@
-package io.berth.scenario.internal;
+package io.berth.scenario.internal.gangs;
 
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
