@@ -2,6 +2,7 @@ package io.berth.resize.scenarios.gangs;
 
 import static io.berth.resize.scenarios.gangs.GangFormats.kai;
 import static io.berth.resize.scenarios.gangs.GangFormats.kaiGroup;
+import static io.berth.resize.scenarios.gangs.GangFormats.kaiMembers;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
 import static io.berth.scenario.internal.gangs.Gangs.bound;
@@ -23,6 +24,7 @@ import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -191,6 +193,23 @@ class LostMembersScenarioTest {
     crashed().arrives(owner).after(SETTLE).then(bound("owner", 0)).run();
     crashed().when("the gang exceeds its quota", stage -> stage.update(KaiQueue.of("q", "").withQuota("cpu", 1000))).arrives(owner)
         .after(SETTLE).then(bound("owner", 1)).then(bound("small", 0)).run();
+  }
+
+  /** Returns the story up to the crash, with an equal gang {@code other} that was created at this time. */
+  private static Scenario crashedBesideEqualGang(String created, int... members) {
+    PodFixture[] other = kaiMembers("other", 2, (pod, number) -> pod.creationTimestamp(Instant.parse(created)));
+    return running("Job", pod -> pod.creationTimestamp(Instant.parse("2025-12-31T12:00:00Z"))).with(kaiGroup("other", 2)).arrives(other)
+        .after(SETTLE).when("a crash", crash(members).andThen(jobHas(2 - members.length))).after(SETTLE);
+  }
+
+  @Test
+  void aGangWithoutSurvivorsYieldsToAnOlderEqualGang() {
+    crashedBesideEqualGang("2025-12-31T11:00:00Z", 0, 1).then(bound("other", 2)).run();
+  }
+
+  @Test
+  void aGangWithoutSurvivorsKeepsItsRoomAgainstAYoungerEqualGang() {
+    crashedBesideEqualGang("2025-12-31T13:00:00Z", 0, 1).then(bound("other", 0)).then(LostMembersScenarioTest::isHeld).run();
   }
 
   /** Returns the story after so many crashes, each followed by the longest backoff and a short run. */

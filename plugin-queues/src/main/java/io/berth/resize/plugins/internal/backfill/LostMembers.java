@@ -58,7 +58,8 @@ final class LostMembers {
   private final Map<String, Loss> losses = new LinkedHashMap<>();
 
   /** The lost members of one gang, and when the first and the last of them are gone. */
-  private record Loss(IndexedGroup gang, List<PodInfo> lost, JobRoom entry, Instant firstGone, Instant lastGone) {}
+  private record Loss(IndexedGroup gang, List<PodInfo> lost, JobRoom entry, Instant firstGone, Instant lastGone,
+      Predicate<PodInfo> olderEquals) {}
 
   /** Follows the gangs of the pods that a test accepts, unless the period is zero. */
   LostMembers(Handle handle, OptionalQueues queues, Duration period, Predicate<PodInfo> isServed) {
@@ -95,8 +96,8 @@ final class LostMembers {
     Instant now = handle.timers().now();
     Instant gone = RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).filter(now::isBefore).orElse(now);
     losses.put(gang.id(), earlier == null
-        ? new Loss(gang, lost, entry, gone, gone)
-        : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone))));
+        ? new Loss(gang, lost, entry, gone, gone, queues.olderEqualsOf(gang.stranded()))
+        : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals));
     holds.put(earlier == null ? null : earlier.entry, entry);
     if (earlier == null) {
       DecisionLog.at(Level.INFO, LOG, handle.timers()).log("gang {} has lost pod {}, whose room is held", gang.root().name(), pod.key());
@@ -110,13 +111,18 @@ final class LostMembers {
       return JobRoom.Access.OPEN;
     }
     Loss loss = losses.get(gang);
-    if (loss != null && queues.priority(pod) == priority && !loss.gang.isBroken()
-        && handle.podGroups().of(pod) instanceof IndexedGroup other && other.isBroken()) {
-      return JobRoom.Access.OPEN; // only the other gang has survivors that would lose their work
+    if (loss != null && queues.priority(pod) == priority && yieldsTo(loss, pod)) {
+      return JobRoom.Access.OPEN;
     }
     return loss != null && queues.isOwnerAgainst(pod, () -> queues.standingOf(loss.entry))
         ? JobRoom.Access.LAST_RESORT
         : JobRoom.Access.CLOSED;
+  }
+
+  /** A gang without survivors has no work left to lose. It comes after a gang that has some, and after an older, equal job. */
+  private boolean yieldsTo(Loss loss, PodInfo pod) {
+    return !loss.gang.isBroken()
+        && (loss.olderEquals.test(pod) || (handle.podGroups().of(pod) instanceof IndexedGroup other && other.isBroken()));
   }
 
   private String gangOf(PodInfo pod) {

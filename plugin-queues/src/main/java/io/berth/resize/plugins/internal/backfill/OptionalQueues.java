@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -29,11 +30,16 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -126,8 +132,16 @@ public final class OptionalQueues {
     return queues == null ? List.of() : queues.ended().all();
   }
 
+  /** Returns a test for the pods of older jobs that have the queue and shape of the job with these members. */
+  Predicate<PodInfo> olderEqualsOf(Collection<PodInfo> members) {
+    PodAges ages = PodAges.of(handle);
+    Instant since = members.stream().map(ages::since).min(Comparator.naturalOrder()).orElse(Instant.MIN);
+    Set<Object> shapes = members.stream().map(this::shapeOf).collect(Collectors.toSet());
+    return pod -> ages.since(pod).isBefore(since) && shapes.contains(shapeOf(pod));
+  }
+
   /** Returns a value that is equal for needed pods of one queue and size whose jobs have the same minimums. */
-  Object shapeOf(PodInfo pod) {
+  private Object shapeOf(PodInfo pod) {
     PodGroupState gang = handle.podGroups().of(pod);
     List<Integer> minimums = gang == null ? List.of(1) : gang.root().tree().map(node -> node.minPods() + node.minChildren()).toList();
     List<Object> shape = List.of(minimums, gang != null && gang.hasMinimum(), pod.resources().onNode());

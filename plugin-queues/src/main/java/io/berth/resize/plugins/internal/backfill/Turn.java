@@ -13,7 +13,6 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.DecisionLog;
-import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +76,7 @@ final class Turn {
   /** The pods that were placed during the turn and are still there, by UID. */
   private final Map<String, PodInfo> placedSince = new LinkedHashMap<>();
   private Set<String> members = Set.of();
-  private Set<Object> shapes = Set.of();
+  private Predicate<PodInfo> olderEquals = pod -> false;
   /** The pods whose refusals show this turn. */
   private List<PodInfo> notified = List.of();
   private Choice choice;
@@ -93,7 +93,6 @@ final class Turn {
   private State state = State.DRAINING;
   private Instant obstructedAt;
   private final Instant began;
-  private final Instant waitsSince;
   private final Instant announceAt;
   private boolean announced;
 
@@ -127,7 +126,6 @@ final class Turn {
     lastEndAt = progressAt;
     obstructedAt = progressAt;
     began = progressAt;
-    waitsSince = choice.nodes.placed().stream().map(PodAges.of(handle)::since).min(Comparator.naturalOrder()).orElseThrow();
     announceAt = progressAt.plus(ANNOUNCED_AFTER);
   }
 
@@ -354,7 +352,7 @@ final class Turn {
     choice = next;
     reviewedStanding = standing();
     members = uids(job.pods());
-    shapes = job.core().stream().map(queues::shapeOf).collect(Collectors.toSet());
+    olderEquals = queues.olderEqualsOf(job.core());
     queues.admissionChanged(job.pods());
     awaited.clear();
     pods.forEach(pod -> awaited.put(pod.uid(), pod));
@@ -414,7 +412,7 @@ final class Turn {
     if (handle.podGroups().of(pod) instanceof IndexedGroup gang && gang.isBroken()) {
       return true;
     }
-    return PodAges.of(handle).since(pod).isBefore(waitsSince) && shapes.contains(queues.shapeOf(pod));
+    return olderEquals.test(pod);
   }
 
   private static List<PodInfo> existingPods(JobHold hold) {
