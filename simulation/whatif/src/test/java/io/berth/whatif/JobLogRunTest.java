@@ -329,6 +329,24 @@ class JobLogRunTest {
 
   private int attemptsInAWaitOf(int days) throws IOException {
     var attempts = new AtomicInteger();
+    SimulationResult result = counting(attempts, WhatIf.ofText(node("n1"))).withJobLog(log("0,a,8," + days + "d\n0,a,8,1h")).run();
+    assertThat(result.toString()).contains(" " + days + "d\n");
+    return attempts.get();
+  }
+
+  @Test
+  void underBackfillALineOfEqualJobsTakesAttemptsInProportionToItsLength() throws IOException {
+    assertThat(attemptsInALineOf(24)).isPositive().isLessThan(3 * attemptsInALineOf(12));
+  }
+
+  private int attemptsInALineOf(int jobs) throws IOException {
+    var attempts = new AtomicInteger();
+    SimulationResult result = counting(attempts, on(node("n1") + QUEUES)).withJobLog(log("0,owner,8,1h\n".repeat(jobs))).run();
+    assertThat(at(result, "queueJobs", "total", "waitSeconds", "longest")).isEqualTo(Duration.ofHours(jobs - 1).toSeconds());
+    return attempts.get();
+  }
+
+  private static WhatIf counting(AtomicInteger attempts, WhatIf run) {
     var counter = new PreFilterPlugin() {
       @Override
       public String name() {
@@ -341,10 +359,7 @@ class JobLogRunTest {
         return PreFilterDecision.skip();
       }
     };
-    SimulationResult result = WhatIf.ofText(node("n1")).withProfiles(profile -> profile.enable("Counter", handle -> counter))
-        .withJobLog(log("0,a,8," + days + "d\n0,a,8,1h")).run();
-    assertThat(result.toString()).contains(" " + days + "d\n");
-    return attempts.get();
+    return run.withProfiles(profile -> profile.enable("Counter", handle -> counter));
   }
 
   @Test

@@ -110,7 +110,7 @@ public final class Session {
     return inWorld(empty -> {
       Script script = setup.script == null ? Script.EMPTY : ScriptReader.read(setup.script, StartTime.EARLIEST, empty.kinds(), problems);
       return read(empty, script).flatMap(input -> {
-        try (World world = empty.withClockFor(input).reportingTo(renderer)) {
+        try (World world = (setup.jobLog == null ? empty.withClockFor(input) : empty.forJobLog(input)).reportingTo(renderer)) {
           Optional<RunReport> report = setup.jobLog == null
               ? runScript(input, script, world)
               : JobLogRun.read(setup.jobLog, setup.jobLogColumns, setup.finishedJobsKept, script, world, problems)

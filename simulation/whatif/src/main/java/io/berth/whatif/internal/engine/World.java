@@ -129,6 +129,11 @@ public final class World implements AutoCloseable {
   }
 
   private static World create(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start, long seed) {
+    return create(configuration, pace, watching, start, seed, false);
+  }
+
+  private static World create(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start, long seed,
+      boolean fewerRetries) {
     VirtualTime time = VirtualTime.startingAt(start, EVENTS_PER_INSTANT);
     Map<String, Instant> boundAt = new HashMap<>();
     var assembly = new Assembly(time, cluster -> cluster.admission(true).writeInterceptor(request -> {
@@ -139,14 +144,17 @@ public final class World implements AutoCloseable {
     }));
     var world = new World(assembly, configuration, pace, watching, boundAt);
     world.seed = seed;
-    SchedulerOptions options = SchedulerOptions.builder()
+    SchedulerOptions.Builder options = SchedulerOptions.builder()
         .percentageOfNodesToScore(configuration.percentageOfNodesToScore())
         .podInitialBackoff(configuration.podInitialBackoff())
         .podMaxBackoff(configuration.podMaxBackoff())
-        .manualCycles(watching)
-        .build();
+        .manualCycles(watching);
+    if (fewerRetries) {
+      assembly.join(new FewerRetries());
+      options.podMaxInUnschedulablePodsDuration(FewerRetries.WITHOUT_EVENT);
+    }
     assembly.buildScheduler(configuration.profiles(),
-        scheduler -> scheduler.featureGates(configuration.gates()).options(options).random(ties(seed)));
+        scheduler -> scheduler.featureGates(configuration.gates()).options(options.build()).random(ties(seed)));
     world.kinds().forEach(assembly.cluster()::register);
     return world;
   }
@@ -196,6 +204,12 @@ public final class World implements AutoCloseable {
     }
     close();
     return create(configuration, pace, false, start, seed);
+  }
+
+  /** Closes this world, which must be empty, and returns one like it for a job log beside this input. */
+  public World forJobLog(SimulationInput input) {
+    close();
+    return create(configuration, pace, false, StartTime.of(input.manifests()), seed, FewerRetries.suits(configuration.profiles()));
   }
 
   /** Returns the scheduler's rule for requests, which reports must use too. */

@@ -1,0 +1,31 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.framework.Profile;
+import io.berth.framework.internal.Followers;
+import io.berth.resize.plugins.Backfill;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Spares a job log the attempts that would only renew a waiting pod's message. With {@code Backfill}, pods are ordered by age, so a failed
+ * attempt changes no pod's place. Only the first of equal pods is then retried, however short the queue is, and a retry without an event
+ * happens once a day instead of every five minutes.
+ */
+final class FewerRetries implements SimulationFeature {
+  static final Duration WITHOUT_EVENT = Duration.ofDays(1);
+
+  static boolean suits(List<Profile> profiles) {
+    return profiles.stream().allMatch(profile -> profile.toBuilder().isEnabled(Backfill.NAME));
+  }
+
+  @Override
+  public Profile adapt(Profile profile) {
+    Profile.Builder builder = profile.toBuilder();
+    profile.plugins().stream().filter(plugin -> plugin.name().equals(Backfill.NAME))
+        .forEach(plugin -> builder.replace(Backfill.NAME, handle -> {
+          Followers.of(handle).enableFrom(1);
+          return plugin.factory().create(handle);
+        }));
+    return builder.build();
+  }
+}
