@@ -4,13 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Writes inputs of any size. Each method returns the arguments of {@code berth simulate} and the end of the right answer. */
+/** Writes inputs of any size. Each method returns the arguments of {@code berth simulate} and a part of the right answer. */
 record Inputs(Path folder) {
   private static final int REPLICAS = 50;
   private static final int APPS_PER_NAMESPACE = 20;
@@ -232,6 +234,26 @@ record Inputs(Path folder) {
   Case plainJobs(int jobs) throws IOException {
     String workloads = write("workloads.yaml", jobs, i -> JOB.formatted(i, 0, "", "default-scheduler"));
     return new Case(jobs + " Jobs with the default profile", List.of(gpuNodes(jobs / 4), workloads), halfPlaced(jobs));
+  }
+
+  /** A log of four teams that keeps 60 % of 256 GPUs busy. Its jobs have up to 16 GPUs, and run for up to four hours. */
+  Case jobLog(int rows, String config) throws IOException {
+    int[] sizes = {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 2, 4, 4, 4, 8, 8, 16};
+    int longestRun = 4 * 3600;
+    double meanGap = IntStream.of(sizes).average().orElseThrow() * longestRun / 2 / (0.6 * 256);
+    var random = new Random(1);
+    List<String> lines = new ArrayList<>(List.of("submit,team,gpus,run_time\n"));
+    long submit = 0;
+    int pods = 0;
+    for (int row = 0; row < rows; row++) {
+      int gpus = sizes[random.nextInt(sizes.length)];
+      submit += Math.round(random.nextExponential() * meanGap);
+      pods += gpus > 8 ? 2 : 1;
+      lines.add(submit + ",team-" + random.nextInt(4) + "," + gpus + "," + (1 + random.nextInt(longestRun)) + "\n");
+    }
+    List<String> arguments = List.of(gpuNodes(32), write("queues.yaml", 4, i -> QUEUE.formatted(i, 64)),
+        "--job-log", write("jobs.csv", lines.stream()), "--config", config);
+    return new Case("job log of " + rows + " rows", arguments, ": " + pods + " placed, 0 pending");
   }
 
   private static String halfPlaced(int jobs) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The command behind {@code benchmarks/simulate}. */
 public final class SimulateBenchmark {
-  private static final List<String> NAMES = List.of("start", "apply", "dump", "place", "script", "claims", "jobs");
+  private static final List<String> NAMES = List.of("start", "apply", "dump", "place", "script", "claims", "jobs", "log");
   private static final int PAIRS = 5;
   private static final double LIMIT_AGAINST_RELEASE = 1.5;
   private static final Pattern PEAK_KIB = Pattern.compile("VmHWM:\\s*(\\d+)");
@@ -68,9 +68,18 @@ public final class SimulateBenchmark {
       case "dump" -> compare(run(inputs.dump(1_000, 10_000)), run(inputs.dump(10_000, 100_000)));
       case "place" -> compare(run(inputs.place(1_000, 10_000)), run(inputs.place(10_000, 100_000)));
       case "claims" -> compare(run(inputs.claims(800)), run(inputs.claims(8_000)));
-      case "jobs" -> jobs(Path.of(berth).resolveSibling("examples/config/gpu-cluster.yaml").toString());
+      case "jobs" -> jobs(gpuCluster());
+      case "log" -> check("times the processor time", logSeconds(100_000) / logSeconds(10_000), 12);
       default -> compare(run(inputs.script(1_800)), run(inputs.script(18_000)));
     }
+  }
+
+  private String gpuCluster() {
+    return Path.of(berth).resolveSibling("examples/config/gpu-cluster.yaml").toString();
+  }
+
+  private double logSeconds(int rows) throws IOException, InterruptedException {
+    return run(inputs.jobLog(rows, gpuCluster())).cpuSeconds;
   }
 
   private void jobs(String config) throws IOException, InterruptedException {
@@ -121,8 +130,8 @@ public final class SimulateBenchmark {
     Path report = inputs.folder().resolve("report.txt");
     List<String> command = Stream.concat(Stream.of(launcher, "simulate"), input.arguments().stream()).toList();
     Cost cost = observe(new ProcessBuilder(command).inheritIO().redirectOutput(report.toFile()).start());
-    if (!Files.readString(report).endsWith(input.answer())) {
-      throw new IOException(input.title() + ": the report does not end with " + input.answer());
+    if (!Files.readString(report).contains(input.answer())) {
+      throw new IOException(input.title() + ": the report does not contain " + input.answer());
     }
     System.out.printf(Locale.ROOT, "%s: %.1f s, %.1f s of CPU, %.0f MiB%n", input.title(), cost.seconds, cost.cpuSeconds, cost.mebibytes);
     return cost;

@@ -30,7 +30,7 @@ class InputsTest {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
     BerthCommand.execute(console, Stream.concat(Stream.of("simulate"), input.arguments().stream()).toArray(String[]::new));
-    assertThat(out.toString()).endsWith(input.answer());
+    assertThat(out.toString()).contains(input.answer());
     return threads.getCurrentThreadAllocatedBytes() - before;
   }
 
@@ -40,6 +40,7 @@ class InputsTest {
     run(inputs.place(10, 100));
     run(inputs.plainJobs(8));
     run(inputs.queuedJobs(8, 2, "../examples/config/gpu-cluster.yaml"));
+    run(inputs.jobLog(20, "../examples/config/gpu-cluster.yaml"));
   }
 
   /** The case script-steps-quadratic: each step used to copy and search the list of all pods. */
