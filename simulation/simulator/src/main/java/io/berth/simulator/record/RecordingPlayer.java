@@ -205,7 +205,7 @@ public final class RecordingPlayer {
     }
   }
 
-  private static boolean endsPod(Change change) {
+  static boolean endsPod(Change change) {
     return change.object() instanceof Pod pod && (change.type() == Type.DELETE || isFinished(pod));
   }
 

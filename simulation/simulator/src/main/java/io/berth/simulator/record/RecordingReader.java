@@ -101,7 +101,8 @@ public final class RecordingReader {
 
   /**
    * Reads the next part: up to 128 changes, in the first part also the initial objects. Its {@link Recording#length} is the time from the
-   * start of the recording to the end of the part. {@link #hasNextPart} is false after the last part.
+   * start of the recording to the end of the part. {@link #hasNextPart} is false after the last part. A part is longer if it would
+   * otherwise stop among the ends of pods, which a replay's scheduler must see together.
    *
    * @throws UnreadableRecordingException if the file is damaged within this part
    * @throws NoSuchElementException after the last part
@@ -180,7 +181,7 @@ public final class RecordingReader {
   private Recording readPart(BufferedReader in) throws IOException, UnreadableRecordingException {
     initial.clear();
     changes.clear();
-    while (!ended && changes.size() < changesPerPart) {
+    while (!ended && (changes.size() < changesPerPart || RecordingPlayer.endsPod(changes.get(changes.size() - 1)))) {
       String line = in.readLine();
       if (line == null) {
         throw truncated();

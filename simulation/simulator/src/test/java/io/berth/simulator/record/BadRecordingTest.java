@@ -82,6 +82,14 @@ class BadRecordingTest {
     assertThatThrownBy(reader::nextPart).isInstanceOf(NoSuchElementException.class);
   }
 
+  @Test
+  void podsThatEndTogetherAreInOnePart() throws Exception {
+    String end = "{\"at\":500,\"update\":\"pods.v1\",\"object\":{\"metadata\":{\"name\":\"%s\"},\"status\":{\"phase\":\"Failed\"}}}\n";
+    byte[] file = zipped(HEADER + namespaces(127) + end.formatted("a") + end.formatted("b") + "{\"at\":900,\"end\":130}\n");
+
+    assertThat(RecordingReader.inParts(new ByteArrayInputStream(file)).nextPart().changes()).hasSize(129);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"\n", "\r\n", "\r"})
   void longLinesCarriageReturnsAndALastLineWithoutItsEndAreRead(String lineEnd) throws Exception {
