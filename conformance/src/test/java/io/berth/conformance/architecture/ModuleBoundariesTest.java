@@ -57,6 +57,7 @@ final class ModuleBoundariesTest {
       "scheduler", Set.of("fit-check"),
       "api-defaults", Set.of("simulator", "fit-check", "whatif"),
       "manifests", Set.of("whatif", "app"),
+      "simulator", Set.of("whatif"),
       "scenario-runner", Set.of("testkit-scenario"),
       "cluster-fabric8", Set.of("app"),
       "whatif", Set.of("testkit-scenario", "app", "conformance", "benchmarks"));

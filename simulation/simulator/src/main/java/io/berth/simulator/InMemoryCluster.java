@@ -292,8 +292,15 @@ public final class InMemoryCluster implements Cluster {
 
   @Override
   public <T extends HasMetadata> CompletionStage<WriteOutcome<T>> updateStatus(ResourceKind<T> kind, T object) {
-    T draft = Beans.frozen(object);
+    T draft = Beans.frozen(object instanceof Pod pod ? kind.type().cast(withoutSpec(pod)) : object);
     return write(Verb.UPDATE_STATUS, ObjectRef.of(kind, draft), () -> objects.updateStatus(kind, draft));
+  }
+
+  /** A status update ignores the spec, which therefore need not be copied. */
+  private static Pod withoutSpec(Pod pod) {
+    Pod rest = Beans.shallow(pod);
+    rest.setSpec(null);
+    return rest;
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.Beans;
-import io.berth.framework.model.ResizeEvaluation;
+import io.berth.framework.resource.PodRequests;
 import io.berth.framework.resource.QuantityFormatException;
 import io.berth.framework.resource.Resources;
 import io.berth.simulator.internal.Mirror;
@@ -15,9 +15,11 @@ import io.berth.simulator.internal.PodRules;
 import io.berth.simulator.internal.Session;
 import io.berth.simulator.internal.WorkQueue;
 import io.berth.simulator.internal.WorkQueue.Next;
+import io.berth.simulator.internal.kubelet.KubeletEnvironment;
+import io.berth.simulator.internal.kubelet.KubeletEnvironment.End;
+import io.berth.simulator.internal.kubelet.StopExitCodes;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,16 +42,17 @@ final class KubeletSession {
   private final Timers timers;
   private final Executor executor;
   private final KubeletOptions options;
+  private final KubeletEnvironment environment;
   private final Predicate<String> disconnected;
   private final Map<String, PodAllocation> checkpoints;
   private final Mirror<Pod> pods;
   private final Mirror<Node> nodes;
   private final WorkQueue<ObjectKey> queue;
+  private final KubeletResizes resizes;
   private final @Nullable Heartbeats heartbeats;
   private final Map<String, NodeLedger> ledgers = new HashMap<>();
   private final Map<String, Set<ObjectKey>> waitingForNode = new HashMap<>();
   private final Map<String, PodRun> runs = new LinkedHashMap<>();
-  private final Map<String, Map<String, PodRun>> deferred = new HashMap<>();
 
   /**
    * A session that begins.
@@ -56,16 +60,22 @@ final class KubeletSession {
    * @param checkpoints what has been allocated, by the UIDs of pods; outlives the session
    */
   KubeletSession(
-      Session session, KubeletOptions options, Predicate<String> disconnected, Map<String, PodAllocation> checkpoints) {
+      Session session,
+      KubeletOptions options,
+      KubeletEnvironment environment,
+      Predicate<String> disconnected,
+      Map<String, PodAllocation> checkpoints) {
     this.cluster = session.cluster();
     this.timers = session.timers();
     this.executor = session.executor();
     this.options = options;
+    this.environment = environment;
     this.disconnected = disconnected;
     this.checkpoints = checkpoints;
     this.queue = session.queue(this::reconcile);
     this.nodes = session.mirror(ResourceKind.NODES, this::nodeChanged);
     this.pods = session.mirror(ResourceKind.PODS, this::podChanged);
+    this.resizes = new KubeletResizes(options, timers, pods, queue::add, run -> checkpoints.put(run.uid, run.allocated));
     this.heartbeats = options.heartbeat().map(every -> new Heartbeats(session, nodes, every, disconnected)).orElse(null);
     session.whenSynced(this::takeWhatRuns);
   }
@@ -75,22 +85,30 @@ final class KubeletSession {
     checkpoints.keySet().retainAll(pods.list().stream().map(KubeletSession::uid).collect(Collectors.toSet()));
     for (Pod pod : pods.list()) {
       NodeLedger ledger = ledgers.get(PodRules.nodeName(pod));
-      if (ledger != null && !runs.containsKey(uid(pod)) && wasTaken(pod)) {
+      if (ledger != null && !runs.containsKey(uid(pod)) && environment.serves(pod) && wasTaken(pod)) {
         take(pod, ledger);
       }
     }
+    nodes.list().forEach(node -> resizes.grantDeferred(ledgers.get(node.getMetadata().getName())));
   }
 
   /** The node's kubelet can be reached again. */
   void reconnected(String node) {
     wake(node);
+    if (ledgers.containsKey(node)) {
+      resizes.grantDeferred(ledgers.get(node));
+    }
     if (heartbeats != null) {
       heartbeats.beat(node);
     }
   }
 
+  void recheck(Pod pod) {
+    queue.add(ObjectKey.of(pod));
+  }
+
   private boolean wasTaken(Pod pod) {
-    return !PodRules.isFinished(pod) && (PodRules.phase(pod).equals("Running") || checkpoints.containsKey(uid(pod)));
+    return !PodRules.isFinished(pod) && (isRunning(pod) || checkpoints.containsKey(uid(pod)) || !environment.checksNewPods());
   }
 
   private void nodeChanged(ObjectKey key, @Nullable Node before, @Nullable Node after) {
@@ -98,21 +116,20 @@ final class KubeletSession {
       heartbeats.beat(key.name());
     }
     if (after == null) {
-      ledgers.remove(key.name());
-      List<PodRun> lost = runs.values().stream().filter(run -> run.node.equals(key.name())).toList();
-      lost.forEach(run -> waitFor(run.node, run.key));
-      runs.values().removeAll(lost);
-      deferred.remove(key.name());
+      NodeLedger removed = ledgers.remove(key.name());
+      List<PodRun> lost = runs.values().stream().filter(run -> run.ledger == removed).toList();
+      lost.forEach(run -> waitFor(key.name(), run.key));
+      lost.forEach(run -> runs.remove(run.uid));
       return;
     }
     NodeLedger ledger = ledgers.get(key.name());
     if (ledger == null) {
-      ledgers.put(key.name(), new NodeLedger(after));
+      ledgers.put(key.name(), new NodeLedger(after, () -> !disconnected.test(key.name())));
       wake(key.name());
     } else {
       Resources had = ledger.node().allocatable();
       if (!ledger.node(after).allocatable().equals(had)) {
-        retryResizes(key.name());
+        resizes.roomChanged(ledger);
       }
     }
   }
@@ -129,32 +146,30 @@ final class KubeletSession {
   }
 
   private void podChanged(ObjectKey key, @Nullable Pod before, @Nullable Pod after) {
-    if (before != null && (after == null || !uid(before).equals(uid(after)))) {
+    if (before != null && (after == null || !uid(before).equals(uid(after)) || PodRules.isFinished(after))) {
       release(before);
     }
-    if (after != null && !PodRules.nodeName(after).isEmpty()) {
+    if (after != null && !PodRules.nodeName(after).isEmpty() && environment.serves(after)) {
       queue.add(key);
     }
   }
 
   private Next reconcile(ObjectKey key) {
     Pod pod = pods.get(key);
-    if (pod == null || PodRules.nodeName(pod).isEmpty()) {
+    if (pod == null || PodRules.nodeName(pod).isEmpty() || !environment.serves(pod)) {
       return Next.DONE;
     }
     NodeLedger ledger = ledgers.get(PodRules.nodeName(pod));
-    if (ledger == null || disconnected.test(PodRules.nodeName(pod))) {
+    if (ledger == null || !ledger.isConnected()) {
       waitFor(PodRules.nodeName(pod), key);
       return Next.DONE;
     }
     if (PodRules.isFinished(pod)) {
-      release(pod);
-      return PodRules.isTerminating(pod) ? deleteNow(pod) : Next.DONE;
+      return PodRules.isTerminating(pod) && environment.timeToStop(pod).isPresent() ? deleteNow(pod) : Next.DONE;
     }
     PodRun run = runs.get(uid(pod));
-    boolean running = PodRules.phase(pod).equals("Running");
-    if (PodRules.isTerminating(pod) && run == null && !running) {
-      return deleteNow(pod); // it never began
+    if (PodRules.isTerminating(pod) && run == null && !isRunning(pod) && environment.checksNewPods()) {
+      return write(pod, KubeletStatus.ended(pod, PodRules.KILLED, timers.now())); // it never began
     }
     if (run == null) {
       NodeLedger.Rejection rejection = take(pod, ledger);
@@ -166,63 +181,76 @@ final class KubeletSession {
     if (PodRules.isTerminating(pod)) {
       return terminate(pod, run);
     }
-    Duration toFailure = untilStoppedByDeadline(pod, run);
-    if (toFailure != null && !isPositive(toFailure)) {
-      return write(pod, KubeletStatus.pastDeadline(pod, timers.now()));
+    if (isRunning(pod) && run.started == null) {
+      run.started = KubeletStatus.readySince(pod).orElse(run.admitted); // to the second: another session let it run
     }
-    return running ? letRun(pod, run, ledger) : begin(pod, run);
-  }
-
-  /** Returns the time until the pod's {@code activeDeadlineSeconds} are over and its containers have stopped. */
-  private @Nullable Duration untilStoppedByDeadline(Pod pod, PodRun run) {
-    Long seconds = pod.getSpec().getActiveDeadlineSeconds();
-    if (seconds == null) {
-      return null;
+    End end = environment.endOf(pod, run.admitted, isRunning(pod) ? run.started : null).orElse(null);
+    if (end != null && !end.at().isAfter(timers.now())) {
+      return write(pod, end.pastDeadline()
+          ? KubeletStatus.pastDeadline(pod, timers.now())
+          : KubeletStatus.ended(pod, environment.exitCode(pod), timers.now()));
     }
-    String start = pod.getStatus().getStartTime();
-    Instant deadline = (start == null ? run.admitted : Instant.parse(start)).plusSeconds(Math.min(seconds, Integer.MAX_VALUE));
-    return until(deadline.plus(timeToStop(pod.getSpec().getTerminationGracePeriodSeconds())));
-  }
-
-  private Duration timeToStop(@Nullable Long graceSeconds) {
-    Duration delay = options.terminationDelay();
-    return graceSeconds == null || delay.compareTo(Duration.ofSeconds(graceSeconds)) < 0 ? delay : Duration.ofSeconds(graceSeconds);
+    boolean starting = !(isRunning(pod) && PodRules.isReady(pod)) && !KubeletStatus.hasStuckContainer(pod) && environment.mayRun(pod);
+    if (starting && !isRunning(pod)) {
+      return begin(pod, run);
+    }
+    run.heldBack = !isRunning(pod);
+    return letRun(pod, run, starting, end);
   }
 
   private NodeLedger.@Nullable Rejection take(Pod pod, NodeLedger ledger) {
-    boolean running = PodRules.phase(pod).equals("Running");
     PodAllocation known = checkpoints.get(uid(pod));
-    PodAllocation allocated = known != null ? known : running ? PodAllocation.allocated(pod) : PodAllocation.wanted(pod);
-    Resources wanted;
-    try {
-      wanted = ClaimedResources.without(pod, options.requests().of(allocated.applyTo(pod)).incoming());
-    } catch (QuantityFormatException unreadable) {
-      return new NodeLedger.Rejection("UnexpectedAdmissionError", String.valueOf(unreadable.getMessage()));
+    boolean hasStatus = isRunning(pod) || !environment.checksNewPods();
+    PodAllocation allocated = known != null ? known : hasStatus ? PodAllocation.allocated(pod) : PodAllocation.wanted(pod);
+    NodeLedger.Rejection rejection = count(pod, allocated, ledger);
+    if (rejection != null) {
+      return rejection;
     }
-    if (running || known != null) {
-      ledger.take(uid(pod), wanted); // was taken before this kubelet was started
-    } else {
-      NodeLedger.Rejection rejection = ledger.admit(uid(pod), wanted);
-      if (rejection != null) {
-        return rejection;
-      }
-    }
-    PodAllocation actual = running ? PodAllocation.actual(pod, allocated) : allocated;
-    PodRun run = new PodRun(ObjectKey.of(pod), PodRules.nodeName(pod), timers.now(), allocated, actual);
+    PodAllocation actual = hasStatus ? PodAllocation.actual(pod, allocated) : allocated;
+    PodRun run = new PodRun(pod, ledger, timers.now(), allocated, actual);
     if (!allocated.sameAs(actual)) {
       run.actuatedAt = timers.now().plus(options.resizeDelay());
     }
+    if (known == null && hasStatus) {
+      resizes.load(pod, run, environment.completesLoadedResizes());
+    } else if (PodRequests.isPodResizeDeferred(pod)) {
+      ledger.deferred().add(run);
+    }
     runs.put(uid(pod), run);
-    checkpoints.put(uid(pod), allocated);
+    if (run.loadedSpec == null) { // otherwise the next session must load the pod too
+      checkpoints.put(uid(pod), allocated);
+    }
     return null;
   }
 
+  /** Enters the pod in its node's ledger, or returns why it is rejected. */
+  private NodeLedger.@Nullable Rejection count(Pod pod, PodAllocation allocated, NodeLedger ledger) {
+    Supplier<Resources> amounts = () -> resizes.amounts(allocated.applyTo(pod));
+    if (!environment.checksNewPods()) {
+      ledger.takeUncounted(uid(pod), amounts);
+      return null;
+    }
+    try {
+      if (wasTaken(pod)) {
+        ledger.take(uid(pod), amounts.get());
+        return null;
+      }
+      return ledger.admit(uid(pod), amounts.get());
+    } catch (QuantityFormatException unreadable) {
+      return new NodeLedger.Rejection("UnexpectedAdmissionError", String.valueOf(unreadable.getMessage()));
+    }
+  }
+
   private Next begin(Pod pod, PodRun run) {
+    if (run.heldBack) {
+      run.heldBack = false;
+      run.admitted = timers.now();
+    }
     Duration left = until(run.admitted.plus(options.startDelay()));
     if (isPositive(left)) {
       return new Next.After(left);
     }
-    if (!run.hasDevices && PodClaims.any(pod)) {
+    if (!run.hasDevices && environment.checksNewPods() && PodClaims.any(pod)) {
       return askForDevices(pod, run);
     }
     if (run.started == null) {
@@ -243,117 +271,34 @@ final class KubeletSession {
         Duration.ZERO);
   }
 
-  private Next letRun(Pod pod, PodRun run, NodeLedger ledger) {
-    if (run.started == null) {
-      run.started = KubeletStatus.readySince(pod).orElse(run.admitted); // to the second: another session let it run
-    }
-    Duration left = options.runTime().apply(pod).map(time -> until(run.started.plus(time))).orElse(null);
-    if (left != null && !isPositive(left)) {
-      return write(pod, KubeletStatus.ended(pod, options.failing().test(pod), timers.now()));
-    }
-    Duration toReady = PodRules.isReady(pod) ? null : until(run.started.plus(options.readyDelay()));
+  private Next letRun(Pod pod, PodRun run, boolean becomesReady, @Nullable End end) {
+    Duration toReady = becomesReady ? until(run.started.plus(options.readyDelay())) : null;
     if (toReady != null && !isPositive(toReady)) {
       return write(pod, KubeletStatus.ready(pod, timers.now()));
     }
-    PodStatus resized = resize(pod, run, ledger);
+    PodStatus resized = resizes.sync(pod, run);
     if (resized != null) {
       return write(pod, resized);
     }
     Duration toActuation = run.actuatedAt == null ? null : until(run.actuatedAt);
-    return soonest(left, toReady, toActuation, untilStoppedByDeadline(pod, run)).<Next>map(Next.After::new).orElse(Next.DONE);
+    return soonest(end == null ? null : until(end.at()), toReady, toActuation).<Next>map(Next.After::new).orElse(Next.DONE);
   }
 
-  /** Allocates, actuates, or says what is in the way; {@code null} when the status says it all already. */
-  private @Nullable PodStatus resize(Pod pod, PodRun run, NodeLedger ledger) {
-    PodAllocation wanted = PodAllocation.wanted(pod);
-    PodCondition pending = null;
-    deferNoMore(uid(pod), run);
-    if (!wanted.sameAs(run.allocated)) {
-      pending = allocate(pod, run, wanted, ledger);
-    }
-    if (run.actuatedAt != null && !isPositive(until(run.actuatedAt))) {
-      run.actual = run.allocated;
-      run.actuatedAt = null;
-    }
-    boolean silent = pending == null
-        && run.actuatedAt == null
-        && PodRules.condition(pod, KubeletStatus.RESIZE_PENDING) == null
-        && PodRules.condition(pod, KubeletStatus.RESIZE_IN_PROGRESS) == null
-        && PodRules.condition(pod, ResizeEvaluation.CONDITION) == null
-        && PodAllocation.allocated(pod).sameAs(run.allocated)
-        && PodAllocation.actual(pod, run.actual).sameAs(run.actual);
-    if (silent) {
-      return null;
-    }
-    PodStatus next = KubeletStatus.resized(pod, run, pending, timers.now());
-    boolean stale = run.isEvaluationStale(PodRules.condition(pod, ResizeEvaluation.CONDITION) != null);
-    if (stale || pending == null || !"Deferred".equals(pending.getReason())) {
-      next.setConditions(KubeletStatus.without(next.getConditions(), ResizeEvaluation.CONDITION));
-    }
-    return next.equals(pod.getStatus()) ? null : next;
-  }
-
-  private @Nullable PodCondition allocate(Pod pod, PodRun run, PodAllocation wanted, NodeLedger ledger) {
-    Resources amounts;
-    try {
-      amounts = ClaimedResources.without(pod, options.requests().of(pod).incoming());
-    } catch (QuantityFormatException unreadable) {
-      return KubeletStatus.pendingResize(pod, "Infeasible", String.valueOf(unreadable.getMessage()));
-    }
-    Optional<String> never = options.resizes().whyInfeasible(pod, amounts, ledger.node());
-    if (never.isPresent()) {
-      return KubeletStatus.pendingResize(pod, "Infeasible", never.get());
-    }
-    NodeLedger.Rejection rejection = ledger.checkResize(uid(pod), amounts);
-    if (rejection != null) {
-      defer(uid(pod), run);
-      return KubeletStatus.pendingResize(pod, "Deferred", rejection.message());
-    }
-    ledger.take(uid(pod), amounts);
-    run.allocated = wanted;
-    checkpoints.put(uid(pod), wanted);
-    run.actuatedAt = timers.now().plus(options.resizeDelay());
-    retryResizes(run.node);
-    return null;
-  }
-
-  /** Looks again at all pods of the node whose resize waits. */
-  private void retryResizes(String node) {
-    Map<String, PodRun> waiting = deferred.get(node);
-    if (waiting != null) {
-      waiting.values().forEach(PodRun::roomChanged);
-      PendingResizes.inOrder(
-              waiting.values().stream()
-                  .filter(run -> pods.get(run.key) != null)
-                  .map(run -> new PendingResizes.Waiting(pods.get(run.key), run.allocated)),
-              options.requests())
-          .forEach(pod -> queue.add(ObjectKey.of(pod)));
-    }
-  }
-
-  private void defer(String uid, PodRun run) {
-    deferred.computeIfAbsent(run.node, node -> new LinkedHashMap<>()).put(uid, run);
-  }
-
-  private void deferNoMore(String uid, PodRun run) {
-    Map<String, PodRun> waiting = deferred.get(run.node);
-    if (waiting != null && waiting.remove(uid) != null && waiting.isEmpty()) {
-      deferred.remove(run.node);
-    }
-  }
-
+  /** Gives a deleted pod its final phase when its containers have stopped. The pod is removed once the API server shows that phase. */
   private Next terminate(Pod pod, PodRun run) {
+    Optional<Duration> timeToStop = environment.timeToStop(pod);
+    if (timeToStop.isEmpty()) {
+      return Next.DONE;
+    }
     if (run.endsAt == null) {
-      run.endsAt = timers.now().plus(timeToStop(pod.getMetadata().getDeletionGracePeriodSeconds()));
+      run.endsAt = timers.now().plus(timeToStop.get());
     }
     Duration left = until(run.endsAt);
     if (isPositive(left)) {
       return new Next.After(left);
     }
-    // Something keeps the object: its end is told, so that others see what has become free.
-    return pod.getMetadata().getFinalizers().isEmpty()
-        ? deleteNow(pod)
-        : write(pod, KubeletStatus.ended(pod, options.failing().test(pod), timers.now()));
+    int exitCode = StopExitCodes.of(pod).orElseGet(() -> environment.exitCode(pod));
+    return write(pod, KubeletStatus.ended(pod, exitCode, timers.now()));
   }
 
   private Next deleteNow(Pod pod) {
@@ -374,13 +319,14 @@ final class KubeletSession {
     PodRun run = runs.remove(uid(pod));
     checkpoints.remove(uid(pod));
     if (run != null) {
-      deferNoMore(uid(pod), run);
+      run.ledger.deferred().remove(run);
+      run.ledger.release(run.uid);
+      resizes.roomChanged(run.ledger);
     }
-    NodeLedger ledger = run == null ? null : ledgers.get(run.node);
-    if (ledger != null) {
-      ledger.release(uid(pod));
-      retryResizes(run.node);
-    }
+  }
+
+  private static boolean isRunning(Pod pod) {
+    return PodRules.phase(pod).equals("Running");
   }
 
   private Duration until(Instant instant) {

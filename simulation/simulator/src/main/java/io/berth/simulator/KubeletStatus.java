@@ -1,19 +1,29 @@
 package io.berth.simulator;
 
 import io.berth.framework.internal.Beans;
+import io.berth.framework.model.ResizeEvaluation;
+import io.berth.framework.resource.ExactQuantity;
+import io.berth.framework.resource.PodRequests;
+import io.berth.framework.resource.PodResourcesOptions;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The statuses that a kubelet writes. Pure. */
@@ -21,18 +31,41 @@ final class KubeletStatus {
   static final String RESIZE_PENDING = "PodResizePending";
   static final String RESIZE_IN_PROGRESS = "PodResizeInProgress";
 
+  /** The reasons for which the containers of a healthy pod wait. */
+  private static final Set<String> STARTING = Set.of("ContainerCreating", "PodInitializing");
+
   private KubeletStatus() {}
 
   /** It runs. */
   static PodStatus running(Pod pod, PodRun run, boolean ready, Instant now) {
     PodStatus status = Beans.shallow(pod.getStatus());
     status.setPhase("Running");
-    status.setStartTime(text(run.admitted));
+    status.setStartTime(Objects.requireNonNullElseGet(status.getStartTime(), () -> text(run.admitted)));
     List<PodCondition> conditions = status.getConditions();
     conditions = PodRules.withCondition(conditions, condition("Initialized", "True", null), text(now));
     status.setConditions(readiness(conditions, ready, now));
-    status.setContainerStatuses(containers(pod, run, ready));
+    setResources(status, pod, run);
+    for (ContainerStatus container : status.getContainerStatuses()) {
+      container.setReady(ready);
+      container.setStarted(true);
+      container.setState(null);
+    }
     return status;
+  }
+
+  /** Returns whether a real kubelet has reported a container that crashes, cannot be created or fails its readiness probe. */
+  static boolean hasStuckContainer(Pod pod) {
+    PodStatus status = pod.getStatus();
+    return Stream.concat(status.getContainerStatuses().stream(), status.getInitContainerStatuses().stream())
+        .anyMatch(container -> isStuck(container, "Running".equals(status.getPhase())));
+  }
+
+  private static boolean isStuck(ContainerStatus container, boolean podRuns) {
+    ContainerState state = container.getState();
+    if (state == null || Boolean.TRUE.equals(container.getReady())) {
+      return false;
+    }
+    return podRuns || (state.getWaiting() != null && !STARTING.contains(String.valueOf(state.getWaiting().getReason())));
   }
 
   /** It is ready, or not yet. */
@@ -68,7 +101,14 @@ final class KubeletStatus {
       conditions = withResize(conditions, progress, now);
     }
     status.setConditions(List.copyOf(conditions));
-    status.setContainerStatuses(containers(pod, run, PodRules.isReady(pod)));
+    setResources(status, pod, run);
+    return status;
+  }
+
+  /** Returns the status without the scheduler's condition, so that a deferred resize is evaluated again. */
+  static PodStatus withoutEvaluation(PodStatus before) {
+    PodStatus status = Beans.shallow(before);
+    status.setConditions(without(status.getConditions(), ResizeEvaluation.CONDITION));
     return status;
   }
 
@@ -80,8 +120,9 @@ final class KubeletStatus {
     return condition;
   }
 
-  /** It has ended by itself. */
-  static PodStatus ended(Pod pod, boolean failed, Instant now) {
+  /** Its containers have exited with this code. */
+  static PodStatus ended(Pod pod, int exitCode, Instant now) {
+    boolean failed = exitCode != 0;
     PodStatus status = Beans.shallow(pod.getStatus());
     status.setPhase(failed ? "Failed" : "Succeeded");
     List<PodCondition> conditions = without(without(status.getConditions(), RESIZE_PENDING), RESIZE_IN_PROGRESS);
@@ -89,14 +130,13 @@ final class KubeletStatus {
       conditions = PodRules.withCondition(conditions, condition(type, "False", failed ? "PodFailed" : "PodCompleted"), text(now));
     }
     status.setConditions(List.copyOf(conditions));
-    status.setContainerStatuses(PodRules.exited(pod, failed ? 1 : 0, text(now)));
+    status.setContainerStatuses(PodRules.exited(pod, exitCode, text(now)));
     return status;
   }
 
   /** Returns the status of a pod that was stopped for its {@code activeDeadlineSeconds}. */
   static PodStatus pastDeadline(Pod pod, Instant now) {
-    PodStatus status = ended(pod, true, now);
-    status.setContainerStatuses(PodRules.exited(pod, PodRules.KILLED, text(now)));
+    PodStatus status = ended(pod, PodRules.KILLED, now);
     status.setReason("DeadlineExceeded");
     status.setMessage("Pod was active on the node longer than the specified deadline");
     return status;
@@ -111,15 +151,34 @@ final class KubeletStatus {
     return List.copyOf(conditions);
   }
 
-  private static List<ContainerStatus> containers(Pod pod, PodRun run, boolean ready) {
+  /** Sets the allocated and the actual resources of each container, in new statuses, and of the pod. The pod's include its overhead. */
+  private static void setResources(PodStatus status, Pod pod, PodRun run) {
+    status.setContainerStatuses(containers(pod.getSpec().getContainers(), pod, run));
+    status.setInitContainerStatuses(containers(pod.getSpec().getInitContainers(), pod, run));
+    Pod actual = run.actual.applyTo(pod);
+    var resources = new ResourceRequirements();
+    resources.setRequests(quantities(PodRequests.podRequests(actual, PodResourcesOptions.SPEC)));
+    resources.setLimits(quantities(PodRequests.podLimits(actual, PodResourcesOptions.SPEC)));
+    status.setResources(resources);
+    status.setAllocatedResources(run.allocated.sameAs(run.actual)
+        ? resources.getRequests()
+        : quantities(PodRequests.podRequests(run.allocated.applyTo(pod), PodResourcesOptions.SPEC)));
+  }
+
+  private static Map<String, Quantity> quantities(Map<String, ExactQuantity> amounts) {
+    Map<String, Quantity> quantities = new LinkedHashMap<>();
+    amounts.forEach((name, amount) -> quantities.put(name, new Quantity(amount.toString())));
+    return quantities;
+  }
+
+  private static List<ContainerStatus> containers(List<Container> specs, Pod pod, PodRun run) {
     List<ContainerStatus> containers = new ArrayList<>();
-    for (Container container : pod.getSpec().getContainers()) {
+    for (Container container : specs) {
       ContainerStatus before = PodAllocation.status(pod, container.getName());
       ContainerStatus next = before == null ? new ContainerStatus() : Beans.shallow(before);
       next.setName(container.getName());
       next.setImage(container.getImage());
-      next.setReady(ready);
-      next.setStarted(true);
+      next.setReady(Objects.requireNonNullElse(next.getReady(), PodRules.isReady(pod)));
       next.setRestartCount(next.getRestartCount() == null ? 0 : next.getRestartCount());
       ResourceRequirements allocated = run.allocated.of(container.getName());
       if (allocated != null) {
@@ -144,7 +203,7 @@ final class KubeletStatus {
     return PodRules.withCondition(conditions, next, text(now));
   }
 
-  static List<PodCondition> without(List<PodCondition> conditions, String type) {
+  private static List<PodCondition> without(List<PodCondition> conditions, String type) {
     return conditions.stream().filter(condition -> !type.equals(condition.getType())).toList();
   }
 

@@ -6,8 +6,12 @@ import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.Node;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeLedger {
   private final Map<String, Resources> pods = new HashMap<>();
+  private final Map<String, Supplier<Resources>> uncounted = new HashMap<>();
+  private final Set<PodRun> deferred = new LinkedHashSet<>();
+  private final BooleanSupplier connected;
   private Resources given = Resources.EMPTY;
   private NodeInfo node;
 
-  NodeLedger(Node node) {
+  NodeLedger(Node node, BooleanSupplier connected) {
     this.node = NodeInfo.of(node);
+    this.connected = connected;
   }
 
   /** Why a pod is turned away. */
@@ -33,8 +41,14 @@ final class NodeLedger {
     return node;
   }
 
-  boolean has(String uid) {
-    return pods.containsKey(uid);
+  /** Returns whether the node's kubelet can reach the cluster. */
+  boolean isConnected() {
+    return connected.getAsBoolean();
+  }
+
+  /** Returns the modifiable set of the pods whose resize waits for room. */
+  Set<PodRun> deferred() {
+    return deferred;
   }
 
   /** Takes the pod, or says why not. */
@@ -48,6 +62,7 @@ final class NodeLedger {
 
   /** Why a pod that has been taken cannot have this instead of what it has, or {@code null}. */
   @Nullable Rejection checkResize(String uid, Resources wanted) {
+    Map.copyOf(uncounted).forEach((pod, amounts) -> take(pod, amounts.get()));
     Resources had = pods.getOrDefault(uid, Resources.EMPTY);
     given = given.minus(had);
     try {
@@ -64,7 +79,13 @@ final class NodeLedger {
     given = given.plus(wanted);
   }
 
+  /** Takes a pod without admission. Its requests are read only when a resize on this node is checked, which most runs never need. */
+  void takeUncounted(String uid, Supplier<Resources> amounts) {
+    uncounted.put(uid, amounts);
+  }
+
   void release(String uid) {
+    uncounted.remove(uid);
     Resources had = pods.remove(uid);
     if (had != null) {
       given = given.minus(had);
@@ -73,10 +94,6 @@ final class NodeLedger {
 
   NodeInfo node() {
     return node;
-  }
-
-  Resources given() {
-    return given;
   }
 
   private @Nullable Rejection check(Resources wanted) {

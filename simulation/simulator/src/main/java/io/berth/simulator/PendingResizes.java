@@ -1,6 +1,7 @@
 package io.berth.simulator;
 
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.PodRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.simulator.internal.PodRules;
@@ -12,35 +13,34 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * In which order a kubelet tries resizes that wait: first those that ask for no more, then by priority, guaranteed pods before others,
- * and what has waited longest. Pure.
+ * In which order a kubelet tries resizes that wait: first those that ask for no more, then by priority, pods that may preempt before
+ * others, guaranteed pods before others, and what has waited longest. Pure.
  *
- * <p>Source: pkg/kubelet/allocation/allocation_manager.go (sortPendingResizes), v1.38.0-rc.0.
+ * <p>Source: pkg/kubelet/allocation/allocation_manager.go (sortPendingAllocations), v1.38.0-rc.0.
  */
 final class PendingResizes {
   private PendingResizes() {}
 
   /** A pod whose resize waits, and what it has been allocated. */
-  record Waiting(Pod pod, PodAllocation allocated) {}
+  record Waiting(Pod pod, PodRun run) {}
 
-  static List<Pod> inOrder(Stream<Waiting> waiting, EffectiveRequests requests) {
-    return waiting
+  static List<Waiting> inOrder(List<Waiting> waiting, EffectiveRequests requests) {
+    return waiting.stream()
         .sorted(
             Comparator.comparing((Waiting w) -> asksForMore(w, requests))
                 .thenComparing(w -> -priority(w.pod()))
+                .thenComparing(w -> "Never".equals(w.pod().getSpec().getPreemptionPolicy()))
                 .thenComparing(w -> !isGuaranteed(w.pod()))
                 .thenComparing(w -> since(w.pod()))
                 .thenComparing(w -> w.pod().getMetadata().getUid()))
-        .map(Waiting::pod)
         .toList();
   }
 
   private static boolean asksForMore(Waiting waiting, EffectiveRequests requests) {
-    Resources before = requests.of(waiting.allocated().applyTo(waiting.pod())).incoming();
+    Resources before = requests.of(waiting.run().allocated.applyTo(waiting.pod())).incoming();
     Resources after = requests.of(waiting.pod()).incoming();
     return after.get(ResourceName.CPU) > before.get(ResourceName.CPU)
         || after.get(ResourceName.MEMORY) > before.get(ResourceName.MEMORY);
@@ -51,12 +51,12 @@ final class PendingResizes {
     return priority == null ? 0 : priority;
   }
 
-  /** Whether all containers have CPU and memory limits, and request what they are limited to. */
+  /** Whether the pod as a whole, or else all its containers, have CPU and memory limits and request what they are limited to. */
   private static boolean isGuaranteed(Pod pod) {
-    Function<Container, ResourceRequirements> resources = Container::getResources;
-    return pod.getSpec().getContainers().stream()
-        .map(resources)
-        .allMatch(r -> r != null && isLimited(r, "cpu") && isLimited(r, "memory"));
+    Stream<ResourceRequirements> resources = PodRequests.isPodLevelResourcesSet(pod)
+        ? Stream.of(pod.getSpec().getResources())
+        : Stream.concat(pod.getSpec().getContainers().stream(), pod.getSpec().getInitContainers().stream()).map(Container::getResources);
+    return resources.allMatch(r -> r != null && isLimited(r, "cpu") && isLimited(r, "memory"));
   }
 
   private static boolean isLimited(ResourceRequirements resources, String name) {

@@ -1,16 +1,22 @@
 package io.berth.simulator;
 
 import io.berth.simulator.internal.ObjectKey;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** What a kubelet knows of a pod that it has taken. Lives on the kubelets' executor. */
 final class PodRun {
   final ObjectKey key;
-  final String node;
-  final Instant admitted;
+  final String uid;
+  final NodeLedger ledger;
+  Instant admitted;
   PodAllocation allocated;
   PodAllocation actual;
+  /** The sizes that a loaded pod asked for. While they are unchanged, its status is left alone; null once that has ended. */
+  @Nullable PodAllocation loadedSpec;
+  /** Whether the pod is kept from starting. Its start time counts from the end of that. */
+  boolean heldBack;
   boolean hasDevices;
   @Nullable Instant started;
   @Nullable Instant endsAt;
@@ -19,9 +25,10 @@ final class PodRun {
   private boolean roomChanged;
   private boolean evaluationStale;
 
-  PodRun(ObjectKey key, String node, Instant admitted, PodAllocation allocated, PodAllocation actual) {
-    this.key = key;
-    this.node = node;
+  PodRun(Pod pod, NodeLedger ledger, Instant admitted, PodAllocation allocated, PodAllocation actual) {
+    this.key = ObjectKey.of(pod);
+    this.uid = pod.getMetadata().getUid();
+    this.ledger = ledger;
     this.admitted = admitted;
     this.allocated = allocated;
     this.actual = actual;

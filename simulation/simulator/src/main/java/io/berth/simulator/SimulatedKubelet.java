@@ -4,6 +4,8 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.simulator.internal.Restartable;
 import io.berth.simulator.internal.Session;
+import io.berth.simulator.internal.kubelet.KubeletEnvironment;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,25 +18,30 @@ import java.util.concurrent.Executor;
  * fails, for the reason {@code OutOfcpu} and the like), let them run and be ready after a while, resize them in place, end those that
  * are being deleted within their grace period, and let those end whose time is up.
  *
- * <p>A resize changes requests or limits of CPU and memory of a container that runs. It is allocated when the node has room for it
- * beside what its other pods have been allocated, and deferred otherwise ({@code PodResizePending}); what was deferred is tried again
- * when room becomes free: first what asks for no more, then by priority, then guaranteed pods, then what has waited longest. While the
- * containers do not have yet what was allocated, {@code PodResizeInProgress} says so.
+ * <p>A deleted pod gets the phase {@code Failed} and the exit code 137, and is then removed. If it has a finalizer, {@link
+ * KubeletOptions#failing} decides the phase. The annotation {@code berth.io/simulated-stop-exit-code} overrides both; with 0 the pod succeeds.
+ *
+ * <p>A resize changes requests or limits of CPU and memory of a container or of the whole pod. It is allocated when the node has room for
+ * it beside what its other pods have been allocated, and deferred otherwise ({@code PodResizePending}); what was deferred is tried again
+ * when room becomes free: first what asks for no more, then by priority, then pods that may preempt, then guaranteed pods, then what has
+ * waited longest. While the containers do not have yet what was allocated, {@code PodResizeInProgress} says so.
  *
  * <p>A pod with resource claims begins when all of them are allocated and reserved for it; until then the kubelet asks again and again,
  * every 10 seconds at the longest.
  *
  * <p>A node that is not there has no kubelet, and that of a {@linkplain #disconnect disconnected} node neither hears nor says anything:
  * its pods stay as they are. Resources are the only thing that a kubelet checks; there are no containers, probes, volumes or restarts in
- * place, and what is set for a pod as a whole is not resized.
+ * place.
  *
  * <p>A kubelet that is stopped and started again knows what it has allocated, since that is written down on its node, and nothing else.
- * Of pods that ran before it was first started it believes the statuses.
+ * Of pods that ran before it was first started it believes the statuses: a container that crashes does not become ready, and a resize
+ * that is infeasible or has failed stays so until the pod asks for another size.
  *
  * <p>Source: pkg/kubelet (lifecycle/predicate.go, allocation, kubelet.go, status), v1.38.0-rc.0.
  */
 public final class SimulatedKubelet extends Restartable<KubeletSession> {
   private final KubeletOptions options;
+  private final KubeletEnvironment environment;
   private final Set<String> disconnected = ConcurrentHashMap.newKeySet();
   private final Map<String, PodAllocation> checkpoints = new HashMap<>();
 
@@ -44,8 +51,18 @@ public final class SimulatedKubelet extends Restartable<KubeletSession> {
    * @param executor serial; everything that they do runs there
    */
   public SimulatedKubelet(Cluster cluster, Timers timers, Executor executor, KubeletOptions options) {
+    this(cluster, timers, executor, options, new OptionsEnvironment(options));
+  }
+
+  /**
+   * Makes kubelets whose environment replaces the options for the ends of pods. For Berth's own commands.
+   *
+   * @hidden not API
+   */
+  public SimulatedKubelet(Cluster cluster, Timers timers, Executor executor, KubeletOptions options, KubeletEnvironment environment) {
     super(cluster, timers, executor, Duration.ZERO);
     this.options = options;
+    this.environment = environment;
   }
 
   /** Kubelets on simulated time with the usual delays. */
@@ -65,8 +82,17 @@ public final class SimulatedKubelet extends Restartable<KubeletSession> {
     }
   }
 
+  /**
+   * Looks at the pod again, because the environment has changed. For Berth's own commands.
+   *
+   * @hidden not API
+   */
+  public void recheck(Pod pod) {
+    tell(session -> session.recheck(pod));
+  }
+
   @Override
   protected KubeletSession begin(Session next) {
-    return new KubeletSession(next, options, disconnected::contains, checkpoints);
+    return new KubeletSession(next, options, environment, disconnected::contains, checkpoints);
   }
 }

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -146,6 +147,64 @@ class PodResizeTest {
 
     resize("b", "1");
     assertThat(allocated("a")).as("what is not needed any more is given on").isEqualTo("3");
+  }
+
+  @Test
+  void aPodThatMayPreemptComesBeforeAnOlderResizeThatMayNot() {
+    cluster.create(node("n").cpu("4").obj());
+    cluster.create(pod("polite").cpu("1").on("n").obj().edit().editSpec().withPreemptionPolicy("Never").endSpec().build());
+    running(pod("db").cpu("1"));
+    running(pod("q").cpu("2"));
+    resize("polite", "3");
+    seconds(5);
+    resize("db", "3");
+    cluster.delete(cluster.pod("q"));
+    seconds(2);
+    assertThat(List.of(allocated("db"), allocated("polite"))).containsExactly("3", "1");
+  }
+
+  @Test
+  void aPodIsResizedAsAWholeAndItsOwnFiguresIncludeTheOverhead() {
+    cluster.create(node("n").cpu("4").obj());
+    cluster.create(pod("p").cpu("1").on("n").obj().edit().editSpec().addToOverhead("cpu", new Quantity("500m"))
+        .withNewResources().addToRequests("cpu", new Quantity("1500m")).endResources().endSpec().build());
+    running(pod("q").cpu("2"));
+    cluster.update(cluster.pod("p").edit().editSpec().editResources().addToRequests("cpu", new Quantity("2500m")).endResources().endSpec()
+        .build());
+    seconds(0);
+    assertThat(pending("p").getReason()).isEqualTo("Deferred");
+    assertThat(allocatedAndActualOfPod("p")).containsExactly("2", "2");
+
+    cluster.delete(cluster.pod("q"));
+    seconds(2);
+    assertThat(allocatedAndActualOfPod("p")).containsExactly("3", "2");
+    seconds(5);
+    assertThat(allocatedAndActualOfPod("p")).containsExactly("3", "3");
+  }
+
+  private List<String> allocatedAndActualOfPod(String name) {
+    PodStatus status = cluster.pod(name).getStatus();
+    return List.of(status.getAllocatedResources().get("cpu").toString(), status.getResources().getRequests().get("cpu").toString());
+  }
+
+  @Test
+  void anInfeasibleVerdictOfAnotherKubeletIsKeptAlsoAfterARestart() {
+    kubelet.stop();
+    kubelet = started(KubeletOptions.defaults().withResizes((pod, wanted, node) -> Optional.of("exclusive CPUs")));
+    cluster.create(node("n").cpu("4").obj());
+    running(pod("p").cpu("1"));
+    resize("p", "2");
+    kubelet.stop();
+
+    kubelet = started(KubeletOptions.defaults());
+    seconds(10);
+    kubelet.stop();
+    kubelet.start();
+    seconds(10);
+    assertThat(pending("p").getReason()).isEqualTo("Infeasible");
+
+    resize("p", "3");
+    assertThat(allocated("p")).isEqualTo("3");
   }
 
   @Test

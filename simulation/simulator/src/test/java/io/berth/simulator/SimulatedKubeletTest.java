@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
+import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -14,7 +15,11 @@ import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SimulatedKubeletTest {
   private final VirtualTime time = VirtualTime.create();
@@ -171,6 +176,39 @@ class SimulatedKubeletTest {
     assertThat(phase("q")).isEqualTo("Running");
     cluster.update(new PodBuilder(cluster.pod("p")).editMetadata().removeFromFinalizers("a/b").endMetadata().build());
     assertThat(cluster.pod("p")).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({", Failed, 137", "0, Succeeded, 0", "143, Failed, 143"})
+  void aDeletedPodGetsAFinalPhaseBeforeItIsRemoved(String stopExitCode, String phase, int exitCode) {
+    cluster.create(node("n").cpu("4").obj());
+    kubelet.start();
+    var pod = pod("p").cpu("4").on("n").terminationGracePeriodSeconds(30);
+    cluster.create((stopExitCode == null ? pod : pod.annotation("berth.io/simulated-stop-exit-code", stopExitCode)).obj());
+    List<Pod> versions = new ArrayList<>();
+    cluster.watch(ResourceKind.PODS, new Mirror<Pod>(Runnable::run, (key, before, after) -> versions.add(after)));
+    seconds(3);
+    cluster.delete(cluster.pod("p"));
+    seconds(4);
+    assertThat(phase("p")).isEqualTo("Running");
+
+    seconds(1);
+
+    assertThat(cluster.pod("p")).isNull();
+    Pod last = versions.get(versions.size() - 2);
+    assertThat(PodRules.phase(last)).isEqualTo(phase);
+    assertThat(last.getStatus().getContainerStatuses().get(0).getState().getTerminated().getExitCode()).isEqualTo(exitCode);
+  }
+
+  @Test
+  void aLoadedPodThatCrashesIsLeftAlone() {
+    cluster.create(node("n").cpu("4").obj());
+    Pod crashing = cluster.create(pod("p").cpu("1").on("n").phase("Running").obj().edit().editStatus()
+        .addNewContainerStatus().withName("c").withReady(false).withNewState().withNewWaiting().withReason("CrashLoopBackOff").endWaiting()
+        .endState().endContainerStatus().endStatus().build());
+    kubelet.start();
+    seconds(60);
+    assertThat(cluster.pod("p")).isEqualTo(crashing);
   }
 
   @Test

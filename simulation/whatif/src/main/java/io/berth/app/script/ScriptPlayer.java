@@ -146,7 +146,7 @@ public final class ScriptPlayer {
         resizes.resize(pod, request, problems);
       }
     } catch (IllegalArgumentException e) {
-      error(origin, String.valueOf(e.getMessage()), "name one of spec.containers in the field container");
+      error(origin, String.valueOf(e.getMessage()), "name one of the pod's containers in the field container");
     }
   }
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,6 +53,8 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
   private final List<PodFacts> pods = new ArrayList<>();
   private final Map<String, Integer> podIndexes = new HashMap<>();
   private final Map<String, Integer> latestPods = new HashMap<>();
+  /** The UIDs of the pods that are recorded as gone and have yet to be removed. */
+  private final Set<String> gone = new HashSet<>();
   private final List<Moment> moments = new ArrayList<>();
   private final List<Timeline.Entry> notes = new ArrayList<>();
   private final Map<Integer, String> queues = new HashMap<>();
@@ -204,6 +207,9 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
       lastChange = add(What.BOUND, index, nodes.getOrDefault(is, -1), 0, "");
     } else if (is.isEmpty() && !nomination(pod).isEmpty() && !nomination(pod).equals(nomination(before))) {
       add(What.NOMINATED, index, nodes.getOrDefault(nomination(pod), -1), 0, "");
+    } else if (!ended(before) && wasKilled(pod)) {
+      gone.add(pod.getMetadata().getUid());
+      recordGone(pod); // its room is free now, and its removal follows at once
     } else if (!ended(before) && ended(pod)) {
       lastChange = add(What.ENDED, index, -1, 0, pod.getStatus().getPhase());
     } else {
@@ -243,11 +249,21 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
   }
 
   private void podDeleted(Pod pod) {
+    if (!gone.remove(pod.getMetadata().getUid())) {
+      recordGone(pod);
+    }
+  }
+
+  private void recordGone(Pod pod) {
     String node = nodeName(pod);
     int index = podIndexes.getOrDefault(pod.getMetadata().getUid(), -1);
     if (index >= 0) {
       lastChange = add(What.POD_GONE, index, node.isEmpty() ? -1 : nodes.getOrDefault(node, -1), 0, "");
     }
+  }
+
+  private static boolean wasKilled(Pod pod) {
+    return pod.isMarkedForDeletion() && pod.getStatus() != null && "Failed".equals(pod.getStatus().getPhase());
   }
 
   private static boolean ended(Pod pod) {

@@ -4,6 +4,7 @@ import io.berth.app.timeline.internal.Note;
 import io.berth.app.timeline.internal.Note.Tone;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.PodRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -41,7 +42,7 @@ final class ResizeNotes {
     if (!pending(before).map(ResizeNotes::identity).equals(pending(after).map(ResizeNotes::identity))) {
       notes.addAll(ofNew(pod));
     }
-    if (!actual(before).isEmpty() && !actual(before).equals(actual(after))) {
+    if ((!actual(before).isEmpty() && !actual(before).equals(actual(after))) || isResizedAsAWhole(before, after)) {
       notes.add(Note.of(TOPIC, "resized", pod.key() + " is resized on " + pod.nodeName()).about(pod.key()).tone(Tone.GOOD));
     }
     return notes;
@@ -71,10 +72,15 @@ final class ResizeNotes {
 
   private static List<ResourceRequirements> actual(Pod pod) {
     return Stream.ofNullable(pod.getStatus())
-        .flatMap(status -> status.getContainerStatuses().stream())
+        .flatMap(status -> Stream.concat(status.getContainerStatuses().stream(), status.getInitContainerStatuses().stream()))
         .map(ContainerStatus::getResources)
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  private static boolean isResizedAsAWhole(Pod before, Pod after) {
+    ResourceRequirements had = before.getStatus() == null ? null : before.getStatus().getResources();
+    return had != null && PodRequests.isPodLevelResourcesSet(after) && !had.equals(after.getStatus().getResources());
   }
 
   private static String size(Resources requests) {

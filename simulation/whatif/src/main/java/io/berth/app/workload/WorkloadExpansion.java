@@ -4,7 +4,6 @@ import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.ControlPlane;
-import io.berth.app.workload.internal.Departures;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
@@ -66,7 +65,7 @@ public final class WorkloadExpansion {
   private static ControlPlane runControllers(Inventory inventory, Problems problems) {
     VirtualTime time = VirtualTime.create();
     InMemoryCluster cluster = InMemoryCluster.on(time);
-    var plane = new ControlPlane(cluster, time, new Departures(cluster, time), List.of(), problems);
+    var plane = new ControlPlane(cluster, time, List.of(), problems);
     Stream<Manifest> input =
         inventory.manifests().stream()
             .filter(each -> each.object() instanceof Node || each.object() instanceof CronJob || Workloads.isWorkload(each.object()));

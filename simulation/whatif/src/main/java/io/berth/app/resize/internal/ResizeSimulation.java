@@ -6,6 +6,7 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.internal.Note;
+import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.EffectiveRequests;
@@ -20,20 +21,16 @@ import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.simulator.InMemoryCluster;
-import io.berth.simulator.KubeletOptions;
-import io.berth.simulator.ResizeRule;
-import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.report.TextTable;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,10 +39,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Queues and resizes in a simulation. A resize passes the API server's checks, the webhook's decision, and the node's kubelet. */
 public final class ResizeSimulation {
@@ -106,57 +101,37 @@ public final class ResizeSimulation {
     }
   }
 
-  /** Starts kubelets that take no time to start or resize a pod, and the whole grace period to end one. Call it after loading the input. */
-  public SimulatedKubelet startKubelets() {
-    for (Pod pod : cluster.list(ResourceKind.PODS)) {
-      if (nodeOf(pod) != null) {
-        cluster.update(running(pod));
-      }
+  /** Returns the resized pod with the old sizes in its status, where a kubelet would have written them and the input has left them out. */
+  private static Pod withOldSizes(Pod resized, Pod old) {
+    if (!PodStates.isBound(old)) {
+      return resized;
     }
-    KubeletOptions options =
-        KubeletOptions.defaults()
-            .withStartDelay(Duration.ZERO)
-            .withResizeDelay(Duration.ZERO)
-            .withTerminationDelay(ChronoUnit.YEARS.getDuration())
-            .withRunTime(pod -> Optional.empty())
-            .withResizes(ResizeRule.withinCapacity())
-            .withRequests(rule);
-    var kubelets = new SimulatedKubelet(cluster, time, time.executor(), options);
-    kubelets.start();
-    return kubelets;
+    PodStatus status = resized.getStatus();
+    status.setContainerStatuses(withSizes(status.getContainerStatuses(), old.getSpec().getContainers()));
+    status.setInitContainerStatuses(withSizes(status.getInitContainerStatuses(), old.getSpec().getInitContainers()));
+    return resized;
   }
 
-  /** A pod of the input runs already, so no kubelet may turn it away; its status keeps the old size while a resize is pending. */
-  private static Pod running(Pod pod) {
-    var status = new PodBuilder(pod).editOrNewStatus().withPhase("Running");
-    for (Container container : pod.getSpec().getContainers()) {
-      Predicate<ContainerStatusBuilder> its = each -> container.getName().equals(each.getName());
-      if (!status.hasMatchingContainerStatus(its)) {
-        status.addNewContainerStatus().withName(container.getName()).endContainerStatus();
-      }
-      var current = status.editMatchingContainerStatus(its);
-      if (!current.hasResources() && Objects.requireNonNullElse(current.getAllocatedResources(), Map.of()).isEmpty()) {
-        var resources = ResizeRequest.resources(container);
-        current.withResources(resources).withAllocatedResources(resources.getRequests()).endContainerStatus();
+  private static List<ContainerStatus> withSizes(List<ContainerStatus> statuses, List<Container> containers) {
+    Map<String, ContainerStatus> byName = new LinkedHashMap<>();
+    statuses.forEach(status -> byName.put(status.getName(), status));
+    for (Container container : containers) {
+      ContainerStatus status = byName.computeIfAbsent(container.getName(), name -> new ContainerStatusBuilder().withName(name).build());
+      if (status.getResources() == null && Objects.requireNonNullElse(status.getAllocatedResources(), Map.of()).isEmpty()) {
+        status.setResources(ResizeRequest.resources(container));
+        status.setAllocatedResources(status.getResources().getRequests());
       }
     }
-    return status.endStatus().build();
-  }
-
-  private @Nullable Node nodeOf(Pod pod) {
-    return cluster.node(Objects.requireNonNullElse(pod.getSpec().getNodeName(), ""));
+    return List.copyOf(byName.values());
   }
 
   /**
    * Resizes the pod unless that is refused.
    *
-   * @throws IllegalArgumentException if the request names no regular container of the pod
+   * @throws IllegalArgumentException if the request names no container of the pod
    */
   public void resize(Pod old, ResizeRequest request, Problems problems) {
-    if (old.getSpec().getInitContainers().stream().anyMatch(container -> container.getName().equals(request.container()))) {
-      throw new IllegalArgumentException(request.container() + " is an init container, which the simulated kubelet does not resize");
-    }
-    Pod proposed = request.applyTo(old);
+    Pod proposed = withOldSizes(request.applyTo(old), old);
     Verdict verdict = Verdict.of(old, proposed, cluster, queues.accounting(), rule, policy());
     warnings(verdict).forEach(warning -> problems.warning("resize " + verdict.reason(), new Problem(null, "", "", warning, "")));
     notes.accept(verdict.note());

@@ -12,7 +12,6 @@ import io.berth.framework.selector.NodeTaint;
 import io.berth.simulator.Controller;
 import io.berth.simulator.DisruptionController;
 import io.berth.simulator.InMemoryCluster;
-import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.controllers.DaemonSetController;
 import io.berth.simulator.controllers.DeploymentController;
@@ -74,12 +73,11 @@ public final class ControlPlane {
    *
    * @param kinds the kinds that plugins watch
    */
-  public ControlPlane(InMemoryCluster cluster, VirtualTime time, Departures departures, List<ResourceKind<?>> kinds, Problems problems) {
-    this(cluster, time, departures, kinds, problems, false);
+  public ControlPlane(InMemoryCluster cluster, VirtualTime time, List<ResourceKind<?>> kinds, Problems problems) {
+    this(cluster, time, kinds, problems, false);
   }
 
-  public ControlPlane(
-      InMemoryCluster cluster, VirtualTime time, Departures departures, List<ResourceKind<?>> kinds, Problems problems, boolean polled) {
+  public ControlPlane(InMemoryCluster cluster, VirtualTime time, List<ResourceKind<?>> kinds, Problems problems, boolean polled) {
     this.cluster = cluster;
     this.time = time;
     this.problems = problems;
@@ -87,10 +85,10 @@ public final class ControlPlane {
     loop = new ControllerLoop(time);
     informers = new SharedInformers(cluster, polled, loop::changed);
     injected = new InjectedContainers(cluster, problems);
-    kubelets = new Kubelets(cluster, time, departures);
+    kubelets = new Kubelets(cluster, informers.asCluster(), time, pod -> !informers.isOmitted(pod));
     var admission = new KubeletAdmission(cluster, kubelets);
     creator = new PodCreator(cluster, informers, injected, admission);
-    client = new ControllerClient(cluster, informers, creator);
+    client = new ControllerClient(informers, creator);
     nodes = new NodeOperations(cluster, kubelets, new NodeDrain(client, loop, loop, Duration.ZERO));
     applier = new Applier(cluster, ownership, admission, kinds, problems);
   }
@@ -118,7 +116,7 @@ public final class ControlPlane {
         .forEach(failedAtStart::add);
     injected.learn(input);
     history.start(informers);
-    kubelets.start(informers);
+    kubelets.start();
     nodes.start(informers);
     new StandInController(cluster, creator, nodes).start(informers);
     startFor(ResourceKind.REPLICA_SETS, new ReplicaSetController(client, loop, loop, Duration.ZERO));
@@ -248,9 +246,8 @@ public final class ControlPlane {
     cluster.list(ResourceKind.PODS).stream().filter(Pod::isMarkedForDeletion).map(PodStates::node).forEach(kubelets::finishTerminations);
   }
 
-  /** Leaves the starting of pods to kubelets that also resize them. */
-  public void useKubelets(SimulatedKubelet resizing) {
-    kubelets.delegateTo(resizing);
+  public Kubelets kubelets() {
+    return kubelets;
   }
 
   /** Returns whether a controller will act later, such as after a backoff or when a toleration ends. */

@@ -1,7 +1,5 @@
 package io.berth.app.workload.internal;
 
-import io.berth.framework.cluster.Cluster;
-import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
@@ -18,15 +16,10 @@ final class ControllerClient extends ForwardingCluster {
   private final SharedInformers informers;
   private final PodCreator creator;
 
-  ControllerClient(Cluster cluster, SharedInformers informers, PodCreator creator) {
-    super(cluster);
+  ControllerClient(SharedInformers informers, PodCreator creator) {
+    super(informers.asCluster());
     this.informers = informers;
     this.creator = creator;
-  }
-
-  @Override
-  public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
-    return informers.watch(kind, sink);
   }
 
   @Override

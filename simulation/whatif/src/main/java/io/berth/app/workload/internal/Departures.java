@@ -1,73 +1,78 @@
 package io.berth.app.workload.internal;
 
-import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.Timers;
-import io.berth.framework.cluster.ClusterEvents;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Removes terminating pods when their grace period is over, as their kubelets would at the latest. Pods that were terminating when they
- * were loaded, and those of unreachable nodes, are kept. On a node that is out of service they are removed at once, as by upstream's pod
- * garbage collector.
+ * The deleted pods whose grace period is running. The kubelet ends them. Pods that were terminating when they were loaded, and those of
+ * unreachable nodes, are not among them. On a node that is gone or out of service they are removed at once, as by upstream's pod garbage
+ * collector. Finalizers keep no pod, since their controllers are not simulated.
  */
-public final class Departures {
+final class Departures {
   private final InMemoryCluster cluster;
   private final Timers timers;
   private final Set<String> leaving = new HashSet<>();
 
-  public Departures(InMemoryCluster cluster, Timers timers) {
+  Departures(InMemoryCluster cluster, Timers timers) {
     this.cluster = cluster;
     this.timers = timers;
   }
 
-  public void start(ClusterEvents events) {
-    events.watch(ResourceKind.PODS, new Changes<Pod>(pod -> {}, this::updated, pod -> leaving.remove(pod.getMetadata().getUid())));
-  }
-
-  /** Returns the number of pods whose grace period is running. */
-  public int underWay() {
-    return leaving.size();
-  }
-
   /** Returns whether the grace period of a pod is running whose UID does not match. */
-  public boolean isUnderWayExcept(Predicate<String> uids) {
+  boolean isUnderWayExcept(Predicate<String> uids) {
     return !leaving.stream().allMatch(uids);
   }
 
-  private void updated(Pod before, Pod pod) {
-    if (!before.isMarkedForDeletion()) {
-      beginIfTerminating(pod);
+  /** Returns the whole grace period of a pod that is leaving; empty for other pods. */
+  Optional<Duration> timeToStop(Pod pod) {
+    return leaving.contains(pod.getMetadata().getUid()) ? Optional.of(Duration.ofSeconds(grace(pod))) : Optional.empty();
+  }
+
+  /** Notes the update of a bound pod. */
+  void updated(Pod before, Pod pod) {
+    if (pod.isMarkedForDeletion() && !before.isMarkedForDeletion()) {
+      begin(pod);
+    }
+    if (PodStates.isFinished(pod) && grace(pod) == 0 && leaving.contains(pod.getMetadata().getUid())) {
+      collect(pod); // a kubelet's deletion leaves such a pod to its finalizers
     }
   }
 
-  void beginIfTerminating(Pod pod) {
-    if (pod.isMarkedForDeletion() && Kubelets.isOutOfService(cluster.node(PodStates.node(pod)))) {
-      leaving.add(pod.getMetadata().getUid());
-      timers.schedule(Duration.ZERO, () -> leave(pod));
-    } else if (pod.isMarkedForDeletion() && PodStates.isBound(pod) && leaving.add(pod.getMetadata().getUid())) {
-      long grace = Objects.requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L);
-      timers.schedule(Duration.ofSeconds(grace), () -> leave(pod));
-    }
+  void forget(Pod pod) {
+    leaving.remove(pod.getMetadata().getUid());
   }
 
-  private void leave(Pod pod) {
-    String uid = pod.getMetadata().getUid();
-    Pod there = cluster.get(pod);
+  /** Lets a terminating pod leave, as far as the present state of its node allows. */
+  void begin(Pod pod) {
     Node node = cluster.node(PodStates.node(pod));
-    if (there == null || !there.getMetadata().getUid().equals(uid) || (Kubelets.isUnreachable(node) && !Kubelets.isOutOfService(node))) {
-      leaving.remove(uid);
-    } else if (Kubelets.isOutOfService(node) && !PodStates.isFinished(there)) {
-      cluster.remove(cluster.update(Fields.with(there, "status.phase", "Failed")));
+    if (node == null || Kubelets.isOutOfService(node) || PodStates.isFinished(pod)) {
+      leaving.add(pod.getMetadata().getUid());
+      collect(pod);
+    } else if (Kubelets.isUnreachable(node)) {
+      forget(pod);
     } else {
-      cluster.remove(there);
+      leaving.add(pod.getMetadata().getUid());
     }
+  }
+
+  private void collect(Pod pod) {
+    timers.schedule(Duration.ZERO, () -> {
+      Pod there = cluster.get(pod);
+      if (there != null && there.getMetadata().getUid().equals(pod.getMetadata().getUid())) {
+        cluster.remove(PodStates.isFinished(there) ? there : cluster.update(Fields.with(there, "status.phase", "Failed")));
+      }
+    });
+  }
+
+  private static long grace(Pod pod) {
+    return Objects.requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L);
   }
 }

@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 public final class DetachedControlPlane {
   private final VirtualTime time = VirtualTime.create();
   private final InMemoryCluster cluster;
-  private final Departures departures;
   private final ControlPlane plane;
   private final List<HasMetadata> workloads;
   private final List<Pod> created = new ArrayList<>();
@@ -29,8 +28,7 @@ public final class DetachedControlPlane {
   /** Creates the control plane. The workloads among the known objects are added to the cluster before the first change. */
   public DetachedControlPlane(InMemoryCluster cluster, List<? extends HasMetadata> known, List<ResourceKind<?>> kinds, Problems problems) {
     this.cluster = cluster;
-    departures = new Departures(cluster, time);
-    plane = new ControlPlane(cluster, time, departures, kinds, problems, true);
+    plane = new ControlPlane(cluster, time, kinds, problems, true);
     workloads = known.stream().filter(Workloads::isWorkload).map(HasMetadata.class::cast).toList();
   }
 
@@ -47,7 +45,7 @@ public final class DetachedControlPlane {
     created.clear();
     change.run();
     plane.runDue();
-    while (plane.isWaiting() || departures.underWay() > 0) {
+    while (plane.isWaiting() || plane.kubelets().areStoppingExcept(uid -> false)) {
       time.runUntil(time.nextEvent().orElseThrow());
       plane.runDue();
     }
@@ -62,7 +60,6 @@ public final class DetachedControlPlane {
     ownership.learn(Stream.concat(workloads.stream(), present.stream()).toList());
     present.forEach(object -> cluster.update(ownership.link(prepared(object))));
     workloads.stream().filter(each -> cluster.get(each) == null).forEach(each -> cluster.create(ownership.link(prepared(each))));
-    departures.start(plane.informers());
     plane.informers().watch(ResourceKind.PODS, new Changes<Pod>(created::add, (before, after) -> {}, pod -> {}));
     plane.load(List.of(), List.of());
   }

@@ -2,42 +2,80 @@ package io.berth.app.workload.internal;
 
 import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.Timers;
-import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.KubeletOptions;
+import io.berth.simulator.ResizeRule;
 import io.berth.simulator.SimulatedKubelet;
+import io.berth.simulator.internal.kubelet.KubeletEnvironment;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import java.time.temporal.ChronoUnit;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Kubelets that take no time: a pod is running and ready as soon as it is bound to a ready node. Loaded pods keep their status. */
-final class Kubelets {
+/**
+ * The environment in which a simulation runs the {@link SimulatedKubelet}. A pod is running and ready as soon as it is bound to a ready node
+ * and has its volumes, is resized at once, and takes its whole grace period to stop. Loaded pods keep their status until something happens
+ * to them or to their node.
+ */
+public final class Kubelets implements KubeletEnvironment {
+  private static final int KILLED = 137;
+  private static final KubeletOptions WITHOUT_DELAYS =
+      KubeletOptions.defaults().withStartDelay(Duration.ZERO).withResizeDelay(Duration.ZERO).withResizes(ResizeRule.withinCapacity());
+
   private final InMemoryCluster cluster;
-  private final Timers timers;
-  private final Departures departures;
+  private final Cluster client;
+  private final Predicate<Pod> served;
+  private final SimulatedKubelet kubelet;
   private final Map<String, Map<String, Pod>> podsByNode = new HashMap<>();
+  /** The UIDs of the pods that are to become running and ready. */
+  private final Set<String> starting = new HashSet<>();
   /** The pods that have not started for lack of a volume, by UID. */
   private final Map<String, Pod> withoutVolume = new LinkedHashMap<>();
   private final ExclusiveDisks disks;
   private final TimedEnds ends;
+  private final Departures departures;
   private boolean started;
-  private @Nullable SimulatedKubelet delegate;
 
-  Kubelets(InMemoryCluster cluster, Timers timers, Departures departures) {
+  /**
+   * Creates kubelets that do nothing until they are started.
+   *
+   * @param client the cluster, with watches that call their sinks in the order in which they were opened
+   * @param served the pods for which the kubelets are responsible
+   */
+  Kubelets(InMemoryCluster cluster, Cluster client, Timers timers, Predicate<Pod> served) {
     this.cluster = cluster;
-    this.timers = timers;
-    this.departures = departures;
+    this.client = client;
+    this.served = served;
     disks = new ExclusiveDisks(cluster);
     ends = new TimedEnds(cluster, timers);
+    departures = new Departures(cluster, timers);
+    kubelet = new SimulatedKubelet(client, timers, new ImmediateExecutor(), WITHOUT_DELAYS, this);
+  }
+
+  /** Starts kubelets that only end deleted pods, for a trace or a recording, which has all other changes of its pods. */
+  public static Kubelets startForReplay(InMemoryCluster cluster, Timers timers) {
+    var kubelets = new Kubelets(cluster, cluster, timers, Pod::isMarkedForDeletion);
+    kubelets.start();
+    return kubelets;
+  }
+
+  static boolean isReachable(@Nullable Node node) {
+    return node != null && !isUnreachable(node);
   }
 
   static boolean isUnreachable(@Nullable Node node) {
@@ -60,17 +98,62 @@ final class Kubelets {
     return node == null || node.getStatus() == null ? List.of() : node.getStatus().getConditions();
   }
 
-  void start(ClusterEvents events) {
-    events.watch(ResourceKind.PODS, new Changes<Pod>(pod -> podChanged(null, pod), this::podChanged, this::podDeleted));
-    events.watch(ResourceKind.NODES, new Changes<Node>(this::nodeAdded, this::nodeUpdated, node -> {}));
-    events.watch(VolumeKinds.CLAIMS, new Changes<PersistentVolumeClaim>(claim -> {}, (before, claim) -> claimChanged(), claim -> {}));
+  /** Opens these watches before the kubelet's, so that the answers below are current when it asks. */
+  void start() {
+    client.watch(ResourceKind.PODS, new Changes<Pod>(pod -> podChanged(null, pod), this::podChanged, this::podDeleted));
+    client.watch(ResourceKind.NODES, new Changes<Node>(this::nodeAdded, this::nodeUpdated, this::review));
+    client.watch(VolumeKinds.CLAIMS, new Changes<PersistentVolumeClaim>(claim -> {}, (before, claim) -> claimChanged(), claim -> {}));
     started = true;
+    kubelet.start();
   }
 
-  /** Leaves the starting of pods to kubelets that also resize them. */
-  void delegateTo(SimulatedKubelet kubelets) {
-    delegate = kubelets;
-    cluster.list(ResourceKind.NODES).forEach(this::connect);
+  @Override
+  public boolean serves(Pod pod) {
+    return served.test(pod);
+  }
+
+  /** A pod that bypasses the scheduler has passed {@link KubeletAdmission}. */
+  @Override
+  public boolean checksNewPods() {
+    return false;
+  }
+
+  @Override
+  public boolean completesLoadedResizes() {
+    return false;
+  }
+
+  @Override
+  public boolean mayRun(Pod pod) {
+    if (!starting.contains(pod.getMetadata().getUid())) {
+      return false;
+    }
+    if (PodStates.unscheduledClaim(pod, cluster).isPresent() || (!PodStates.phase(pod).equals("Running") && disks.conflict(pod) != null)) {
+      withoutVolume.put(pod.getMetadata().getUid(), pod);
+      return false;
+    }
+    disks.started(pod);
+    return readiness(cluster.node(PodStates.node(pod))).equals("True");
+  }
+
+  @Override
+  public Optional<Duration> timeToStop(Pod pod) {
+    return departures.timeToStop(pod);
+  }
+
+  @Override
+  public int exitCode(Pod pod) {
+    return pod.isMarkedForDeletion() ? KILLED : 0;
+  }
+
+  @Override
+  public Optional<End> endOf(Pod pod, Instant admitted, @Nullable Instant start) {
+    return ends.of(pod);
+  }
+
+  /** Returns whether the grace period of a pod is running whose UID does not match. */
+  public boolean areStoppingExcept(Predicate<String> uids) {
+    return departures.isUnderWayExcept(uids);
   }
 
   TimedEnds ends() {
@@ -83,24 +166,47 @@ final class Kubelets {
 
   /** Lets the node's terminating pods end, also those that were loaded in that state. */
   void finishTerminations(String node) {
-    podsOn(node).forEach(departures::beginIfTerminating);
-  }
-
-  private void podChanged(@Nullable Pod before, Pod pod) {
-    if (PodStates.isBound(pod)) {
-      podsByNode.computeIfAbsent(PodStates.node(pod), node -> new LinkedHashMap<>()).put(pod.getMetadata().getUid(), pod);
-      ends.changed(pod);
-      if (started && (before == null ? PodStates.condition(pod, "Ready").isEmpty() : !PodStates.isBound(before))) {
-        run(cluster.get(pod));
-      } else if (PodStates.isFinished(pod)) {
-        release(pod);
-      } else if (before == null) {
-        disks.started(pod);
+    for (Pod pod : podsOn(node)) {
+      if (pod.isMarkedForDeletion()) {
+        departures.begin(pod);
+        kubelet.recheck(pod);
       }
     }
   }
 
+  private void podChanged(@Nullable Pod before, Pod pod) {
+    if (!PodStates.isBound(pod)) {
+      return;
+    }
+    String uid = pod.getMetadata().getUid();
+    podsByNode.computeIfAbsent(PodStates.node(pod), node -> new LinkedHashMap<>()).put(uid, pod);
+    ends.changed(pod);
+    if (before != null) {
+      departures.updated(before, pod);
+    }
+    if (PodStates.isFinished(pod)) {
+      release(pod);
+    } else if (started && (before == null ? PodStates.condition(pod, "Ready").isEmpty() : !PodStates.isBound(before))) {
+      starting.add(uid);
+    } else if (before == null) {
+      disks.started(pod);
+    } else if (runs(pod)) {
+      starting.remove(uid);
+    }
+  }
+
+  private static boolean runs(Pod pod) {
+    return PodStates.phase(pod).equals("Running") && PodStates.isReady(pod);
+  }
+
+  /** Returns whether a running pod is unready for reasons of its own. The loss of a node changes only the pod's conditions. */
+  private static boolean hasUnreadyContainer(Pod pod) {
+    return PodStates.phase(pod).equals("Running")
+        && pod.getStatus().getContainerStatuses().stream().anyMatch(container -> Boolean.FALSE.equals(container.getReady()));
+  }
+
   private void release(Pod pod) {
+    starting.remove(pod.getMetadata().getUid());
     if (disks.ended(pod)) {
       claimChanged();
     }
@@ -118,56 +224,55 @@ final class Kubelets {
       pods.remove(pod.getMetadata().getUid());
     }
     ends.forget(pod);
+    departures.forget(pod);
     release(pod);
   }
 
   private void nodeAdded(Node node) {
+    String name = node.getMetadata().getName();
+    if (started) {
+      podsOn(name).forEach(ends::changed);
+    }
     connect(node);
     if (isOutOfService(node)) {
-      finishTerminations(node.getMetadata().getName());
+      finishTerminations(name);
     }
   }
 
   private void nodeUpdated(Node before, Node node) {
-    if (isOutOfService(node) && !isOutOfService(before)) {
-      finishTerminations(node.getMetadata().getName());
-    }
+    String name = node.getMetadata().getName();
     if (!readiness(before).equals(readiness(node))) {
+      review(node);
       connect(node);
-      finishTerminations(node.getMetadata().getName());
-      podsOn(node.getMetadata().getName()).forEach(this::run);
-      podsOn(node.getMetadata().getName()).forEach(ends::changed);
+      for (Pod pod : podsOn(name)) {
+        if (PodStates.isActive(pod) && !runs(pod) && !hasUnreadyContainer(pod)) {
+          starting.add(pod.getMetadata().getUid());
+          kubelet.recheck(pod);
+        }
+      }
       claimChanged();
+    } else if (isOutOfService(node) && !isOutOfService(before)) {
+      finishTerminations(name);
     }
   }
 
+  /** Updates the ends of the pods of a node that was deleted or whose readiness has changed. */
+  private void review(Node node) {
+    podsOn(node.getMetadata().getName()).forEach(ends::changed);
+    finishTerminations(node.getMetadata().getName());
+  }
+
   private void connect(Node node) {
-    if (delegate != null && readiness(node).equals("True")) {
-      delegate.reconnect(node.getMetadata().getName());
-    } else if (delegate != null) {
-      delegate.disconnect(node.getMetadata().getName());
+    if (isUnreachable(node)) {
+      kubelet.disconnect(node.getMetadata().getName());
+    } else {
+      kubelet.reconnect(node.getMetadata().getName());
     }
   }
 
   private void claimChanged() {
     List<Pod> waiting = List.copyOf(withoutVolume.values());
     withoutVolume.clear();
-    waiting.forEach(pod -> run(cluster.get(pod)));
-  }
-
-  private void run(@Nullable Pod pod) {
-    if (pod == null || !PodStates.isActive(pod)) {
-      return;
-    }
-    if (PodStates.unscheduledClaim(pod, cluster).isPresent() || (!PodStates.phase(pod).equals("Running") && disks.conflict(pod) != null)) {
-      withoutVolume.put(pod.getMetadata().getUid(), pod);
-      return;
-    }
-    disks.started(pod);
-    if (delegate == null && readiness(cluster.node(PodStates.node(pod))).equals("True")) {
-      Pod running = PodStates.running(pod, timers.now().truncatedTo(ChronoUnit.SECONDS).toString());
-      running.setSpec(null); // a status update ignores the spec, which need not be copied
-      cluster.updateStatus(ResourceKind.PODS, running);
-    }
+    waiting.forEach(kubelet::recheck);
   }
 }

@@ -4,6 +4,7 @@ import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.timeline.TimeText;
+import io.berth.simulator.internal.kubelet.StopExitCodes;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -38,7 +39,10 @@ public final class RunTimes {
     return TimeText.parse(text, Instant.MAX).filter(time -> time.compareTo(SHORTEST) >= 0).orElse(null);
   }
 
-  /** Reports an invalid value or a misspelt key on a pod or a workload's template, and an annotation on the workload itself. */
+  /**
+   * Reports an invalid value or a misspelt key on a pod or a workload's template, and an annotation on the workload itself. The {@linkplain
+   * StopExitCodes exit code} is checked too.
+   */
   public static void check(HasMetadata object, @Nullable Origin origin, Problems problems) {
     boolean workload = Workloads.isWorkload(object);
     if (!workload && !(object instanceof Pod)) {
@@ -46,6 +50,14 @@ public final class RunTimes {
     }
     String path = workload ? TEMPLATE : "metadata.annotations";
     Map<?, ?> annotations = Fields.get(object, path) instanceof Map<?, ?> map ? map : Map.of();
+    Object exitCode = annotations.get(StopExitCodes.ANNOTATION);
+    if (exitCode != null && StopExitCodes.parse(exitCode.toString()).isEmpty()) {
+      problems.error(new Problem(origin, Workloads.subject(object), path + "[" + StopExitCodes.ANNOTATION + "]",
+          "invalid exit code \"" + exitCode + "\"", "write a number from 0 to 255"));
+    } else if (exitCode == null && object.getMetadata().getAnnotations().containsKey(StopExitCodes.ANNOTATION)) {
+      problems.guess("misplaced exit code", new Problem(origin, Workloads.subject(object),
+          "metadata.annotations[" + StopExitCodes.ANNOTATION + "]", "has no effect here", "move it to " + TEMPLATE));
+    }
     Object value = annotations.get(ANNOTATION);
     if (value != null && parse(value.toString()) == null) {
       problems.error(new Problem(origin, Workloads.subject(object), path + "[" + ANNOTATION + "]",
@@ -55,8 +67,9 @@ public final class RunTimes {
           "has no effect here", "move it to " + TEMPLATE));
     } else if (value == null) {
       annotations.keySet().stream().map(String::valueOf).filter(SIMILAR.asMatchPredicate())
+          .filter(key -> !key.equals(StopExitCodes.ANNOTATION))
           .forEach(key -> problems.guess("misspelt run time", new Problem(origin, Workloads.subject(object), path + "[" + key + "]",
-              "is unknown and has no effect", "write " + ANNOTATION)));
+              "is unknown and has no effect", "write " + (key.contains("exit") ? StopExitCodes.ANNOTATION : ANNOTATION))));
     }
   }
 }

@@ -1,9 +1,11 @@
 package io.berth.app.workload.internal;
 
 import io.berth.app.timeline.internal.Changes;
+import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ForwardingCluster;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -42,6 +44,16 @@ final class SharedInformers implements ClusterEvents {
     informer.objects.values().forEach(sink::added);
     sink.synced();
     return () -> informer.sinks.remove(sink);
+  }
+
+  /** Returns the cluster with these watches. */
+  Cluster asCluster() {
+    return new ForwardingCluster(cluster) {
+      @Override
+      public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
+        return SharedInformers.this.watch(kind, sink);
+      }
+    };
   }
 
   /** Returns the objects whose {@link Workloads#key} begins with the prefix. */

@@ -25,6 +25,8 @@ final class StandInController {
   private final PodCreator creator;
   private final NodeOperations nodes;
   private final Set<String> replaced = new HashSet<>();
+  /** The UIDs of the pods that were deleted while they ran. Their final phase is no end of their work. */
+  private final Set<String> interrupted = new HashSet<>();
 
   StandInController(InMemoryCluster cluster, PodCreator creator, NodeOperations nodes) {
     this.nodes = nodes;
@@ -33,24 +35,38 @@ final class StandInController {
   }
 
   void start(ClusterEvents events) {
-    events.watch(ResourceKind.PODS, new Changes<Pod>(this::added, (before, after) -> updated(after), this::replace));
+    events.watch(ResourceKind.PODS, new Changes<Pod>(this::added, (before, after) -> updated(after), this::deleted));
   }
 
   private void added(Pod pod) {
+    noteInterruption(pod);
     if (pod.isMarkedForDeletion() && !PodStates.keepsName(pod)) {
       replaced.add(pod.getMetadata().getUid()); // by its real controller, before the dump
     }
   }
 
   private void updated(Pod pod) {
+    noteInterruption(pod);
     if (pod.isMarkedForDeletion() && (!PodStates.keepsName(pod) || endsForGood(pod))) {
       replace(pod);
     }
   }
 
+  private void noteInterruption(Pod pod) {
+    if (pod.isMarkedForDeletion() && !PodStates.isFinished(pod)) {
+      interrupted.add(pod.getMetadata().getUid());
+    }
+  }
+
+  private void deleted(Pod pod) {
+    replace(pod);
+    interrupted.remove(pod.getMetadata().getUid());
+  }
+
   private void replace(Pod pod) {
+    boolean done = PodStates.isFinished(pod) && !interrupted.contains(pod.getMetadata().getUid());
     OwnerReference owner = OwnerReferences.controllerOf(pod);
-    if (owner == null || BOUND_TO_NODE.contains(owner.getKind()) || Workloads.owner(pod, cluster) != null || PodStates.isFinished(pod)) {
+    if (owner == null || BOUND_TO_NODE.contains(owner.getKind()) || Workloads.owner(pod, cluster) != null || done) {
       return;
     }
     boolean lostNode = PodStates.isBound(pod) && cluster.node(PodStates.node(pod)) == null;

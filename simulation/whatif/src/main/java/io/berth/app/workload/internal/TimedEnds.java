@@ -1,9 +1,9 @@
 package io.berth.app.workload.internal;
 
 import io.berth.framework.Timers;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.internal.kubelet.KubeletEnvironment.End;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -18,23 +18,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends running pods by time. A pod succeeds when its {@linkplain RunTimes run time} is over. If its {@code activeDeadlineSeconds} are over
- * first, its kubelet stops it, and it fails after its grace period.
+ * The times at which running pods end. A pod succeeds when its {@linkplain RunTimes run time} is over. If its {@code activeDeadlineSeconds}
+ * are over first, its kubelet stops it, and it fails after its grace period.
  */
 final class TimedEnds {
   private static final long DEFAULT_GRACE_SECONDS = 30;
-  private static final int KILLED = 137;
 
   private final InMemoryCluster cluster;
   private final Timers timers;
   private final Instant runStart;
-  private final Map<String, Scheduled> byUid = new HashMap<>();
+  private final Map<String, End> byUid = new HashMap<>();
   /** When each pod that a run waits for was scheduled to end, by UID; the earliest first. */
   private final Map<String, Long> awaited = new LinkedHashMap<>();
-
-  private record End(Instant at, boolean failed) {}
-
-  private record Scheduled(End end, Timers.Timer timer) {}
 
   TimedEnds(InMemoryCluster cluster, Timers timers) {
     this.cluster = cluster;
@@ -60,21 +55,26 @@ final class TimedEnds {
 
   /** Returns the earliest end, by a pass over all running pods. */
   Optional<Instant> next() {
-    return byUid.values().stream().map(scheduled -> scheduled.end().at()).min(Comparator.naturalOrder());
+    return byUid.values().stream().map(End::at).min(Comparator.naturalOrder());
   }
 
-  /** Schedules, moves or cancels the end of a bound pod. */
+  Optional<End> of(Pod pod) {
+    return Optional.ofNullable(byUid.get(pod.getMetadata().getUid()));
+  }
+
+  /** Sets, moves or cancels the end of a bound pod. The kubelet of a missing or unreachable node cannot report an end. */
   void changed(Pod pod) {
     String uid = pod.getMetadata().getUid();
     End end = PodStates.isActive(pod) && PodStates.phase(pod).equals("Running") ? endOf(pod) : null;
-    Scheduled before = byUid.get(uid);
-    if (Objects.equals(end, before == null ? null : before.end())) {
+    if (end != null && !Kubelets.isReachable(cluster.node(PodStates.node(pod)))) {
+      end = null;
+    }
+    if (Objects.equals(end, byUid.get(uid))) {
       return;
     }
     forget(pod);
     if (end != null) {
-      Duration left = Duration.between(timers.now(), end.at());
-      byUid.put(uid, new Scheduled(end, timers.schedule(left.isNegative() ? Duration.ZERO : left, () -> finish(pod, end.failed()))));
+      byUid.put(uid, end);
       if (RunTimes.isGiven(pod) && !isReplacedForEver(pod)) {
         awaited.put(uid, timers.nanoTime());
       }
@@ -83,10 +83,7 @@ final class TimedEnds {
 
   void forget(Pod pod) {
     awaited.remove(pod.getMetadata().getUid());
-    Scheduled scheduled = byUid.remove(pod.getMetadata().getUid());
-    if (scheduled != null) {
-      scheduled.timer().cancel();
-    }
+    byUid.remove(pod.getMetadata().getUid());
   }
 
   private static boolean isReplacedForEver(Pod pod) {
@@ -114,21 +111,5 @@ final class TimedEnds {
   /** As for Jobs, a deadline that has passed before the run counts from the run's start. */
   private Instant deadline(Instant start, long seconds) {
     return (start.plusSeconds(seconds).isAfter(runStart) ? start : runStart).plusSeconds(seconds);
-  }
-
-  /** The kubelet of an unreachable node cannot report the end; {@link #changed} is called again when the node is back. */
-  private void finish(Pod known, boolean failed) {
-    forget(known);
-    Pod pod = cluster.get(known);
-    if (pod == null || !pod.getMetadata().getUid().equals(known.getMetadata().getUid()) || !PodStates.isActive(pod)
-        || Kubelets.isUnreachable(cluster.node(PodStates.node(pod)))) {
-      return;
-    }
-    Pod ended = PodStates.exited(pod, failed ? KILLED : 0, timers.now());
-    if (failed) {
-      ended.getStatus().setReason("DeadlineExceeded");
-      ended.getStatus().setMessage("Pod was active on the node longer than the specified deadline");
-    }
-    cluster.updateStatus(ResourceKind.PODS, ended);
   }
 }

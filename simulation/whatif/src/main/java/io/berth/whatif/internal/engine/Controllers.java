@@ -3,7 +3,7 @@ package io.berth.whatif.internal.engine;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.ControlPlane;
-import io.berth.app.workload.internal.Departures;
+import io.berth.app.workload.internal.Kubelets;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.simulator.Controller;
@@ -27,11 +27,12 @@ final class Controllers implements SimulationFeature {
   private final Assembly assembly;
   private final Loops loops;
   private final EvictionLoops evictionLoops;
-  private final Departures departures;
   private final List<Controller> ofDevices;
 
   /** Absent in replays of traces and recordings, which create their pods themselves. */
   private @Nullable ControlPlane plane;
+  private @Nullable Kubelets kubelets;
+  private boolean endsDeletedPods;
   private boolean awaitsRunTimes;
 
   Controllers(Assembly assembly, Loops loops, EvictionLoops evictionLoops) {
@@ -40,13 +41,12 @@ final class Controllers implements SimulationFeature {
     this.evictionLoops = evictionLoops;
     VirtualTime time = assembly.time();
     InMemoryCluster cluster = assembly.cluster();
-    departures = new Departures(cluster, time);
     ofDevices = ResourceClaimController.allForDevices(time, cluster);
   }
 
-  /** Lets deleted pods end after their grace period. */
+  /** Lets deleted pods end after their grace period, also if no input is loaded. Call it before the start. */
   void runDepartures() {
-    departures.start(assembly.cluster());
+    endsDeletedPods = true;
   }
 
   /** Lets claims be created, released and deleted, and devices become ready a second after their allocation. */
@@ -57,7 +57,8 @@ final class Controllers implements SimulationFeature {
   /** Stores the input and starts the controllers of its workloads. */
   ControlPlane load(SimulationInput input, List<ResourceKind<?>> watched, Problems problems) {
     assembly.cluster().extendedResourceToleration(Boolean.TRUE.equals(input.toleratesExtendedResources()));
-    plane = new ControlPlane(assembly.cluster(), assembly.time(), departures, watched, problems);
+    plane = new ControlPlane(assembly.cluster(), assembly.time(), watched, problems);
+    kubelets = plane.kubelets();
     plane.load(input.toStore(), input.omitted());
     input.leftOut().forEach(plane::leaveOut);
     if (watched.stream().anyMatch(kind -> kind.kind().equals("PodGroup")) && !problems.hasErrors()) {
@@ -109,13 +110,16 @@ final class Controllers implements SimulationFeature {
 
   @Override
   public void start() {
+    if (kubelets == null && endsDeletedPods) {
+      kubelets = Kubelets.startForReplay(assembly.cluster(), assembly.time());
+    }
     evictionLoops.start(assembly.cluster(), plane);
   }
 
   @Override
   public boolean isAwaited() {
     long since = loops.isActive() ? loops.lastChange() : Long.MAX_VALUE;
-    return departures.isUnderWayExcept(evictionLoops::contains)
+    return (kubelets != null && kubelets.areStoppingExcept(evictionLoops::contains))
         || (plane != null && (plane.isWaitingSince(since) || (awaitsRunTimes && plane.hasRunTimesSince(since))));
   }
 }

@@ -99,8 +99,9 @@ final class JobRecord {
       return true;
     }
 
+    /** A pod that exits with 0 because it was deleted has not done its work. */
     private boolean hasSucceeded() {
-      return PodStates.phase(pod).equals("Succeeded");
+      return PodStates.phase(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
     }
 
     /** A server has served until it was stopped; a pod that is meant to finish has then run in vain. */

@@ -119,10 +119,7 @@ public final class Simulation {
   /** Starts the scheduler, applies the input's changes, and follows the plan to its end. Returns false if its log is refused. */
   private boolean play(Plan plan) {
     ScriptPlayer player = ScriptPlayer.on(plane, world.kinds(), problems);
-    if (plan.script().resizes()) {
-      plane.useKubelets(world.resizes().startKubelets());
-      player.resizeThrough(world.resizes());
-    }
+    player.resizeThrough(world.resizes());
     start(plan);
     JobSource log = plan.log();
     if (log != null) {
