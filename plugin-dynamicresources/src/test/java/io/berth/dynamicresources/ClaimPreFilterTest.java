@@ -11,11 +11,11 @@ import io.berth.dynamicresources.internal.ClaimCopies;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.Fixtures;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import java.util.Map;
@@ -204,8 +204,7 @@ class ClaimPreFilterTest {
 
   @Test
   void aClassWithAnExtendedResourceRequestIsRejected() {
-    DeviceClass sized = new DeviceClassBuilder().withNewMetadata().withName("sized").endMetadata()
-        .withNewSpec().withExtendedResourceName("example.com/gpu").endSpec().build();
+    DeviceClass sized = DeviceFixtures.deviceClass("sized", "example.com/gpu");
     sized.getSpec().setAdditionalProperty("extendedResourceRequest", Map.of());
     bench.devices("n1", "gpu-0").handle.objects(ResourceKind.DEVICE_CLASSES).add(sized);
     PodInfo wanting = PluginBench.pod("p").request("example.com/gpu", "1").info();

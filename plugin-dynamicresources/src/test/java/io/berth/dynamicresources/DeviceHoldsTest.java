@@ -7,11 +7,11 @@ import io.berth.framework.NominatingInfo;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.RecordingMetrics;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceCapacityBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -122,19 +122,10 @@ class DeviceHoldsTest {
   }
 
   private static ResourceSlice sharedDevice() {
-    return new ResourceSliceBuilder()
-        .withNewMetadata().withName("shared").endMetadata()
-        .withNewSpec()
-        .withDriver(PluginBench.DRIVER)
-        .withNodeName("n1")
-        .withNewPool().withName("n1").withResourceSliceCount(1L).withGeneration(1L).endPool()
-        .addNewDevice()
-        .withName("gpu-0")
+    return DeviceFixtures.slice("n1", DeviceFixtures.device("gpu-0").edit()
         .withAllowMultipleAllocations(true)
         .addToCapacity("memory", new DeviceCapacityBuilder().withValue(new Quantity("16Gi")).build())
-        .endDevice()
-        .endSpec()
-        .build();
+        .build());
   }
 
   @ParameterizedTest

@@ -9,8 +9,8 @@ import io.berth.framework.PreFilterDecision;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.Fixtures;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import org.junit.jupiter.api.Test;
 
@@ -147,11 +147,7 @@ class RejectionReasonsTest {
   @Test
   void devicesForAnExtendedResource() {
     bench.devices("n1", "gpu-0").claims(claim("a").on("n1", "gpu-0").reservedFor("uid-v").obj(), claim("wanted").obj());
-    bench.handle.objects(ResourceKind.DEVICE_CLASSES).add(
-        new DeviceClassBuilder()
-            .withNewMetadata().withName("gpus").endMetadata()
-            .withNewSpec().withExtendedResourceName("example.com/gpu").endSpec()
-            .build());
+    bench.handle.objects(ResourceKind.DEVICE_CLASSES).add(DeviceFixtures.deviceClass("gpus", "example.com/gpu"));
 
     assertThat(onNode1(PluginBench.pod("p").uid("uid-p").priority(100).req("example.com/gpu", "1").info()))
         .hasCode(Code.UNSCHEDULABLE).hasReasons("cannot allocate all claims");

@@ -18,11 +18,11 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResultBuilder;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
@@ -70,15 +70,7 @@ class SpecialClaimsTest {
   private void deviceClass(String name, String resource) {
     handle
         .objects(ResourceKind.DEVICE_CLASSES)
-        .add(
-            new DeviceClassBuilder()
-                .withNewMetadata()
-                .withName(name)
-                .endMetadata()
-                .withNewSpec()
-                .withExtendedResourceName(resource)
-                .endSpec()
-                .build());
+        .add(DeviceFixtures.deviceClass(name, resource));
   }
 
   private OnNode on(PodInfo pod, NodeFixture node) {

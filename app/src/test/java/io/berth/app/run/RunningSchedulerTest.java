@@ -14,10 +14,10 @@ import io.berth.app.run.RunCommand.Endpoint;
 import io.berth.cluster.LeaseOptions;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.webhook.http.ServingCertificate;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -181,7 +181,7 @@ final class RunningSchedulerTest {
       server.refuse(".*/" + plural, 403);
       server.serve("/api/v1/nodes", node("n1").capacity("pods", "10").obj());
       server.serve("/api/v1/pods", pods);
-      var gpu = new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build();
+      var gpu = DeviceFixtures.deviceClass("gpu");
       server.serve("/apis/resource.k8s.io/v1/deviceclasses", gpu);
       try (RunningScheduler running = start(server.kubeconfig(folder), null, null)) {
         assertThat(running.end()).isEmpty();

@@ -1,40 +1,32 @@
 package io.berth.dynamicresources.allocator;
 
+import static io.berth.testkit.Fixtures.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.berth.dynamicresources.cel.CelCompiler;
 import io.berth.dynamicresources.cel.CelFeatures;
 import io.berth.dynamicresources.slices.DevicePools;
 import io.berth.dynamicresources.slices.Features;
 import io.berth.framework.Cancellation;
+import io.berth.testkit.DeviceFixtures;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceAttributeBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-import static io.berth.testkit.Fixtures.node;
-import static org.assertj.core.api.Assertions.assertThat;
-
 /** Pools remember what selectors say of their devices, and may serve allocators with different compilers. */
 class KeptPoolsTest {
-  private final DevicePools pools = DevicePools.of(Features.ALL, List.of(new ResourceSliceBuilder()
-      .withNewMetadata().withName("n1").endMetadata()
-      .withNewSpec().withDriver("gpu.example.com").withNodeName("n1")
-      .withNewPool().withName("n1").withGeneration(1L).withResourceSliceCount(1L).endPool()
-      .addToDevices(gpu(0), gpu(1)).endSpec().build()));
+  private final DevicePools pools = DevicePools.of(Features.ALL, List.of(DeviceFixtures.slice("n1", gpu(0), gpu(1))));
 
   private static Device gpu(long numa) {
     return new DeviceBuilder().withName("gpu-" + numa).addToAttributes("numa", new DeviceAttributeBuilder().withInt(numa).build()).build();
   }
 
   private List<String> devicesFor(int numa) {
-    var gpu = new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build();
-    var claim = new ResourceClaimBuilder().withNewMetadata().withNamespace("default").withName("c").endMetadata()
-        .withNewSpec().withNewDevices().addNewRequest().withName("r")
-        .withNewExactly().withDeviceClassName("gpu").withAllocationMode("ExactCount").withCount(1L)
+    var gpu = DeviceFixtures.deviceClass("gpu");
+    var claim = DeviceFixtures.claim("c", "gpu", 1).edit().editSpec().editDevices().editFirstRequest().editExactly()
         .addNewSelector().withNewCel("device.attributes['gpu.example.com'].numa == " + numa).endSelector().endExactly()
         .endRequest().endDevices().endSpec().build();
     var allocator = new Allocator(Features.ALL, name -> gpu, new CelCompiler(CelFeatures.STORED), () -> "share");

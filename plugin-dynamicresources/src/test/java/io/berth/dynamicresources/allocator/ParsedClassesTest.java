@@ -2,8 +2,8 @@ package io.berth.dynamicresources.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.testkit.DeviceFixtures;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,10 +15,7 @@ class ParsedClassesTest {
   private void put(String name, String expression) {
     known.put(
         name,
-        new DeviceClassBuilder()
-            .withNewMetadata().withName(name).endMetadata()
-            .withNewSpec().addNewSelector().withNewCel(expression).endSelector().endSpec()
-            .build());
+        DeviceFixtures.selecting(DeviceFixtures.deviceClass(name), expression));
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.berth.dynamicresources.scenarios;
 
 import static io.berth.dynamicresources.scenarios.DeviceObjects.claims;
 import static io.berth.dynamicresources.scenarios.DeviceObjects.prepared;
-import static io.berth.dynamicresources.scenarios.DeviceObjects.user;
 import static io.berth.dynamicresources.scenarios.DevicePreemptions.claimOf;
 import static io.berth.dynamicresources.scenarios.DevicePreemptions.consumers;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
@@ -75,14 +74,14 @@ class ClaimsScenarioTest {
                             .on(Verb.UPDATE_STATUS)
                             .ofKind(ResourceKind.RESOURCE_CLAIMS)
                             .atMost(1)))
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .when(
             "pod and claim go before that",
             stage -> {
               stage.cluster().remove(stage.cluster().pod("p"));
               stage.cluster().remove(claimOf(stage, "c"));
             })
-        .arrives(user("q", "other"))
+        .arrives(pod("q").claims("other"))
         .then(stage -> assertThat(stage.pod("q")).isPending())
         .after(Duration.ofSeconds(30))
         .then(stage -> assertThat(stage.pod("q")).isOn("n"))
@@ -93,7 +92,7 @@ class ClaimsScenarioTest {
   void aPodGoesWhereItsClaimCanHaveDevicesAndRuns() {
     withNodes(node("plain").cpu("4"), node("gpus").cpu("4"))
         .with(slice("gpus", "d1", "d2"), claim("c", "gpu", 2))
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .after(Duration.ofSeconds(5))
         .then(
             stage -> {
@@ -112,7 +111,7 @@ class ClaimsScenarioTest {
     withNodes(node("n").cpu("4"))
         .with(slice("n", "d1")).with(claims("a", "b"))
         .when("the claim controller starts", ClaimsScenarioTest::startControllers)
-        .arrives(user("p", "a"), user("q", "b"))
+        .arrives(pod("p").claims("a"), pod("q").claims("b"))
         .then(
             stage -> {
               assertThat(stage.pod("p")).isOn("n");
@@ -135,7 +134,7 @@ class ClaimsScenarioTest {
   void podsThatShareAClaimAreOnTheNodeOfItsDevices() {
     withNodes(node("n1").cpu("4"), node("n2").cpu("4"))
         .with(slice("n1", "d1"), slice("n2", "d1"), claim("c", "gpu", 1))
-        .arrives(user("p", "c"), user("q", "c"), user("r", "c"))
+        .arrives(pod("p").claims("c"), pod("q").claims("c"), pod("r").claims("c"))
         .after(Duration.ofSeconds(5))
         .then(
             stage -> {
@@ -173,7 +172,7 @@ class ClaimsScenarioTest {
   void classesSlicesAndClaimsMayComeLater() {
     Scenario.withNodes(node("n").cpu("4"))
         .using(DynamicResources.NAME, DynamicResources.factory(DynamicResourcesArgs.DEFAULT))
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .then(stage -> assertThat(stage.pod("p")).isGatedBy(DynamicResources.NAME))
         .when("the claim comes", stage -> stage.create(claim("c", "gpu", 1)))
         .then(stage -> assertThat(stage.pod("p")).isPendingBecause("request r: device class gpu does not exist"))
@@ -194,7 +193,7 @@ class ClaimsScenarioTest {
             "somebody else is faster twice",
             stage ->
                 stage.faults().arm(WriteFault.conflicting().on(Verb.UPDATE_STATUS).ofKind(ResourceKind.RESOURCE_CLAIMS).atMost(2)))
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .after(Duration.ofSeconds(1))
         .then(stage -> assertThat(stage.pod("p")).isOn("n"))
         .run();
@@ -218,8 +217,8 @@ class ClaimsScenarioTest {
                   .faults()
                   .arm(WatchFault.late(Duration.ofSeconds(30)).ofKind(ResourceKind.RESOURCE_CLAIMS));
             })
-        .arrives(user("p", "a"))
-        .when("another pod comes", stage -> stage.create(user("q", "b")))
+        .arrives(pod("p").claims("a"))
+        .when("another pod comes", stage -> stage.create(pod("q").claims("b")))
         .after(Duration.ofSeconds(90))
         .then(
             stage -> {
@@ -235,7 +234,7 @@ class ClaimsScenarioTest {
     ResourceClaim full = claim("c", "gpu", 1);
     withNodes(node("n").cpu("400").pods(1000))
         .with(slice("n", "d1"), full)
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .when(
             "255 others use the claim, too",
             stage -> {
@@ -246,7 +245,7 @@ class ClaimsScenarioTest {
                     .endStatus();
               }
               stage.cluster().updateStatus(ResourceKind.RESOURCE_CLAIMS, now.build());
-              stage.create(user("q", "c"));
+              stage.create(pod("q").claims("c"));
             })
         .after(Duration.ofSeconds(5))
         .then(
@@ -260,7 +259,7 @@ class ClaimsScenarioTest {
   @Test
   void aPodIsBoundWhenItsDevicesAreReady() {
     withConditions(true)
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .then(stage -> assertThat(stage.pod("p")).isNotBound())
         .after(Duration.ofSeconds(21))
         .then(stage -> assertThat(stage.pod("p")).isOn("n"))
@@ -270,7 +269,7 @@ class ClaimsScenarioTest {
   @Test
   void devicesThatFailAreGivenUpAndOthersAreTried() {
     withConditions(false)
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .after(Duration.ofSeconds(60))
         .then(
             stage -> {
@@ -293,7 +292,7 @@ class ClaimsScenarioTest {
   void devicesThatAreNotReadyInTimeAreGivenUp() {
     withNodes(new DynamicResourcesArgs(null, Duration.ofSeconds(30)), node("n").cpu("4"))
         .with(slice("n", prepared("slow")), claim("c", "gpu", 1))
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .after(Duration.ofSeconds(29))
         .then(stage -> assertThat(stage.devicesAllocatedTo("c")).containsExactly("n/slow"))
         .when("another device comes instead", stage -> stage.update(slice("n", "plain")))
@@ -325,8 +324,8 @@ class ClaimsScenarioTest {
                             .on(Verb.UPDATE)
                             .ofKind(ResourceKind.RESOURCE_CLAIMS)
                             .atMost(1)))
-        .arrives(user("p", "a"))
-        .when("another pod wants the device", stage -> stage.create(user("q", "b")))
+        .arrives(pod("p").claims("a"))
+        .when("another pod wants the device", stage -> stage.create(pod("q").claims("b")))
         .then(stage -> assertThat(stage.pod("q")).isPendingBecause("cannot allocate all claims"))
         .when("the first one is deleted", stage -> stage.delete("p"))
         .after(Duration.ofSeconds(20))
@@ -341,7 +340,7 @@ class ClaimsScenarioTest {
             DynamicResources.NAME,
             handle -> DynamicResources.factory(DynamicResourcesArgs.DEFAULT).create(SlowStart.of(handle, Duration.ofSeconds(1))))
         .with(deviceClass("gpu"), slice("n", "d1"), claim("c", "gpu", 1))
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .then(
             stage ->
                 assertThat(stage.pod("p"))
@@ -356,7 +355,7 @@ class ClaimsScenarioTest {
   void explanationsTellWhatEachNodeLacks() {
     withNodes(node("n1").cpu("4"), node("n2").cpu("4"))
         .with(slice("n1", "d1"), claim("c", "gpu", 2))
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .then(
             stage ->
                 assertThat(

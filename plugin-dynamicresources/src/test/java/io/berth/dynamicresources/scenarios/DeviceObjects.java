@@ -1,9 +1,7 @@
 package io.berth.dynamicresources.scenarios;
 
 import static io.berth.testkit.DeviceFixtures.claim;
-import static io.berth.testkit.Fixtures.pod;
 
-import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -21,10 +19,5 @@ final class DeviceObjects {
   /** A device that is ready when its driver says so, or broken. */
   static Device prepared(String name) {
     return new DeviceBuilder().withName(name).withBindingConditions("Ready").withBindingFailureConditions("Broken").build();
-  }
-
-  /** A pod that uses these claims. */
-  static PodFixture user(String name, String... claims) {
-    return pod(name).claims(claims);
   }
 }

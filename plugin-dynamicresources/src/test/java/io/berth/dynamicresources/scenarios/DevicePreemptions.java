@@ -55,7 +55,7 @@ final class DevicePreemptions {
 
   /** A pod that uses these claims. */
   static PodFixture user(String name, int priority, String... claims) {
-    return DeviceObjects.user(name, claims).priority(priority);
+    return pod(name).claims(claims).priority(priority);
   }
 
   /** As above; it never preempts. */

@@ -1,7 +1,6 @@
 package io.berth.dynamicresources.scenarios;
 
 import static io.berth.dynamicresources.scenarios.DeviceObjects.prepared;
-import static io.berth.dynamicresources.scenarios.DeviceObjects.user;
 import static io.berth.dynamicresources.scenarios.DevicePreemptions.claimOf;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.DeviceFixtures.DRIVER;
@@ -9,6 +8,7 @@ import static io.berth.testkit.DeviceFixtures.claim;
 import static io.berth.testkit.DeviceFixtures.deviceClass;
 import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.dynamicresources.DynamicResources;
@@ -33,7 +33,7 @@ class LateReadinessScenarioTest {
     return Scenario.withNodes(node("n").cpu("4")).strict()
         .using(DynamicResources.NAME, DynamicResources.factory(new DynamicResourcesArgs(null, TIMEOUT)))
         .with(deviceClass("gpu"), slice("n", prepared("d1")), claim("c", "gpu", 1))
-        .arrives(user("p", "c"))
+        .arrives(pod("p").claims("c"))
         .after(Duration.ofSeconds(10));
   }
 
@@ -92,7 +92,7 @@ class LateReadinessScenarioTest {
         .when("the device is ready", stage -> sayOnly(stage, "Ready"))
         .after(Duration.ofSeconds(2))
         .then(stage -> assertThat(stage.pod("p")).isNotBound())
-        .arrives(user("q", "c"))
+        .arrives(pod("q").claims("c"))
         .after(Duration.ofSeconds(1))
         .then(
             stage -> {
@@ -106,7 +106,7 @@ class LateReadinessScenarioTest {
   void thoseWhoWaitFailWhenTheReservationOfOneMoreSaysThatTheDeviceIsBroken() {
     waiting()
         .when("the device breaks", stage -> sayOnly(stage, "Broken"))
-        .arrives(user("q", "c"))
+        .arrives(pod("q").claims("c"))
         .after(Duration.ofSeconds(1))
         .then(
             stage -> {

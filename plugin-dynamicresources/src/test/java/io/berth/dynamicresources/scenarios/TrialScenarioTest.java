@@ -1,7 +1,6 @@
 package io.berth.dynamicresources.scenarios;
 
 import static io.berth.dynamicresources.scenarios.DeviceObjects.claims;
-import static io.berth.dynamicresources.scenarios.DeviceObjects.user;
 import static io.berth.testkit.DeviceFixtures.deviceClass;
 import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
@@ -26,7 +25,7 @@ class TrialScenarioTest {
 
   static Stream<Function<String, PodFixture>> conflicts() {
     return Stream.of(
-        name -> user(name, name),
+        name -> pod(name).claims(name),
         name -> pod(name).res("example.com/card", "1"),
         name -> pod(name).hostPort(80),
         name -> pod(name).label("app", "x").podAntiAffinityIn("app", "kubernetes.io/hostname", AffinityKind.REQUIRED, "x"));

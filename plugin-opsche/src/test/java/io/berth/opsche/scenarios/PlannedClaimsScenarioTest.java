@@ -12,6 +12,7 @@ import io.berth.opsche.enforce.PlanState;
 import io.berth.resize.plugins.Backfill;
 import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.simulator.controllers.ResourceClaimController;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
@@ -19,9 +20,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceCapacity;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,7 @@ class PlannedClaimsScenarioTest {
     w.start(node("n1"), node("n2"));
     controller = ResourceClaimController.on(w.world.time(), w.world.cluster());
     controller.start();
-    w.world.cluster().create(new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build());
+    w.world.cluster().create(DeviceFixtures.deviceClass("gpu"));
   }
 
   private void start(boolean gate) {
@@ -48,9 +47,8 @@ class PlannedClaimsScenarioTest {
   }
 
   private void publish(String node, String... devices) {
-    w.world.cluster().create(new ResourceSliceBuilder().withNewMetadata().withName(node).endMetadata()
-        .withNewSpec().withDriver("gpu.example.com").withNodeName(node).withNewPool(1L, node, 1L)
-        .withDevices(Arrays.stream(devices).map(PlannedClaimsScenarioTest::device).toList()).endSpec().build());
+    w.world.cluster().create(
+        DeviceFixtures.slice(node, Arrays.stream(devices).map(PlannedClaimsScenarioTest::device).toArray(Device[]::new)));
   }
 
   private static Device device(String name) {

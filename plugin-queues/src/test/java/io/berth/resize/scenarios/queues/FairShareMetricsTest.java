@@ -17,13 +17,13 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.RecordingMetrics;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.time.Duration;
@@ -92,11 +92,8 @@ final class FairShareMetricsTest {
 
   @Test
   void devicesOfPodsWithoutAQueueAreNotDivided() {
-    ResourceClaim claim = new ResourceClaimBuilder().withNewMetadata().withNamespace("default").withName("c").endMetadata()
-        .withNewSpec().withNewDevices().addNewRequest().withName("r").withNewExactly().withDeviceClassName("gpu").withCount(2L)
-        .endExactly().endRequest().endDevices().endSpec().build();
-    List<Pod> users = Stream.of("u0", "u1").map(name -> new PodBuilder(pod(name).obj()).editSpec().withNodeName("n")
-        .addNewResourceClaim().withName("c").withResourceClaimName("c").endResourceClaim().endSpec().build()).toList();
+    ResourceClaim claim = DeviceFixtures.claim("c", "gpu", 2);
+    List<Pod> users = Stream.of("u0", "u1").map(name -> pod(name).claims("c").on("n").obj()).toList();
     try (Scheduler ignored = start(node("n").obj(), slice("s", 1, "d0", "d1", "d2"), claim, users.get(0), users.get(1), queue("a", "", 0),
         in("a", "a0", 5).obj())) {
       assertThat(metrics.value("queue_fair_share_gpu", "a")).isOne();
@@ -108,9 +105,7 @@ final class FairShareMetricsTest {
 
   @Test
   void aClaimThatIsGeneratedForAPodOnANodeLeavesTheTotalToo() {
-    ResourceClaim claim = new ResourceClaimBuilder().withNewMetadata().withNamespace("default").withName("u-c").endMetadata()
-        .withNewSpec().withNewDevices().addNewRequest().withName("r").withNewExactly().withDeviceClassName("gpu").withCount(2L)
-        .endExactly().endRequest().endDevices().endSpec().build();
+    ResourceClaim claim = DeviceFixtures.claim("u-c", "gpu", 2);
     Pod user = new PodBuilder(pod("u").obj()).editSpec().withNodeName("n")
         .addNewResourceClaim().withName("c").withResourceClaimTemplateName("t").endResourceClaim().endSpec().build();
     try (Scheduler ignored = start(node("n").obj(), slice("s", 1, "d0", "d1", "d2"), user, queue("a", "", 0), in("a", "a0", 5).obj())) {

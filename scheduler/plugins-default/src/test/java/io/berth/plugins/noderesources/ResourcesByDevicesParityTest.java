@@ -16,10 +16,10 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.model.NodeInfo;
 import io.berth.plugins.Cycle;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -37,14 +37,7 @@ class ResourcesByDevicesParityTest {
   private final FakeHandle handle = new FakeHandle();
 
   private static DeviceClass deviceClass() {
-    return new DeviceClassBuilder()
-        .withNewMetadata()
-        .withName("device-class-name")
-        .endMetadata()
-        .withNewSpec()
-        .withExtendedResourceName(BACKED)
-        .endSpec()
-        .build();
+    return DeviceFixtures.deviceClass("device-class-name", BACKED);
   }
 
   private void backed() {
