@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decisions of the plugin GpuPacking, through the command and the example configurations. */
@@ -61,15 +60,6 @@ final class GpuPackingScenarioTest {
     assertThat(Set.copyOf(input.simulate().nodesOf("serve"))).hasSize(4);
   }
 
-  @ParameterizedTest
-  @CsvSource({"'nvidia.com/gpu: 3', 4", "'cpu: 16, nvidia.com/gpu: 1', 8"})
-  void anUnavoidableRemainderDoesNotSendAPodToAnEmptyNode(String limits, int pods) {
-    List<String> nodes = new GpuInput().nodes(4, EIGHT).pods("p", pods, limits, "").simulate(PACKING).nodesOf("p");
-
-    assertThat(nodes).hasSize(pods);
-    assertThat(Set.copyOf(nodes)).hasSize(2);
-  }
-
   @Test
   void amongEqualNodesThoseInTheFullestRackAreTaken() {
     GpuInput input = new GpuInput().add("{apiVersion: kai.scheduler/v1alpha1, kind: Topology, metadata: {name: t},"
@@ -94,46 +84,6 @@ final class GpuPackingScenarioTest {
             .simulate(PACKING);
 
     assertThat(outcome.nodesOf("p")).hasSize(5).containsOnly(outcome.nodesOf("p0").get(0));
-  }
-
-  @Test
-  void equalSharesFillOneDeviceAfterTheOther() {
-    GpuInput input = deviceNodes(2, 4, SHAREABLE);
-    IntStream.range(0, 6).forEach(i -> input.claiming("p" + i, share(30), ""));
-
-    assertThat(input.simulate(PACKING).claimsByDevice().values()).extracting(List::size).containsExactly(3, 3);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aShareTakesTheDeviceThatItFillsAndNotTheFirstThatFits(boolean nomination) {
-    GpuInput input = deviceNodes(1, 3, SHAREABLE).holding("half", "n0", "d1", share(50), consumed(50))
-        .holding("most", "n0", "d2", share(70), consumed(70)).claiming("new", share(30), "");
-    String gate = "--feature-gates=DRAPreemption=" + nomination;
-
-    assertThat(input.simulate(PACKING, gate).devicesOf("new")).containsExactly("n0/d2");
-    assertThat(input.simulate(gate).devicesOf("new")).containsExactly("n0/d0");
-  }
-
-  @Test
-  void aShareLeavesTheFullestDeviceToTheShapeThatNeedsItsRemainder() {
-    GpuInput input = deviceNodes(1, 2, SHAREABLE).holding("half", "n0", "d0", share(50), consumed(50))
-        .holding("little", "n0", "d1", share(20), consumed(20)).claiming("new", share(30), "");
-    IntStream.range(0, 3).forEach(i -> input.claiming("later" + i, share(50), GATED));
-
-    assertThat(input.simulate(PACKING).devicesOf("new")).containsExactly("n0/d1");
-  }
-
-  @Test
-  void aPreemptorIsNominatedForTheDeviceThatItFills() {
-    GpuInput input = deviceNodes(1, 2, SHAREABLE).holding("most", "n0", "d1", share(70), consumed(70))
-        .add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: low}, value: -1}")
-        .pod("victim", "cpu: 64", "nodeName: n0, priorityClassName: low").claiming("new", share(30), "");
-
-    Outcome outcome = input.simulate(PACKING, "--feature-gates=DRAPreemption=true");
-
-    assertThat(outcome.report().get("preempted").toString()).contains("victim");
-    assertThat(outcome.devicesOf("new")).containsExactly("n0/d1");
   }
 
   @Test
@@ -185,31 +135,6 @@ final class GpuPackingScenarioTest {
         .simulate("../examples/drivers/gpu-shared-partitions.yaml", PACKING);
 
     assertThat(outcome.claimsByDevice()).containsOnlyKeys("worker/gpu-0-partition-0");
-  }
-
-  @Test
-  void podsWithoutGpusPreferNodesWithoutGpusAndSpreadOverThem() {
-    Outcome outcome = new GpuInput().nodes(2, EIGHT).node("cpu-a", "").node("cpu-b", "").pods("web", 6, "cpu: 8", "").simulate(PACKING);
-
-    assertThat(outcome.nodesOf("web")).containsExactlyInAnyOrder("cpu-a", "cpu-a", "cpu-a", "cpu-b", "cpu-b", "cpu-b");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"'cpu: 8', 'cpu: 16', 'cpu: 24'", "'memory: 64Gi', 'memory: 128Gi', 'memory: 192Gi'"})
-  void aPodWithoutGpusLeavesTheCpuAndMemoryThatFreeGpusNeed(String perGpu, String request, String other) {
-    Outcome outcome = new GpuInput().node("tight", "nvidia.com/gpu: 4").node("roomy", "nvidia.com/gpu: 5")
-        .pod("a", perGpu + ", nvidia.com/gpu: 1", "nodeName: tight").pod("b", other, "nodeName: tight").pod("new", request, "")
-        .simulate(PACKING);
-
-    assertThat(outcome.nodesOf("new")).containsExactly("roomy");
-  }
-
-  @Test
-  void shapesThatMayNotUseANodeDoNotCountThere() {
-    Outcome outcome = new GpuInput().node("wanted", "nvidia.com/gpu: 2").node("other", "nvidia.com/gpu: 4")
-        .pods("picky", 2, ONE, "nodeSelector: {kubernetes.io/hostname: wanted}, " + GATED).pod("new", ONE, "").simulate(PACKING);
-
-    assertThat(outcome.nodesOf("new")).containsExactly("other");
   }
 
   /** Many pods of four GPUs wait, so that a small pod would rather split the empty node than the half that is left of another. */

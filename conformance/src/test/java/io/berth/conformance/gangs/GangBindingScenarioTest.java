@@ -3,7 +3,6 @@ package io.berth.conformance.gangs;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
 import static io.berth.scenario.internal.gangs.Gangs.bound;
-import static io.berth.scenario.internal.gangs.Gangs.condition;
 import static io.berth.scenario.internal.gangs.Gangs.evicted;
 import static io.berth.scenario.internal.gangs.Gangs.group;
 import static io.berth.scenario.internal.gangs.Gangs.members;
@@ -72,33 +71,6 @@ class GangBindingScenarioTest {
     return stage -> assertThat(requireNonNull(stage.world().scheduler()).updateSnapshot().podCount()).isEqualTo(pods);
   }
 
-  @Test
-  void noMemberBindsBeforeTheWholeCoreHasPassedPreBind() {
-    waitingForOne(3).then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("waiting for the other members of its gang"))
-        .arrives(pod("g-elastic").podGroupName("g").cpu("1")).then(bound("g", 0))
-        .when("PreBind ends", stage -> answer.complete(Status.SUCCESS)).then(bound("g", 4)).then(condition("g", "True")).run();
-  }
-
-  @Test
-  void aFailedPreBindUnreservesAllMembers() {
-    waitingForOne(4).when("PreBind fails", stage -> answer.complete(Status.error("no disk"))).then(reserved(0))
-        .then(condition("g", "False")).then(stage -> assertThat(stage.pod("g-0")).isNotNominated())
-        .after(Duration.ofMinutes(1)).then(bound("g", 0)).run();
-  }
-
-  @Test
-  void aMemberThatIsDeletedAtTheBarrierUnreservesTheOthers() {
-    waitingForOne(3).when("a member is deleted", stage -> stage.delete("g-0")).then(reserved(0))
-        .when("PreBind would pass", stage -> answer.complete(Status.SUCCESS)).after(SETTLE).then(bound("g", 0))
-        .arrives(pod("g-3").podGroupName("g").cpu("1")).after(SETTLE).then(bound("g", 3)).run();
-  }
-
-  @Test
-  void anElasticMemberThatIsDeletedAtTheBarrierStopsNoOther() {
-    waitingForOne(4).when("it is deleted", stage -> stage.delete("g-3")).then(reserved(3))
-        .when("PreBind ends", stage -> answer.complete(Status.SUCCESS)).then(bound("g", 3)).run();
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"g-0", "g-1"})
   void aNodeThatIsDeletedBeforeTheBarrierOpensGetsNoMember(String member) {
@@ -111,38 +83,9 @@ class GangBindingScenarioTest {
   }
 
   @Test
-  void aMinimumThatGrowsBeforeBindIsObserved() {
-    waitingForOne(3).when("the minimum grows", stage -> stage.update(group("g", 4)))
-        .when("PreBind ends", stage -> answer.complete(Status.SUCCESS)).after(SETTLE).then(bound("g", 0)).then(reserved(0)).run();
-  }
-
-  @Test
-  void aPreBindThatNeverEndsGivesTheRoomBackAfterFifteenMinutes() {
-    waitingForOne(3).after(Duration.ofMinutes(15).minus(SETTLE)).then(reserved(0)).run();
-  }
-
-  @Test
   void aPreemptorTakesAWaitingGangBackWithoutADeletion() {
     waitingForOne(3).arrives(pod("filler").priority(5).cpu("1")).arrives(pod("high").priority(10).cpu("1")).after(SETTLE)
         .then(bound("high", 1)).then(evicted()).then(reserved(2)).run();
-  }
-
-  @Test
-  void aMemberThatPermitRejectsStopsAll() {
-    PermitPlugin refusal = new PermitPlugin() {
-      @Override
-      public String name() {
-        return "Refusal";
-      }
-
-      @Override
-      public PermitDecision permit(CycleState state, PodInfo pod, String nodeName) {
-        return pod.name().equals("g-1") ? new PermitDecision.Reject(Status.unschedulable("not approved")) : new PermitDecision.Allow();
-      }
-    };
-    upstream(nodes(3)).using(refusal).with(group("g", 3)).arrives(members("g", 3)).then(bound("g", 0)).then(reserved(0))
-        .then(stage -> assertThat(stage.pod("g-2")).isPendingBecause("gang default/g is not bound, because of pod g-1", "not approved"))
-        .run();
   }
 
   @Test

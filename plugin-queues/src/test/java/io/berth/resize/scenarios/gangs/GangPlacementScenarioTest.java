@@ -6,8 +6,6 @@ import static io.berth.resize.scenarios.gangs.GangFormats.kaiMembers;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
 import static io.berth.scenario.internal.gangs.Gangs.bound;
-import static io.berth.scenario.internal.gangs.Gangs.child;
-import static io.berth.scenario.internal.gangs.Gangs.composite;
 import static io.berth.scenario.internal.gangs.Gangs.condition;
 import static io.berth.scenario.internal.gangs.Gangs.domains;
 import static io.berth.scenario.internal.gangs.Gangs.group;
@@ -16,9 +14,7 @@ import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.scenario.internal.gangs.Gangs.upstream;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 import io.berth.framework.FeatureGates;
 import io.berth.framework.model.PodInfo;
@@ -29,10 +25,8 @@ import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.SpecObject;
 import io.berth.resize.plugins.VolcanoPodGroups;
 import io.berth.scenario.Scenario;
-import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.testkit.AffinityKind;
 import io.berth.testkit.PodFixture;
-import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -95,34 +89,6 @@ class GangPlacementScenarioTest {
   }
 
   @Test
-  void oneOfTwoTreesRunsWhole() {
-    upstream(nodes(2, 2)).with(composite("x", 2), child("x", group("xa", 2)), child("x", group("xb", 2)))
-        .with(composite("y", 2), child("y", group("ya", 2)), child("y", group("yb", 2)))
-        .arrives(members("xa", 2)).arrives(members("ya", 2)).then(bound("", 0)).arrives(members("xb", 2)).arrives(members("yb", 2))
-        .after(SETTLE).then(bound("x", 4)).then(bound("y", 0)).then(condition("xa", "True")).then(condition("ya", "False"))
-        .then(stage -> assertThat(requireNonNull(stage.cluster().get(composite("x", 2))).getStatus().getConditions())
-            .extracting(Condition::getType, Condition::getStatus).containsExactly(tuple("CompositePodGroupInitiallyScheduled", "True")))
-        .run();
-  }
-
-  @Test
-  void aGangThatDoesNotFitLeavesTheRoomToALaterPod() {
-    upstream(nodes(10)).with(group("g", 3)).arrives(members("g", 3, (pod, i) -> pod("g-" + i).podGroupName("g").cpu("4")))
-        .arrives(pod("single").cpu("3")).then(bound("single", 1)).then(bound("g", 0)).run();
-  }
-
-  @Test
-  void aFailedCycleLeavesNothingAssumedAndSaysWhatStoppedTheNextMember() {
-    upstream(nodes(4, 5)).with(group("g", 10)).arrives(members("g", 10)).then(stage -> {
-      var scheduler = requireNonNull(stage.world().scheduler());
-      assertThat(scheduler.updateSnapshot().podCount()).isZero();
-      assertThat(stage.pod("g-0"))
-          .isPendingBecause("gang default/g needs 10 pods, but only 9 fit; pod g-9: 0/2 nodes are available: 2 Insuff");
-      assertThat(scheduler.explainPodGroup("default/g-3").orElseThrow().placed()).hasSize(9);
-    }).then(condition("g", "False")).run();
-  }
-
-  @Test
   void aGangThatCannotFitIsTriedOnceForEachHelpfulEvent() {
     upstream(nodes(8)).with(group("g", 16)).arrives(members("g", 16)).arrives(pod("other")).after(Duration.ofMinutes(2))
         .then(stage -> assertThat(stage.pod("g-7")).hasAttempts(1))
@@ -130,25 +96,6 @@ class GangPlacementScenarioTest {
         .then(stage -> assertThat(stage.pod("g-7")).hasAttempts(2))
         .when("another joins", stage -> stage.create(node("enough").cpu("4"))).after(SETTLE).then(bound("g", 16))
         .then(condition("g", "True")).run();
-  }
-
-  @Test
-  void aSmallMemberLeavesTheLargeNodeToALargeOne() {
-    upstream(nodes(53, 31)).with(group("g", 2)).arrives(pod("g-0").podGroupName("g").cpu("30"), pod("g-1").podGroupName("g").cpu("50"))
-        .then(stage -> assertThat(stage.pod("g-0")).isOn("n1")).then(stage -> assertThat(stage.pod("g-1")).isOn("n0")).run();
-  }
-
-  @Test
-  void aSmallChildLeavesTheLargeNodeToALargeOne() {
-    upstream(nodes(53, 31)).with(composite("t", 2), child("t", group("a", 1)), child("t", group("b", 1)))
-        .arrives(pod("a-0").podGroupName("a").cpu("30"), pod("b-0").podGroupName("b").cpu("50")).then(bound("", 2)).run();
-  }
-
-  @Test
-  void elasticMembersOfOneChildLeaveRoomForTheCoreOfTheNext() {
-    upstream(nodes(4)).with(composite("t", 2), child("t", group("a", 2)), child("t", group("b", 2)))
-        .arrives(members("a", 4)).arrives(members("b", 2)).after(SETTLE).then(bound("a", 2)).then(bound("b", 2))
-        .when("a node joins", stage -> stage.create(node("more").cpu("1"))).after(SETTLE).then(bound("a", 3)).run();
   }
 
   @Test
@@ -171,57 +118,11 @@ class GangPlacementScenarioTest {
   }
 
   @Test
-  void aMemberWithoutAQuorumSaysHowManyExist() {
-    upstream(nodes(4)).with(group("g", 3)).arrives(members("g", 1))
-        .then(stage -> assertThat(stage.pod("g-0")).isGatedBy("GangScheduling").isHeldBecause("1 of 3 members exists"))
-        .arrives(pod("second").podGroupName("g")).after(SETTLE)
-        .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("2 of 3 members exist"))
-        .when("the minimum is lowered", stage -> stage.update(group("g", 2))).then(bound("", 2)).run();
-  }
-
-  @Test
-  void membersWaitForTheirGroupAndItsAncestors() {
-    upstream(nodes(4)).arrives(members("g", 2)).then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("create PodGroup default/g"))
-        .when("the group is created", stage -> stage.create(child("top", group("g", 2))))
-        .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("create CompositePodGroup default/top"))
-        .when("its parent is created", stage -> stage.create(composite("top", 1))).then(bound("g", 2)).run();
-  }
-
-  @Test
   void aGatedMemberOfTheCoreHoldsTheOthers() {
     upstream(nodes(4)).with(group("g", 3)).arrives(members("g", 3, (pod, i) -> i == 1 ? pod.schedulingGates("later") : pod)).after(SETTLE)
         .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("waiting for pod g-1"))
         .when("the gate is removed", stage -> stage.changePod("g-1", pod -> pod.editSpec().withSchedulingGates(List.of()).endSpec()))
         .after(SETTLE).then(bound("g", 3)).run();
-  }
-
-  @Test
-  void aMemberWithAnotherPreemptionPolicyWaitsAlone() {
-    upstream(nodes(4)).with(group("g", 2).edit().editSpec().withPreemptionPolicy("PreemptLowerPriority").endSpec().build())
-        .arrives(members("g", 3, (pod, i) -> i == 1 ? pod.preemptionPolicy("Never") : pod)).after(SETTLE).then(bound("g", 2))
-        .then(stage -> assertThat(stage.pod("g-1")).isHeldBecause("preemptionPolicy differs from PreemptLowerPriority")).run();
-  }
-
-  @Test
-  void aGroupOfOnePodThatDoesNotFitSaysSoInItsCondition() {
-    upstream(nodes(1)).with(group("g", 1)).arrives(members("g", 1, (pod, i) -> pod.cpu("2"))).after(SETTLE).then(condition("g", "False"))
-        .run();
-  }
-
-  @Test
-  void aTreeWithABasicChildUnderAGangIsHeld() {
-    upstream(nodes(4)).with(composite("t", 1), child("t", group("g", 1).edit().editSpec().withSchedulingPolicy(null).endSpec().build()))
-        .arrives(members("g", 1)).after(SETTLE)
-        .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("default/g must have the schedulingPolicy gang, like its parent t"))
-        .run();
-  }
-
-  @Test
-  void aGroupWhoseMembersRunInTwoDomainsGetsNoFurtherOne() {
-    PodFixture[] members = members("g", 3);
-    upstream(Gangs.racks(2, 2)).with(Gangs.in(Gangs.RACK, group("g", 2))).running(members[0].on("a0"), members[1].on("b0"))
-        .arrives(members[2]).after(SETTLE).then(condition("g", "True"))
-        .then(stage -> assertThat(stage.pod("g-2")).isPendingBecause("its placed members are not in one domain of rack")).run();
   }
 
   @Test

@@ -9,11 +9,13 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.CompositePodGroup;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -255,6 +257,12 @@ public final class FakeCluster implements Cluster {
   private static <T extends HasMetadata> ResourceKind<T> kindOf(T object) {
     if (object instanceof Pod) {
       return (ResourceKind<T>) ResourceKind.PODS;
+    }
+    if (object instanceof PodGroup) {
+      return (ResourceKind<T>) ResourceKind.of(PodGroup.class);
+    }
+    if (object instanceof CompositePodGroup) {
+      return (ResourceKind<T>) CompositePodGroup.KIND;
     }
     if (object instanceof Node) {
       return (ResourceKind<T>) ResourceKind.NODES;
