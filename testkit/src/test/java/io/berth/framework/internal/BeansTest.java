@@ -1,11 +1,10 @@
-package io.berth.simulator.internal;
+package io.berth.framework.internal;
 
 import static io.berth.testkit.Fixtures.matching;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.berth.framework.internal.Beans;
 import io.berth.testkit.AffinityKind;
 import io.berth.testkit.RandomObjects;
 import io.berth.testkit.SeededCases;

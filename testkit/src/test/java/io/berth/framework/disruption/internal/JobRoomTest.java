@@ -1,0 +1,68 @@
+package io.berth.framework.disruption.internal;
+
+import static io.berth.testkit.Fixtures.pod;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.disruption.JobHold;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.Resources;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Room that is held on {@code n1} for a job's turn, without victims. */
+class JobRoomTest {
+  private final RoomBench bench = new RoomBench();
+  private final HeldRoom held = bench.room.held();
+  private final PodInfo other = pod("other").info();
+
+  private JobRoom holdWith(JobRoom.Access access) {
+    var view = new JobHold("pod default/job", List.of(new RoomRequest.Placement(pod("job").info(), "n1", false)), List.of(), null);
+    var hold = new JobRoom("Test", view, List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY), pod -> access);
+    held.put(null, hold);
+    return hold;
+  }
+
+  @Test
+  void daemonSetsAndSystemCriticalPodsPassAHoldThatKeepsOthersOut() {
+    JobRoom hold = holdWith(JobRoom.Access.CLOSED);
+
+    assertThat(held.jobsOn("n1", other)).containsExactly(hold);
+    assertThat(held.jobsOn("n2", other)).isEmpty();
+    assertThat(held.jobsOn("n1", pod("agent").ownerReference("apps/v1", "DaemonSet", "agent").info())).isEmpty();
+    assertThat(held.jobsOn("n1", pod("dns").priority(2_000_000_000).info())).isEmpty();
+  }
+
+  @Test
+  void aPodThatHasWonRoomOnTheNodeKeepsIt() {
+    bench.preempt(bench.pending(pod("other")), bench.running(pod("victim")));
+
+    holdWith(JobRoom.Access.CLOSED);
+
+    assertThat(held.jobsOn("n1", other)).isEmpty();
+  }
+
+  @Test
+  void aLastResortIsClosedOnlyInTheFirstSearch() {
+    JobRoom hold = holdWith(JobRoom.Access.LAST_RESORT);
+
+    assertThat(held.hasLastResort(other)).isTrue();
+    assertThat(held.withoutLastResort(() -> held.jobsAgainst(other))).containsExactly(hold);
+    assertThat(held.jobsAgainst(other)).isEmpty();
+  }
+
+  @Test
+  void thePodsThatWereKeptOutAreRetriedWhenTheHoldEnds() {
+    JobRoom hold = holdWith(JobRoom.Access.CLOSED);
+    hold.retryLater(other);
+
+    held.end(hold, "the job has started");
+    bench.pass(0);
+
+    assertThat(held.jobsOn("n1", other)).isEmpty();
+    assertThat(bench.handle.activated()).containsExactly(other);
+  }
+}

@@ -1,0 +1,103 @@
+package io.berth.framework.internal.refusals;
+
+import static io.berth.testkit.Fixtures.pod;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroups;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The record of why a pod waits, and the message that it makes. */
+class RefusalsTest {
+  private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
+  private static final Refusal FULL = Refusal.of(RefusalKind.CLUSTER_FULL, "", "The suitable nodes are in use.");
+  private static final Refusal ABOVE_SHARE = Refusal.of(RefusalKind.ABOVE_SHARE, "vision", "Queue vision has its share.");
+  private static final Refusal PROTECTED = Refusal.of(RefusalKind.VICTIMS_PROTECTED, "reclaimMinRuntime", "Victims are too young.");
+  private static final Refusal TURN = Refusal.of(RefusalKind.OWN_TURN, "n1", "It is next.").withClause("room is held on n1");
+
+  private final PodInfo pod = pod("p").info();
+  private final Refusals refusals = new Refusals(known -> known.nodeName().isEmpty(), PodGroups.NONE);
+
+  private List<RefusalKind> kinds() {
+    return refusals.reasonOf(pod).entries().stream().map(entry -> entry.refusal().kind()).toList();
+  }
+
+  @Test
+  void aMessageHasTheDecidingCauseThenTheTextOfTheCycleThenTheClausesOfTheRemedies() {
+    refusals.record(pod, Remedy.PLACEMENT, FULL);
+    refusals.record(pod, Remedy.PLAN, Refusal.of(RefusalKind.NO_PLAN, "", "").withClause("no move helps"));
+    refusals.record(pod, Remedy.RECLAIM, ABOVE_SHARE.withClause("above its share"));
+
+    assertThat(refusals.reasonOf(pod).message("0/2 nodes are available.", false))
+        .isEqualTo("Queue vision has its share. 0/2 nodes are available. reclaim: above its share, plan: no move helps");
+    assertThat(refusals.reasonOf(pod).fields()).containsEntry("kind", "AboveShare");
+  }
+
+  @Test
+  void aSearchThatHasFoundNothingDoesNotOpenTheMessage() {
+    refusals.record(pod, Remedy.RECLAIM, Refusal.of(RefusalKind.NO_VICTIMS, "", "No eviction helps."));
+
+    assertThat(refusals.reasonOf(pod).message("0/2 nodes are available.", false)).isEqualTo("0/2 nodes are available.");
+  }
+
+  @Test
+  void aPodThatFitsNoNodeIsNotSaidToBeAboveItsShare() {
+    refusals.record(pod, Remedy.RECLAIM, ABOVE_SHARE);
+    refusals.record(pod, Remedy.PLACEMENT, Refusal.of(RefusalKind.NO_SUITABLE_NODE, "", "No node is large enough."));
+
+    assertThat(kinds()).containsExactly(RefusalKind.NO_SUITABLE_NODE);
+  }
+
+  @Test
+  void ofAProtectionAndATurnTheOneThatEndsFirstDecides() {
+    refusals.record(pod, Remedy.BACKFILL, TURN.endingAt(NOON));
+
+    refusals.record(pod, Remedy.RECLAIM, PROTECTED.endingAt(NOON.minusSeconds(60)));
+    assertThat(kinds()).containsExactly(RefusalKind.VICTIMS_PROTECTED, RefusalKind.OWN_TURN);
+    assertThat(refusals.reasonOf(pod).message("", false)).doesNotContain("it can start by");
+
+    refusals.record(pod, Remedy.RECLAIM, PROTECTED.endingAt(NOON.plusSeconds(60)));
+    assertThat(kinds()).containsExactly(RefusalKind.OWN_TURN, RefusalKind.VICTIMS_PROTECTED);
+    assertThat(refusals.reasonOf(pod).message("", false)).endsWith("it can start by 2026-01-01T12:00:00Z");
+  }
+
+  @Test
+  void whileARemedyIsAskedAgainOnlyUsersSeeItsLastAnswer() {
+    refusals.record(pod, Remedy.RECLAIM, ABOVE_SHARE);
+
+    refusals.ask(pod, Remedy.RECLAIM);
+
+    assertThat(refusals.awaitsAnswer(pod)).isTrue();
+    assertThat(refusals.answer(pod, Remedy.RECLAIM)).isNull();
+    assertThat(refusals.reasonOf(pod).deciding()).contains(ABOVE_SHARE);
+  }
+
+  @Test
+  void listenersAreCalledForANewCauseOrAWithdrawalButNotForNewWords() {
+    List<Optional<Refusal>> calls = new ArrayList<>();
+    refusals.addListener((changed, refusal) -> calls.add(Optional.ofNullable(refusal)));
+
+    refusals.record(pod, Remedy.RECLAIM, ABOVE_SHARE);
+    refusals.record(pod, Remedy.RECLAIM, ABOVE_SHARE.withClause("other words"));
+    refusals.withdraw(pod, Remedy.RECLAIM);
+
+    assertThat(calls).containsExactly(Optional.of(ABOVE_SHARE), Optional.empty());
+  }
+
+  @Test
+  void theAnswersToAPodAreDroppedWhenItGetsANode() {
+    refusals.record(pod, Remedy.PLACEMENT, FULL);
+
+    refusals.podChanged(pod.withNodeName("n1"));
+
+    assertThat(kinds()).isEmpty();
+  }
+}
