@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.JobRules;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
@@ -137,5 +138,71 @@ final class LiveResizeAdmissionTest {
 
   private boolean admits(Pod pod, String cpu) {
     return admission.review(pod, resized(pod, cpu), false).allowed();
+  }
+
+  @Test
+  void aDeletedPodLeavesItsRoomToOthers() {
+    admission.remove(b);
+
+    assertThat(admits(a, "6")).isTrue();
+  }
+
+  @Test
+  void onlyGrowthIsReservedAndOnlyUntilTheTimeout() {
+    assertThat(List.of(admits(a, "3"), admits(b, "1"))).containsOnly(true);
+    assertThat(admission.reservations()).isEqualTo(1);
+
+    now = now.plusSeconds(30);
+
+    assertThat(admission.reservations()).isZero();
+  }
+
+  @Test
+  void aRepeatedReviewDoesNotKeepTheReservationOfAnotherPodBeyondItsTimeout() {
+    assertThat(List.of(admits(a, "3"), admits(b, "3"))).containsOnly(true);
+    now = now.plusSeconds(20);
+    assertThat(admits(a, "3")).isTrue();
+
+    now = now.plusSeconds(10);
+
+    assertThat(admits(a, "4")).isTrue();
+  }
+
+  @Test
+  void aReservationCoversAllGrowthThatTheAccountingHasNotSeen() {
+    assertThat(admits(resized(a, "3"), "4")).isTrue(); // the growth from 2 to 3 was not observed
+
+    assertThat(admits(b, "3")).isFalse();
+  }
+
+  @Test
+  void aChangedQueueDoesNotCountAReservationTwice() {
+    assertThat(admits(a, "3")).isTrue();
+
+    admission.put(QUEUE);
+
+    assertThat(admits(b, "3")).isTrue();
+  }
+
+  @Test
+  void aReservationFollowsAPodGroupThatIsChangedUnderTheLock() {
+    assertThat(admits(a, "3")).isTrue();
+
+    admission.write(accounting -> List.of(KaiQueue.of("r", "").withLimit("cpu", 9_000), KaiPodGroup.of("ns", "g", "r"))
+        .forEach(object -> accounting.put(object, EffectiveRequests.perContainer())));
+
+    assertThat(admits(b, "3")).isFalse();
+  }
+
+  @Test
+  void theRulesOfTheSchedulerDecideWhichLabelNamesAQueue() {
+    admission = LiveResizeAdmission.bestEffort(EffectiveRequests.perContainer());
+    admission.setRules(JobRules.of("team", "", false));
+    filled(admission);
+    Pod labelled = running("c", "g", "2").edit().editMetadata().withAnnotations(Map.of()).addToLabels("team", "q").endMetadata().build();
+
+    admission.put(labelled);
+
+    assertThat(admits(labelled, "3")).isFalse();
   }
 }

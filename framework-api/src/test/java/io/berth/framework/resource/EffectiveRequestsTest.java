@@ -1,14 +1,19 @@
 package io.berth.framework.resource;
 
 import static io.berth.framework.resource.TestPods.container;
+import static io.berth.framework.resource.TestPods.infeasible;
 import static io.berth.framework.resource.TestPods.list;
 import static io.berth.framework.resource.TestPods.pod;
 import static io.berth.framework.resource.TestPods.requests;
+import static io.berth.framework.resource.TestPods.sidecar;
 import static io.berth.framework.resource.TestPods.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EffectiveRequestsTest {
@@ -92,5 +97,50 @@ class EffectiveRequestsTest {
     Pod pod = pod(container("a", "memory=1Kb")).build();
 
     assertThatThrownBy(() -> upstream.of(pod)).isInstanceOf(QuantityFormatException.class).hasMessageContaining("\"1Kb\"");
+  }
+
+  @Test
+  void anyOneFigureOfTheStatusIsEnoughToCount() {
+    PodBuilder allocated = pod(container("a", "cpu=1")).withNewStatus().withContainerStatuses(status("a", list("cpu=3"), list())).endStatus();
+    PodBuilder actuated = pod(container("a", "cpu=1")).withNewStatus().withContainerStatuses(status("a", list(), list("cpu=3"))).endStatus();
+    PodBuilder ofSidecar = pod().editSpec().addToInitContainers(sidecar("s", "cpu=1")).endSpec()
+        .withNewStatus().withInitContainerStatuses(status("s", list("cpu=3"), list())).endStatus();
+    PodBuilder allocatedToPod =
+        pod().editSpec().withResources(requests("cpu=1")).endSpec().withNewStatus().withAllocatedResources(list("cpu=3")).endStatus();
+    PodBuilder actuatedForPod =
+        pod().editSpec().withResources(requests("cpu=1")).endSpec().withNewStatus().withResources(requests("cpu=3")).endStatus();
+
+    for (PodBuilder pod : List.of(allocated, actuated, ofSidecar, allocatedToPod, actuatedForPod)) {
+      assertThat(upstream.of(pod.build()).onNode()).as("upstream: %s", pod.buildStatus()).hasToString("{cpu=3000m}");
+      assertThat(EffectiveRequests.perContainer().of(pod.build()).onNode()).as("KAI: %s", pod.buildStatus()).hasToString("{cpu=3000m}");
+    }
+  }
+
+  @Test
+  void aRefusedResizeWithoutAnyStatusTakesNothingAndIsScoredWithTheAssumption() {
+    PodResources resources = upstream.of(infeasible(pod(container("a", "cpu=8", "memory=1Gi"))).build());
+
+    assertThat(resources.onNode()).isEqualTo(Resources.EMPTY);
+    assertThat(resources.nonZeroMilliCpu()).isEqualTo(100);
+  }
+
+  @Test
+  void memoryIsAssumedForEachListOfRequestsThatLacksIt() {
+    Container small = container("a", "cpu=1", "memory=1Mi");
+    PodBuilder inSpec = pod(container("a", "cpu=1"));
+    PodBuilder inInitContainer = pod(small).editSpec().addToInitContainers(container("i", "cpu=1")).endSpec();
+    PodBuilder inAllocated = pod(small).withNewStatus().withContainerStatuses(status("a", list("cpu=1"), list())).endStatus();
+    PodBuilder inActuated = pod(small).withNewStatus().withContainerStatuses(status("a", list(), list("cpu=1"))).endStatus();
+
+    assertThat(List.of(inSpec, inInitContainer, inAllocated, inActuated))
+        .allSatisfy(pod -> assertThat(upstream.of(pod.build()).nonZeroMemory()).isEqualTo(200 * MEBI));
+  }
+
+  @Test
+  void theOverheadIsAddedToTheSumOfMaximaToo() {
+    Pod pod = pod(container("a", "cpu=1")).editSpec().withOverhead(list("cpu=250m")).endSpec()
+        .withNewStatus().withContainerStatuses(status("a", list("cpu=2"), list())).endStatus().build();
+
+    assertThat(EffectiveRequests.perContainer().of(pod).onNode()).hasToString("{cpu=2250m}");
   }
 }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.NodeAllocatableResourceClaimStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -151,5 +152,85 @@ class PodRequestsParityTest {
   void aPodWithoutAnythingRequestsNothing() {
     assertThat(PodRequests.podRequests(new Pod(), IN_PLACE)).isEmpty();
     assertThat(PodRequests.podLimits(new Pod(), IN_PLACE)).isEmpty();
+  }
+
+  @Test
+  void aSidecarIsAddedToTheContainers() {
+    Pod pod = pod(container("a", "cpu=1")).editSpec().addToInitContainers(sidecar("side", "cpu=500m")).endSpec().build();
+
+    assertThat(requested(pod, SPEC)).isEqualTo("cpu=1500m");
+  }
+
+  @Test
+  void aRunningContainerCountsOnceAlthoughSpecAndStatusBothListIt() {
+    Pod pod = pod(container("a", "cpu=1")).withNewStatus()
+        .withContainerStatuses(status("a", list("cpu=1"), list("cpu=1")).edit().withNewState().withNewRunning().endRunning().endState().build())
+        .endStatus().build();
+
+    assertThat(requested(pod, STATUS)).isEqualTo("cpu=1");
+  }
+
+  @Test
+  void aPodLevelRequestThatIsStillActuatedCountsDuringADownsize() {
+    Pod pod = pod(container("a", "cpu=1")).editSpec().withResources(requests("cpu=2")).endSpec().withNewStatus()
+        .withAllocatedResources(list("cpu=2")).withResources(requests("cpu=3")).endStatus().build();
+
+    assertThat(requested(pod, IN_PLACE)).isEqualTo("cpu=3");
+    assertThat(requested(pod, IN_PLACE.withSkipPodLevelResources(true))).isEqualTo("cpu=3");
+  }
+
+  @Test
+  void aRefusedPodLevelResizeCountsWithItsSpecOnlyWhileTheStatusHasNoFigures() {
+    Pod pod = infeasible(pod(container("a")).editSpec().withResources(requests("cpu=8")).endSpec()).build();
+
+    assertThat(requested(pod, IN_PLACE)).isEqualTo("cpu=8");
+    assertThat(requested(pod.edit().editStatus().withAllocatedResources(list("cpu=2")).endStatus().build(), IN_PLACE)).isEqualTo("cpu=2");
+    assertThat(requested(pod.edit().editStatus().withResources(requests("cpu=3")).endStatus().build(), IN_PLACE)).isEqualTo("cpu=3");
+  }
+
+  @Test
+  void aLimitCountsWithTheLargerOfWantedAndActuatedUnlessItsResizeWasRefused() {
+    Pod pod = pod(container("a").edit().withResources(limits("cpu=8", "memory=1Gi")).build()).withNewStatus()
+        .addNewContainerStatus().withName("a").withResources(limits("cpu=2", "memory=4Gi")).endContainerStatus().endStatus().build();
+
+    assertThat(limited(pod, SPEC)).isEqualTo("cpu=8 memory=1Gi");
+    assertThat(limited(pod, IN_PLACE)).isEqualTo("cpu=8 memory=4Gi");
+    assertThat(limited(infeasible(pod.edit()).build(), IN_PLACE)).isEqualTo("cpu=2 memory=4Gi");
+  }
+
+  @Test
+  void aContainerWithoutStatusCountsWithTheLimitsOfItsSpec() {
+    Pod pod = pod(container("a").edit().withResources(limits("cpu=1")).build(), container("b").edit().withResources(limits("cpu=1")).build())
+        .withNewStatus().addNewContainerStatus().withName("a").withResources(limits("cpu=3")).endContainerStatus().endStatus().build();
+
+    assertThat(limited(pod, STATUS)).isEqualTo("cpu=4");
+  }
+
+  @Test
+  void thePodLevelStatusOfLimitsCountsOnlyWithItsGate() {
+    Pod pod = pod(container("a").edit().withResources(limits("cpu=1", "memory=1Gi")).build())
+        .editSpec().withResources(limits("cpu=2", "memory=8Gi")).endSpec()
+        .withNewStatus().withResources(limits("cpu=3", "memory=4Gi")).endStatus().build();
+
+    assertThat(limited(pod, STATUS)).isEqualTo("cpu=2 memory=8Gi");
+    assertThat(limited(pod, IN_PLACE)).isEqualTo("cpu=3 memory=8Gi");
+    assertThat(limited(infeasible(pod.edit()).build(), IN_PLACE)).isEqualTo("cpu=3 memory=4Gi");
+    assertThat(limited(pod, STATUS.withSkipPodLevelResources(true))).isEqualTo("cpu=1 memory=1Gi");
+    assertThat(limited(pod, IN_PLACE.withSkipPodLevelResources(true))).isEqualTo("cpu=3 memory=4Gi");
+  }
+
+  @Test
+  void oneContainerWithoutLimitsLiftsThoseOfCpuAndMemoryButNoOther() {
+    Pod pod = pod(container("a").edit().withResources(limits("cpu=1", "memory=1Gi", "example.com/gpu=1")).build(), container("b")).build();
+
+    assertThat(limited(pod, SPEC)).isEqualTo("example.com/gpu=1");
+  }
+
+  private static String limited(Pod pod, PodResourcesOptions options) {
+    return text(PodRequests.podLimits(pod, options));
+  }
+
+  private static ResourceRequirements limits(String... amounts) {
+    return new ResourceRequirementsBuilder().withLimits(list(amounts)).build();
   }
 }
