@@ -148,4 +148,11 @@ final class Bench {
   List<String> activated() {
     return handle.activated().stream().map(PodInfo::name).toList();
   }
+
+  /** The victims of the pod's preemption, by name. Empty if it does not preempt. */
+  List<String> victimsOf(PodFixture preemptor) {
+    cycle(preemptor);
+    handle.time().run();
+    return deleted();
+  }
 }

@@ -13,6 +13,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptorEligibility;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -235,5 +236,22 @@ class EligibilityTest {
     bench.handle.time().run();
 
     assertThat(holder.told).containsExactly("on n1 stay [v1, v3]");
+  }
+
+  @Test
+  void aPodWaitsForTheVictimOfAnotherRequestOnItsNodeAlthoughItMayNotEvictThatPod() {
+    var rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> PreemptionEligibility.notEligible("another queue"));
+    var bench = new Bench(rules).nodes(node("n1").cpu("2")).pods(going("x", "n1"));
+    new PreemptionExecutor(bench.handle, "Other").preempt(new CycleState(), pod("other").info(), "n1", List.of(going("x", "n1").info()));
+
+    assertWaits(bench.cycle(preemptor().nominatedNodeName("n1")), "not eligible due to a terminating pod on the nominated node.");
+  }
+
+  @Test
+  void aDeferredResizeWaitsForTheVictimsOnItsOwnNode() {
+    PodFixture growing = preemptor().on("n1").condition("PodResizePending", "True", "Deferred");
+    var bench = new Bench().nodes(node("n1").cpu("2")).pods(going("x", "n1"), growing);
+
+    assertWaits(bench.cycle(growing), "not eligible due to a terminating pod on the assigned node.");
   }
 }
