@@ -192,4 +192,14 @@ class ClaimReturnsTest {
     assertThat(again.preBind(victim, "n1")).isError().hasReasons("claim default/a got deallocated elsewhere in the meantime");
     assertThat(writes.requests()).containsExactly(STATUS);
   }
+
+  @Test
+  void aPodThatIsNoVictimOnlyLosesItsReservation() {
+    bench.plugin.forgetVictims(preemptor, "n1", List.of(victim));
+
+    takeBack();
+
+    assertThat(writes.requests()).containsExactly(STATUS);
+    assertThat(bench.claim("a").isAllocated()).isTrue();
+  }
 }

@@ -154,4 +154,18 @@ class LostHoldsTest {
     assertThat(bench.lifecycle().settlingClaims("n1")).hasSize(1);
     assertThat(woken).containsExactly("third");
   }
+
+  @Test
+  void aLossWakesAPodOfHigherPriorityThatNamesTheVictimsClaim() {
+    PodInfo low = on("n1", PluginBench.pod("low", "a"));
+    bench.devices("n1", "gpu-0").claims(held("a", "gpu-0", "uid-low").obj(), claim("wanted").obj());
+    start();
+    nominate(low);
+    listen(PluginBench.pod("top", "a").priority(101).info());
+
+    bench.plugin.removeNomination(preemptor, "n1", NominationLoss.CLEARED);
+    bench.handle.time().run();
+
+    assertThat(woken).containsExactly("top");
+  }
 }

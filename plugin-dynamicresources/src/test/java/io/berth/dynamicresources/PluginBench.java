@@ -7,7 +7,9 @@ import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.NodeChanges;
 import io.berth.framework.NodeToStatus;
+import io.berth.framework.NominatingInfo;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.Status;
@@ -16,15 +18,13 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.FakeCache;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
-import io.fabric8.kubernetes.api.model.PodResourceClaim;
-import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The plugin with nodes n1 and n2, the class gpu, and whatever a test adds. */
 final class PluginBench {
-  static final String DRIVER = "gpu.example.com";
+  static final String DRIVER = DeviceFixtures.DRIVER;
 
   final FakeHandle handle;
   final DynamicResources plugin;
@@ -47,7 +47,7 @@ final class PluginBench {
     handle = new FakeHandle(new FakeCache().nodes(node("n1"), node("n2"))).featureGates(gates);
     handle
         .objects(ResourceKind.DEVICE_CLASSES)
-        .add(new DeviceClassBuilder().withNewMetadata().withName("gpu").endMetadata().withNewSpec().endSpec().build());
+        .add(DeviceFixtures.deviceClass("gpu"));
     plugin = (DynamicResources) DynamicResources.factory(args).create(handle);
   }
 
@@ -62,14 +62,7 @@ final class PluginBench {
 
   /** A pod whose entries name these claims. */
   static PodFixture pod(String name, String... claims) {
-    List<PodResourceClaim> entries = new ArrayList<>();
-    for (String claim : claims) {
-      PodResourceClaim entry = new PodResourceClaim();
-      entry.setName(claim);
-      entry.setResourceClaimName(claim);
-      entries.add(entry);
-    }
-    return Fixtures.pod(name).uid("uid-" + name).podResourceClaims(entries.toArray(PodResourceClaim[]::new));
+    return Fixtures.pod(name).uid("uid-" + name).claims(claims);
   }
 
   /** The pod is on the node. */
@@ -91,11 +84,7 @@ final class PluginBench {
   PluginBench deviceClass(String name, String expression) {
     handle
         .objects(ResourceKind.DEVICE_CLASSES)
-        .add(
-            new DeviceClassBuilder()
-                .withNewMetadata().withName(name).endMetadata()
-                .withNewSpec().addNewSelector().withNewCel(expression).endSelector().endSpec()
-                .build());
+        .add(DeviceFixtures.selecting(DeviceFixtures.deviceClass(name), expression));
     return this;
   }
 
@@ -106,24 +95,9 @@ final class PluginBench {
 
   /** A slice of the node with devices of this driver. */
   PluginBench slice(String name, String driver, String node, String... names) {
-    ResourceSliceBuilder slice =
-        new ResourceSliceBuilder()
-            .withNewMetadata()
-            .withName(name)
-            .endMetadata()
-            .withNewSpec()
-            .withDriver(driver)
-            .withNodeName(node)
-            .withNewPool()
-            .withName(node)
-            .withResourceSliceCount(1L)
-            .withGeneration(1L)
-            .endPool()
-            .endSpec();
-    for (String device : names) {
-      slice.editSpec().addNewDevice().withName(device).endDevice().endSpec();
-    }
-    handle.objects(ResourceKind.RESOURCE_SLICES).add(slice.build());
+    handle.objects(ResourceKind.RESOURCE_SLICES)
+        .add(DeviceFixtures.slice(node, names).edit().editMetadata().withName(name).endMetadata()
+            .editSpec().withDriver(driver).endSpec().build());
     return this;
   }
 
@@ -245,5 +219,41 @@ final class PluginBench {
   QueueingHint claimHint(PodInfo pod, @Nullable ResourceClaim before, @Nullable ResourceClaim after) {
     var registered = plugin.eventsToRegister().stream().filter(one -> ClaimFeed.UPDATE.matches(one.event())).findFirst().orElseThrow();
     return Objects.requireNonNull(((ClusterEventWithHint<ResourceClaim>) registered).hint()).hint(pod, before, after);
+  }
+
+  /** Runs PreFilter, and nominates the pod to n1 in the place of these victims. */
+  void nominateToN1(PodInfo pod, PodInfo... victims) {
+    CycleState cycle = new CycleState();
+    plugin.preFilter(cycle, pod, handle.cache().snapshot());
+    handle.nominator().addNominatedPod(pod, NominatingInfo.override("n1"));
+    nominate(cycle, pod, "n1", List.of(victims));
+  }
+
+  /** Puts a pod on n1 with a claim that has the pod's name and this device. */
+  PodInfo holder(String name, String device) {
+    claims(ClaimFixture.claim(name).on("n1", device).reservedFor("uid-" + name).obj());
+    return place("n1", pod(name, name));
+  }
+
+  /** The claim controller deallocates the claim. */
+  void deallocate(String name) {
+    handle.objects(ResourceKind.RESOURCE_CLAIMS).update(ClaimFixture.claim(name).version(99).obj());
+  }
+
+  /** Returns a live list of the nodes that are reported as changed from now on; {@code *} stands for all. */
+  List<String> changedNodes() {
+    List<String> changed = new ArrayList<>();
+    handle.nodeChanges().addListener(new NodeChanges.Listener() {
+      @Override
+      public void changed(String node) {
+        changed.add(node);
+      }
+
+      @Override
+      public void allChanged() {
+        changed.add("*");
+      }
+    });
+    return changed;
   }
 }
