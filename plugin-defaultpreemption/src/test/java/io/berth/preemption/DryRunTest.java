@@ -2,10 +2,13 @@ package io.berth.preemption;
 
 import static io.berth.testkit.BerthAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pdb;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.CycleState;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.PreFilterPlugin;
@@ -14,6 +17,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.testkit.PodFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,7 +56,7 @@ class DryRunTest {
     }
 
     private Status answer(NodeInfo node) {
-      return calls.incrementAndGet() == failing ? Status.error("lost track of " + node.name()) : Status.SUCCESS;
+      return calls.incrementAndGet() == failing ? Status.unschedulable("lost track of " + node.name()) : Status.SUCCESS;
     }
   }
 
@@ -78,5 +82,57 @@ class DryRunTest {
     bench.cycle(pod("p").priority(10).cpu("1"));
 
     assertThat(tried).hasSize(2);
+  }
+
+  @Test
+  void aGroupsMemberOnAnotherNodeIsReportedToPluginsWithThatNode() {
+    PodFixture[] members = {pod("here").cpu("1").on("n1"), pod("there").on("never")};
+    var groups = new DeclaredGroups();
+    groups.add("g", 2, 0, members);
+    var bench = new Bench(PreemptionRules.UPSTREAM, groups, new FailsAtCall(2, new AtomicInteger()))
+        .nodes(node("n1").cpu("1"), node("never")).pods(members);
+
+    assertThat(bench.cycle(pod("p").priority(10).cpu("1")).status()).hasReasonContaining("lost track of never");
+  }
+
+  @Test
+  void victimsAreEvictedFromTheMostImportantAlthoughProtectedOnesWereTriedFirst() {
+    var bench = new Bench().nodes(node("n1").cpu("2")).budgets(pdb("db").matchLabel("app", "db").disruptionsAllowed(0))
+        .pods(pod("protected").label("app", "db").cpu("1").on("n1"), pod("important").priority(5).cpu("1").on("n1"));
+
+    assertThat(bench.victimsOf(pod("p").priority(10).cpu("2"))).containsExactly("important", "protected");
+  }
+
+  @Test
+  void noMoreThanEnoughCandidatesThatViolateABudgetAreCompared() {
+    var bench = new Bench().budgets(pdb("db").matchLabel("app", "db").disruptionsAllowed(0)).nodes(node("small"));
+    Stream.of("n1", "n2").forEach(name -> bench.nodes(node(name).cpu("1")).pods(pod("on-" + name).label("app", "db").cpu("1").on(name)));
+    List<String> considered = new ArrayList<>();
+    PreemptionObserver observer =
+        (preemptor, candidates, rejected, chosen) -> considered.add(candidates.size() + " candidate, rejected " + rejected.keySet());
+    var plugin = DefaultPreemption.factory(new DefaultPreemptionArgs(0, 1), PreemptionRules.UPSTREAM, observer).create(bench.handle);
+
+    bench.handle.pods(pod("p").priority(10).cpu("1")).postFilter((PostFilterPlugin) plugin, "default/p");
+
+    assertThat(considered).containsExactly("1 candidate, rejected [small]");
+  }
+
+  @Test
+  void aNodeOnWhichEveryPodCanBeSparedIsNoCandidate() {
+    var calls = new AtomicInteger();
+    FilterPlugin rejectsOnce = new FilterPlugin() {
+      @Override
+      public String name() {
+        return "RejectsOnce";
+      }
+
+      @Override
+      public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+        return calls.getAndIncrement() == 0 ? Status.unschedulable("not yet") : Status.SUCCESS;
+      }
+    };
+    var bench = new Bench(PreemptionRules.UPSTREAM, rejectsOnce).nodes(node("n1")).pods(pod("bystander").on("n1"));
+
+    assertThat(bench.cycle(pod("p").priority(10)).status()).hasReasonContaining("No preemption victims found for incoming pod");
   }
 }

@@ -151,4 +151,13 @@ class GroupVictimsTest {
 
     assertThat(victimsFor(1)).containsExactly("younger-1", "younger-2");
   }
+
+  @Test
+  void theSinglePodIsEvictedAlsoIfTheNodeListsItAfterTheGroup() {
+    start("single", "n1");
+    groups.add("g", 2, 0, start("here", "n1"), start("far", FAR));
+    Collections.reverse(running);
+
+    assertThat(victimsFor(1)).containsExactly("single");
+  }
 }

@@ -200,6 +200,6 @@ class ClaimReturnsTest {
     takeBack();
 
     assertThat(writes.requests()).containsExactly(STATUS);
-    assertThat(bench.claim("a").isAllocated()).isTrue();
+    assertThat(bench.manager().reservations().newest(bench.claim("a")).isAllocated()).isTrue();
   }
 }

@@ -5,14 +5,19 @@ import static io.berth.dynamicresources.PluginBench.pod;
 import static io.berth.testkit.BerthAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.Cancellation;
 import io.berth.framework.Code;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.DeviceFixtures;
+import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,9 +110,11 @@ class HeldDevicesTest {
   private PodInfo giveUpAClaimAfterPreempting(PodInfo low) {
     PodInfo pod = pod("high", "wanted", "stale").priority(100).info();
     bench.devices("n2", "gpu-0").claims(claim("stale").on("n2", "gpu-0").obj()).handle.running(bench.plugin);
+    bench.handle.objects(ResourceKind.PODS).add(pod.pod());
     bench.preFilter(pod);
     new PreemptionExecutor(bench.handle, "Test").preempt(bench.state, pod, "n1", List.of(low));
     bench.nominateToN1(pod, low);
+    bench.handle.time().run();
     assertThat(heldFor(pod)).hasSize(1);
 
     assertThat(postFilter(pod)).hasReasons("deallocation of ResourceClaim completed");
@@ -124,6 +131,30 @@ class HeldDevicesTest {
     bench.holder("stays", "gpu-1");
 
     assertThat(heldFor(giveUpAClaimAfterPreempting(bench.place("n1", pod("without-claims"))))).containsExactly("gpu-0");
+  }
+
+  @Test
+  void theDeviceOfAVictimThatWasSparedIsNotHeldForTheClaimThatWasGivenUp() {
+    bench.handle.recordedWrites().next(new WriteOutcome.Failed<>("the eviction fails", null));
+
+    assertThat(heldFor(giveUpAClaimAfterPreempting(bench.holder("low", "gpu-0")))).hasSize(1);
+  }
+
+  @Test
+  void aClaimWhoseDeviceFailsInPreBindIsDeallocatedAtOnce() {
+    Device prepared = DeviceFixtures.device("gpu-0").edit().withBindingConditions("Ready").withBindingFailureConditions("Broken").build();
+    bench.handle.objects(ResourceKind.RESOURCE_SLICES).add(DeviceFixtures.slice("n2", prepared));
+    assertThat(bench.reserve(preemptor, "n2")).isSuccess();
+    CompletableFuture<Status> preBind = bench.preBind(preemptor, "n2", Cancellation.NEVER);
+    bench.handle.time().run();
+    bench.handle.objects(ResourceKind.RESOURCE_CLAIMS)
+        .update(ClaimFixture.of(bench.claim("wanted").claim()).condition("n2", "gpu-0", "Broken", "True").version(20).obj());
+    assertThat(preBind).isCompletedWithValueMatching(Status::isError);
+
+    bench.plugin.unreserve(bench.state, preemptor, "n2");
+    bench.handle.time().run();
+
+    assertThat(bench.manager().reservations().newest(bench.claim("wanted")).isAllocated()).isFalse();
   }
 
   @Test

@@ -106,4 +106,16 @@ class DevicePackingScenarioTest {
         .then(allocated("new", "n0/d1"))
         .run();
   }
+
+  @Test
+  void aShareIsPackedBesideANominatedPodToo() {
+    packing(shareable("n0", 2), shareOf("d1", 70), claimOfMemory("new", 30))
+        .gate(FeatureGates.DRA_PREEMPTION, true)
+        .running(pod("victim").cpu("1").on("n0"), pod("stays").priority(9).cpu("1").on("n1"))
+        .arrives(pod("preemptor").priority(1).cpu("1"))
+        .arrives(pod("new").claims("new"))
+        .then(stage -> assertThat(stage.pod("preemptor")).isNominatedTo("n0"))
+        .then(allocated("new", "n0/d1"))
+        .run();
+  }
 }
