@@ -10,6 +10,12 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The search for the nodes of a gang, with one Filter plugin for CPUs. */
@@ -115,5 +121,32 @@ class GangSearchScenarioTest {
 
     assertThat(cluster.harness.cluster.conditionMessage("g-2")).contains("its placed members are not in one domain of rack");
     assertThat(cluster.conditionsOf("g")).containsExactly("PodGroupInitiallyScheduled=True");
+  }
+
+  @Test
+  void aGangThatFitsNoPreferredRackIsSpreadOverAsFewAsPossible() {
+    PodGroupInfo group = PodGroupInfo.builder("Team", "all").minPods(5).topology(List.of(), List.of(GangCluster.RACK)).build();
+    GangCluster racks = new GangCluster(new OneGroupOfAllPods(group)).rack("a", 1).rack("b", 2).rack("c", 1).rack("d", 3);
+
+    racks.add(IntStream.range(0, 5).mapToObj(i -> pod("p" + i).cpu("1").obj()).toArray(Pod[]::new));
+
+    assertThat(racks.nodesOf("p")).containsExactlyInAnyOrder("b0", "b1", "d0", "d1", "d2");
+  }
+
+  private record OneGroupOfAllPods(PodGroupInfo group) implements PodGroupSource {
+    @Override
+    public String name() {
+      return "OneGroupOfAllPods";
+    }
+
+    @Override
+    public String groupKeyOf(PodInfo pod) {
+      return group.name();
+    }
+
+    @Override
+    public Resolution resolve(PodInfo pod) {
+      return new Resolution.Member(group, group);
+    }
   }
 }
