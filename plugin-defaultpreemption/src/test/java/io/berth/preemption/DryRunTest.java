@@ -112,7 +112,7 @@ class DryRunTest {
         (preemptor, candidates, rejected, chosen) -> considered.add(candidates.size() + " candidate, rejected " + rejected.keySet());
     var plugin = DefaultPreemption.factory(new DefaultPreemptionArgs(0, 1), PreemptionRules.UPSTREAM, observer).create(bench.handle);
 
-    bench.handle.pods(pod("p").priority(10).cpu("1")).postFilter((PostFilterPlugin) plugin, "default/p");
+    assertThat(bench.handle.pods(pod("p").priority(10).cpu("1")).postFilter((PostFilterPlugin) plugin, "default/p")).isCompleted();
 
     assertThat(considered).containsExactly("1 candidate, rejected [small]");
   }
