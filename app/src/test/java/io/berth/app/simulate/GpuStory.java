@@ -98,11 +98,16 @@ final class GpuStory {
   }
 
   String simulate(Path folder, String... more) throws IOException {
+    return run("simulate", folder, more);
+  }
+
+  /** Runs a command with the files {@code config.yaml} and {@code script.yaml}, which it writes to the folder. */
+  String run(String command, Path folder, String... more) throws IOException {
     String shipped = Files.readString(Path.of("../examples/config/gpu-cluster.yaml"));
     Path config = Files.writeString(folder.resolve("config.yaml"), shipped.replaceFirst("( +)reclaimPolicy", "$1" + fairShareArg + "\n$0"));
     Path steps = Files.writeString(folder.resolve("script.yaml"), script);
     List<String> files = List.of("--config", config.toString(), "--script", steps.toString(), "--feature-gates=DRAPreemption=true");
-    Ran ran = objects.simulate(Stream.of(files, options, List.of(more)).flatMap(List::stream).toArray(String[]::new));
+    Ran ran = objects.run(command, Stream.of(files, options, List.of(more)).flatMap(List::stream).toArray(String[]::new));
     assertThat(ran.status()).as(ran.err()).isZero();
     return ran.out();
   }

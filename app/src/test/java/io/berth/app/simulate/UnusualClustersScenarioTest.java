@@ -60,9 +60,31 @@ final class UnusualClustersScenarioTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void roomIsHeldBehindARayJobOnlyIfItShutsItsClusterDown(boolean shutsDown, @TempDir Path folder) throws IOException {
-    Path rules = Files.writeString(folder.resolve("rules.yaml"), """
+    String out = behindARayJob(shutsDown).simulate(folder, rayRules(folder), "-o", "json");
+
+    assertThat(JsonMapper.shared().readTree(out).get("placements").findValuesAsString("pod"))
+        .filteredOn(pod -> pod.startsWith("small")).hasSize(shutsDown ? 0 : 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReplayKnowsWhetherARayJobShutsItsClusterDown(boolean shutsDown, @TempDir Path folder) throws IOException {
+    Path recording = folder.resolve("run.berth");
+    behindARayJob(shutsDown).run("record", folder, rayRules(folder), "--out=" + recording);
+
+    Ran replay = Ran.berth("simulate", "--replay=" + recording, "--config=" + folder.resolve("config.yaml"), "--feature-gates=DRAPreemption=true");
+
+    assertThat(replay.out()).contains("0 placed here only", (shutsDown ? 2 : 1) + " pending in both");
+    assertThat(replay.err()).isEmpty();
+  }
+
+  private static String rayRules(Path folder) throws IOException {
+    return "--workload-rules=" + Files.writeString(folder.resolve("rules.yaml"), """
         rules: [{group: ray.io, versions: [v1], kind: RayJob, pods: []}, {group: ray.io, versions: [v1], kind: RayCluster, pods: []}]""");
-    GpuStory story = GpuStory.nodes(1).queue("q", 8).add("""
+  }
+
+  private static GpuStory behindARayJob(boolean shutsDown) {
+    return GpuStory.nodes(1).queue("q", 8).add("""
         {apiVersion: ray.io/v1, kind: RayJob, metadata: {name: r, namespace: default, uid: job, labels: {kai.scheduler/queue: q}},
          spec: {shutdownAfterJobFinishes: %s}}
         ---
@@ -74,9 +96,5 @@ final class UnusualClustersScenarioTest {
          spec: {schedulerName: berth, priorityClassName: train,
           containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 4}}}]}}""".formatted(shutsDown))
         .at("1m", GpuStory.job("large", "q", 8)).at("20m", GpuStory.job("small", "q", 1)).until("21m");
-
-    JsonNode report = JsonMapper.shared().readTree(story.simulate(folder, "--workload-rules=" + rules, "-o", "json"));
-
-    assertThat(report.get("placements").findValuesAsString("pod")).filteredOn(pod -> pod.startsWith("small")).hasSize(shutsDown ? 0 : 1);
   }
 }

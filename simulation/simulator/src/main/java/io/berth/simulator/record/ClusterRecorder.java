@@ -219,6 +219,8 @@ public final class ClusterRecorder {
               EventSink.super.interrupted(failure);
             } else if (kept.kind.kind().equals(ResourceKind.PODS) || kept.kind.kind().equals(ResourceKind.NODES)) {
               fail(failure.message());
+            } else if (failure.reason() == WatchFailure.Reason.NOT_SERVED && PluginInputs.OPTIONAL_OWNERS.contains(kept.kind.kind())) {
+              stopWaiting();
             } else {
               LoggerFactory.getLogger(ClusterRecorder.class).warn("{}; recording without this kind", failure.message());
               stopWaiting();

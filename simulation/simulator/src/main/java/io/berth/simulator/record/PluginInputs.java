@@ -2,6 +2,7 @@ package io.berth.simulator.record;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -23,6 +24,11 @@ import java.util.stream.Stream;
 public final class PluginInputs {
   /** No additional objects or annotations. */
   public static final PluginInputs NONE = new PluginInputs(List.of(), Set.of());
+
+  /** Backfill reads whether a RayJob's pods end, and finds it through their RayCluster. Most clusters have neither kind. */
+  static final List<ResourceKind<?>> OPTIONAL_OWNERS = List.of(
+      new ResourceKind<>("ray.io", "v1", "rayjobs", "RayJob", true, GenericKubernetesResource.class),
+      new ResourceKind<>("ray.io", "v1", "rayclusters", "RayCluster", true, GenericKubernetesResource.class));
 
   private static final List<ResourceKind<?>> OWNERS = List.of(
       ResourceKind.of(CronJob.class), ResourceKind.of(Job.class), ResourceKind.of(Deployment.class), ResourceKind.of(DaemonSet.class));
@@ -57,7 +63,10 @@ public final class PluginInputs {
     List<ResourceKind<?>> whole = kinds();
     boolean readsOwners = whole.stream().anyMatch(kind -> APIS_WITH_OWNERS.contains(kind.group()));
     boolean readsJobs = whole.stream().anyMatch(kind -> kind.kind().equals("PodGroup")); // a gang's Job shows whether members will return
-    return OWNERS.stream().filter(kind -> !whole.contains(kind) && (readsOwners || (readsJobs && kind.type() == Job.class))).toList();
+    return Stream.concat(OWNERS.stream(), OPTIONAL_OWNERS.stream())
+        .filter(kind -> whole.stream().noneMatch(other -> other.toString().equals(kind.toString()))) // a plugin may have its own class
+        .filter(kind -> readsOwners || (readsJobs && kind.type() == Job.class))
+        .toList();
   }
 
   /** Returns the additional kinds that a recording with these options leaves out for privacy. */

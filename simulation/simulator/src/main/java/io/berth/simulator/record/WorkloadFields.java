@@ -67,6 +67,7 @@ final class WorkloadFields {
     return switch (kind.kind()) {
       case "Job" -> JOB;
       case "Deployment" -> DEPLOYMENT;
+      case "RayJob" -> object("metadata", metadata("owner"), "spec", object("shutdownAfterJobFinishes", amount()));
       default -> object("metadata", metadata("owner"));
     };
   }
