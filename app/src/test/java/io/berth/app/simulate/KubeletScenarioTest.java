@@ -108,7 +108,8 @@ class KubeletScenarioTest {
     String sick = running("sick", "n2", 0, 1).replace("app: sick", "app: web").replace("phase: Running", "phase: " + phase)
         .replace("'True'", "'False'").replace("ready: true, state: {running: {}}", "ready: false, state: {" + state + "}");
     String budget = """
-        {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web}, spec: {minAvailable: 1, selector: {matchLabels: {app: web}}}}
+        {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web},
+         spec: {minAvailable: 1, selector: {matchLabels: {app: web}}}}
         """;
     String script = (steps == null ? "" : steps.replace(';', '\n') + "\n") + "- {at: 10s, drain: n1}\n" + RESIZE_OTHER;
 

@@ -72,7 +72,8 @@ final class UnusualClustersScenarioTest {
     Path recording = folder.resolve("run.berth");
     behindARayJob(shutsDown).run("record", folder, rayRules(folder), "--out=" + recording);
 
-    Ran replay = Ran.berth("simulate", "--replay=" + recording, "--config=" + folder.resolve("config.yaml"), "--feature-gates=DRAPreemption=true");
+    Ran replay = Ran.berth(
+        "simulate", "--replay=" + recording, "--config=" + folder.resolve("config.yaml"), "--feature-gates=DRAPreemption=true");
 
     assertThat(replay.out()).contains("0 placed here only", (shutsDown ? 2 : 1) + " pending in both");
     assertThat(replay.err()).isEmpty();

@@ -1,10 +1,12 @@
 package io.berth.simulator;
 
 import io.berth.framework.Timers;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import io.berth.framework.resource.PodRequests;
 import io.berth.framework.resource.QuantityFormatException;
 import io.berth.framework.resource.Resources;
+import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
@@ -19,9 +21,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resizes of a kubelet's pods. A new size is allocated if it fits beside the allocations of the node's other pods, and the containers
- * have it after a delay. Otherwise it is deferred. Whenever the node's room changes, the deferred resizes are tried in {@linkplain
- * PendingResizes upstream's order} before anything else is allocated. Lives on the kubelets' executor.
+ * The resizes of a kubelet's pods. A new size is allocated if it fits beside the allocations of the node's other pods and the node still
+ * matches the pod's required affinity. The containers have it after a delay. Otherwise it is deferred. Whenever the node's room changes,
+ * the deferred resizes are tried in {@linkplain PendingResizes upstream's order} before anything else is allocated. Lives on the kubelets'
+ * executor.
  *
  * <p>Source: pkg/kubelet/allocation/allocation_manager.go, v1.38.0-rc.0.
  */
@@ -131,7 +134,13 @@ final class KubeletResizes {
       return KubeletStatus.pendingResize(pod, "Infeasible", never.get());
     }
     NodeLedger.Rejection rejection = run.ledger.checkResize(run.uid, amounts);
-    return rejection == null ? null : KubeletStatus.pendingResize(pod, "Deferred", rejection.message());
+    if (rejection != null) {
+      return KubeletStatus.pendingResize(pod, "Deferred", rejection.message());
+    }
+    NodeInfo node = run.ledger.node();
+    return RequiredNodeAffinity.of(pod.getSpec().getNodeSelector(), pod.getSpec().getAffinity()).matches(node.name(), node.labels())
+        ? null
+        : KubeletStatus.pendingResize(pod, "Deferred", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector");
   }
 
   private void allocate(Pod pod, PodRun run) {

@@ -130,6 +130,8 @@ final class KubeletSession {
       Resources had = ledger.node().allocatable();
       if (!ledger.node(after).allocatable().equals(had)) {
         resizes.roomChanged(ledger);
+      } else {
+        resizes.grantDeferred(ledger); // its labels may match again
       }
     }
   }
@@ -277,11 +279,13 @@ final class KubeletSession {
       return write(pod, KubeletStatus.ready(pod, timers.now()));
     }
     PodStatus resized = resizes.sync(pod, run);
-    if (resized != null) {
-      return write(pod, resized);
-    }
     Duration toActuation = run.actuatedAt == null ? null : until(run.actuatedAt);
-    return soonest(end == null ? null : until(end.at()), toReady, toActuation).<Next>map(Next.After::new).orElse(Next.DONE);
+    Optional<Duration> again = soonest(end == null ? null : until(end.at()), toReady, toActuation);
+    if (resized != null) {
+      // No event may follow: an API server before 1.36 drops the pod's own resources, which can be the only change.
+      return new Next.Answered(write(pod, resized).answer(), again.orElse(null));
+    }
+    return again.<Next>map(Next.After::new).orElse(Next.DONE);
   }
 
   /** Gives a deleted pod its final phase when its containers have stopped. The pod is removed once the API server shows that phase. */
@@ -309,7 +313,7 @@ final class KubeletSession {
     return new Next.Answered(cluster.delete(ObjectRef.of(ResourceKind.PODS, pod), 0L));
   }
 
-  private Next write(Pod pod, PodStatus status) {
+  private Next.Answered write(Pod pod, PodStatus status) {
     Pod next = Beans.shallow(pod);
     next.setStatus(status);
     return new Next.Answered(cluster.updateStatus(ResourceKind.PODS, next));

@@ -19,7 +19,8 @@ import java.util.concurrent.Executor;
  * are being deleted within their grace period, and let those end whose time is up.
  *
  * <p>A deleted pod gets the phase {@code Failed} and the exit code 137, and is then removed. If it has a finalizer, {@link
- * KubeletOptions#failing} decides the phase. The annotation {@code berth.io/simulated-stop-exit-code} overrides both; with 0 the pod succeeds.
+ * KubeletOptions#failing} decides the phase. The annotation {@code berth.io/simulated-stop-exit-code} overrides both; with 0 the pod
+ * succeeds.
  *
  * <p>A resize changes requests or limits of CPU and memory of a container or of the whole pod. It is allocated when the node has room for
  * it beside what its other pods have been allocated, and deferred otherwise ({@code PodResizePending}); what was deferred is tried again

@@ -4,11 +4,15 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.ForwardingCluster;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.simulator.internal.PodRules;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -18,7 +22,9 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class PodResizeTest {
@@ -205,6 +211,38 @@ class PodResizeTest {
 
     resize("p", "3");
     assertThat(allocated("p")).isEqualTo("3");
+  }
+
+  @Test
+  void aResizeIsDeferredWhileTheNodeDoesNotMatchThePodsSelector() {
+    cluster.create(node("n").cpu("4").label("tier", "a").obj());
+    cluster.create(pod("p").cpu("1").on("n").obj().edit().editSpec().addToNodeSelector("tier", "a").endSpec().build());
+    seconds(2);
+    cluster.update(cluster.node("n").edit().editMetadata().addToLabels("tier", "b").endMetadata().build());
+    resize("p", "2");
+    assertThat(pending("p").getReason()).isEqualTo("Deferred");
+
+    cluster.update(cluster.node("n").edit().editMetadata().addToLabels("tier", "a").endMetadata().build());
+    seconds(0);
+    assertThat(allocated("p")).isEqualTo("2");
+  }
+
+  @Test
+  void aResizeEndsOnAnApiServerThatDropsThePodsOwnResources() {
+    kubelet.stop();
+    var older = new ForwardingCluster(cluster) {
+      @Override
+      public <T extends HasMetadata> CompletionStage<WriteOutcome<T>> updateStatus(ResourceKind<T> kind, T object) {
+        Pod pod = new PodBuilder((Pod) object).editStatus().withResources(null).withAllocatedResources(Map.of()).endStatus().build();
+        return super.updateStatus(kind, kind.type().cast(pod));
+      }
+    };
+    SimulatedKubelet.on(time, older).start();
+    cluster.create(node("n").cpu("4").obj());
+    running(pod("p").cpu("1"));
+    resize("p", "2");
+    seconds(1);
+    assertThat(actual("p")).isEqualTo("2");
   }
 
   @Test

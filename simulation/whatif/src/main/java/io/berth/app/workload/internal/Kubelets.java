@@ -9,6 +9,7 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.KubeletOptions;
 import io.berth.simulator.ResizeRule;
 import io.berth.simulator.SimulatedKubelet;
+import io.berth.simulator.internal.PodRules;
 import io.berth.simulator.internal.kubelet.KubeletEnvironment;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
@@ -28,12 +29,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The environment in which a simulation runs the {@link SimulatedKubelet}. A pod is running and ready as soon as it is bound to a ready node
- * and has its volumes, is resized at once, and takes its whole grace period to stop. Loaded pods keep their status until something happens
- * to them or to their node.
+ * The environment in which a simulation runs the {@link SimulatedKubelet}. A pod is running and ready as soon as it is bound to a ready
+ * node and has its volumes, is resized at once, and takes its whole grace period to stop. Loaded pods keep their status until something
+ * happens to them or to their node.
  */
 public final class Kubelets implements KubeletEnvironment {
-  private static final int KILLED = 137;
   private static final KubeletOptions WITHOUT_DELAYS =
       KubeletOptions.defaults().withStartDelay(Duration.ZERO).withResizeDelay(Duration.ZERO).withResizes(ResizeRule.withinCapacity());
 
@@ -143,7 +143,7 @@ public final class Kubelets implements KubeletEnvironment {
 
   @Override
   public int exitCode(Pod pod) {
-    return pod.isMarkedForDeletion() ? KILLED : 0;
+    return pod.isMarkedForDeletion() ? PodRules.KILLED : 0;
   }
 
   @Override
