@@ -70,6 +70,17 @@ class DryRunTest {
   }
 
   @Test
+  void aPluginThatFailsWhileALargeVictimIsWeighedAgainstSmallOnesEndsThePreemptionWithItsError() {
+    int callsOfFirstChoice = 3 + 3 + 2; // all are removed and put back, and the small ones are removed again
+    var bench = new Bench(PreemptionRules.UPSTREAM, new FailsAtCall(callsOfFirstChoice + 1, new AtomicInteger())).nodes(node("n1").cpu("4"))
+        .pods(pod("large").cpu("2").label("loss", "5").on("n1"));
+    Stream.of("small-1", "small-2").forEach(name -> bench.pods(pod(name).cpu("1").label("loss", "3").on("n1")));
+    new LossByLabel(false).ranksVictimsOn(bench);
+
+    assertThat(bench.cycle(pod("p").priority(10).cpu("2")).status()).isError().hasReasonContaining("lost track of n1");
+  }
+
+  @Test
   void noFurtherNodeIsTriedOnceThereAreEnoughCandidates() {
     List<String> tried = new ArrayList<>();
     PreemptionRules noting = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> {
