@@ -4,9 +4,11 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Planning;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer.Restriction;
 import io.berth.opsche.plan.Plan;
@@ -16,13 +18,16 @@ import io.berth.opsche.solver.Planner;
 import io.berth.opsche.solver.Solver;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +37,7 @@ final class EnforcerBench {
   final OpscheArgs.Builder args = OpscheArgs.builder();
   private final List<PlanEvent> events = new ArrayList<>();
   private final Map<String, PodWait> waits = new LinkedHashMap<>();
+  private final Map<String, Supplier<Object>> answersByMethod = new HashMap<>();
   private @Nullable Enforcer enforcer;
 
   EnforcerBench() {
@@ -83,6 +89,31 @@ final class EnforcerBench {
     publishWaits();
   }
 
+  void stopScheduler() {
+    answersByMethod.put("isRunning", () -> false);
+  }
+
+  void failOnceToListWaitingPods(RuntimeException failure) {
+    answersByMethod.put("podWaits", () -> {
+      answersByMethod.remove("podWaits");
+      throw failure;
+    });
+  }
+
+  /** A {@code FakeHandle} neither stops nor fails, so the enforcer sees it through a view that can. */
+  private Handle enforcersHandle() {
+    Planning planning = view(Planning.class, handle.planning());
+    answersByMethod.put("planning", () -> planning);
+    return view(Handle.class, handle);
+  }
+
+  private <T> T view(Class<T> type, T real) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+      Supplier<Object> answer = answersByMethod.get(method.getName());
+      return answer == null ? method.invoke(real, arguments) : answer.get();
+    }));
+  }
+
   /** Starts a run whose solver proposes these steps, each written {@code pod>node}, or {@code pod>} for an eviction. */
   Enforcer start(String... steps) {
     return start((problem, work, stop) -> CompletableFuture.completedStage(Plan.of(Stream.of(steps).map(step -> step.split(">", -1))
@@ -92,7 +123,7 @@ final class EnforcerBench {
   Enforcer start(Solver solver) {
     OpscheArgs built = args.build();
     var reader = new SnapshotReader(handle, name -> true, built.movable());
-    Enforcer created = Enforcer.create(handle, built, new Planner(handle, reader, solver), events::add);
+    Enforcer created = Enforcer.create(enforcersHandle(), built, new Planner(handle, reader, solver), events::add);
     enforcer = created;
     created.start(reader.take(), PlanObserver.NONE);
     handle.time().run();

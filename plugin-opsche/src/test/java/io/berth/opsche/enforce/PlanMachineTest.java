@@ -131,6 +131,31 @@ class PlanMachineTest {
   }
 
   @Test
+  void noFurtherPodIsEvictedOnceTheSchedulerHasStopped() {
+    bench.handle.recordedWrites().hold();
+    moveTwo();
+
+    bench.stopScheduler();
+    bench.handle.recordedWrites().releaseAll();
+    bench.pass(1);
+
+    assertThat(bench.handle.recordedWrites().requests()).containsExactly("evict default/a");
+    assertThat(bench.lastState()).isEqualTo(PlanState.CANCELLED);
+  }
+
+  @Test
+  void anExceptionWhileAPlanIsCarriedOutEndsItAndOpensItsNodes() {
+    moveTwo();
+    bench.delete("a", "b");
+
+    bench.failOnceToListWaitingPods(new IllegalStateException("broken"));
+    bench.pass(1);
+
+    assertThat(bench.lastState()).isEqualTo(PlanState.FAILED);
+    assertThat(bench.placeOf(other)).isEqualTo("None");
+  }
+
+  @Test
   void aVictimsGracePeriodAndMarginCountFromItsOwnEviction() {
     bench.handle.recordedWrites().hold();
     moveTwo();

@@ -8,12 +8,17 @@ import static io.berth.testkit.Fixtures.matching;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.PodFixture;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +27,20 @@ import org.junit.jupiter.api.Test;
 class SlotsTest {
   private final EnforcerBench bench = new EnforcerBench();
   private final PodInfo planned = bench.pending(pod("planned").cpu("4").priority(1));
+
+  /** Notes for each pod that is being nominated whether the plan would reject it. */
+  private record Nominees(EnforcerBench bench, List<String> seen) implements PreFilterPlugin {
+    @Override
+    public String name() {
+      return "Nominees";
+    }
+
+    @Override
+    public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+      seen.add(pod.name() + ": " + bench.placeOf(pod));
+      return PreFilterDecision.ALL_NODES;
+    }
+  }
 
   private Enforcer moveSmallAndLarge() {
     return bench.running(web("small", 1).on("source"), web("large", 2).on("source")).start("small>target", "large>far", "planned>source");
@@ -76,6 +95,20 @@ class SlotsTest {
   }
 
   @Test
+  void replacementsAreNominatedOnceEachFromTheHighestPriorityAndThePlanDoesNotRestrictThat() {
+    bench.running(web("small", 1).on("source"), web("large", 2).priority(1).on("source"))
+        .start("small>target", "large>far", "planned>source");
+    List<String> restrictions = new ArrayList<>();
+    bench.handle.running(new Nominees(bench, restrictions));
+
+    bench.placeOf(bench.pending(web("new-small", 1)));
+    bench.placeOf(bench.pending(web("new-large", 2).priority(1)));
+    bench.pass(0);
+
+    assertThat(restrictions).containsExactly("new-large: None", "new-small: None");
+  }
+
+  @Test
   void aReplacementWithTheNameOfAMovedPodTakesThatPodsPlaceWhateverItsRequests() {
     moveSmallAndLarge();
     bench.delete("large");
@@ -113,6 +146,7 @@ class SlotsTest {
 
     assertThat(bench.pass(1)).containsExactly("new");
     assertThat(heldOn("target")).containsExactly("new");
+    assertThat(bench.handle.nominator().nominatedNode("new")).isEqualTo("target");
   }
 
   @Test
@@ -204,13 +238,30 @@ class SlotsTest {
     assertThat(bench.placeOf(second)).isEqualTo("source");
   }
 
-  @Test
-  void podsThatTakeTurnsForTheDevicesOfANodeLoseTheirNominationsAtActivation() {
+  private void twoPodsWaitForDifferentDevices() {
     bench.handle.featureGates(FeatureGates.defaults().with(FeatureGates.DRA_PREEMPTION, true));
     bench.handle.objects(ResourceKind.DEVICE_CLASSES).add(deviceClass("gpu"));
     bench.handle.objects(ResourceKind.RESOURCE_SLICES).add(slice("target", "d0", "d1", "d2"));
     bench.handle.objects(ResourceKind.RESOURCE_CLAIMS).add(claim("one", "gpu", 1)).add(claim("two", "gpu", 2));
     Stream.of("one", "two").forEach(name -> bench.pending(pod(name).claims(name)));
+  }
+
+  @Test
+  void aLateReplacementIsNotNominatedToANodeWherePodsTakeTurnsForTheDevices() {
+    twoPodsWaitForDifferentDevices();
+    bench.running(web("moved", 1).on("source")).start("moved>target", "two>target", "one>target", "planned>source");
+    bench.delete("moved");
+    bench.pass(1);
+
+    assertThat(bench.placeOf(bench.pending(web("new", 1)))).isEqualTo("target");
+    bench.pass(0);
+
+    assertThat(bench.handle.nominator().nominatedPodsForNode("target")).isEmpty();
+  }
+
+  @Test
+  void podsThatTakeTurnsForTheDevicesOfANodeLoseTheirNominationsAtActivation() {
+    twoPodsWaitForDifferentDevices();
 
     bench.start("two>target", "one>target", "planned>source");
 
