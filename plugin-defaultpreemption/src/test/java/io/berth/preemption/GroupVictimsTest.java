@@ -160,4 +160,13 @@ class GroupVictimsTest {
 
     assertThat(victimsFor(1)).containsExactly("single");
   }
+
+  @Test
+  void aSpareMemberIsEvictedBeforeTheCoreOfAYoungerGroup() {
+    groups.add("older", 1, 0, start("core", FAR), start("spare", "n1"));
+    groups.add("younger", 2, 0, start("here", "n1"), start("far", FAR));
+    Collections.reverse(running); // the node lists the younger group first
+
+    assertThat(victimsFor(1)).containsExactly("spare");
+  }
 }
