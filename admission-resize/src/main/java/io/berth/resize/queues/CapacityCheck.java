@@ -124,8 +124,9 @@ public final class CapacityCheck {
       return "waiting for the labels of the pod's owner, " + job.topOwner();
     }
     if (member.queue().isEmpty() && member.podGroup().isEmpty()) {
-      return "the pod has no queue, and requireQueue is on; add the label " + accounting.rules().queueLabel() + " to "
-          + requireNonNullElse(job.topOwner(), "the pod");
+      return "the pod has no queue, and requireQueue is on; " + (accounting.owners().isUnreadable(job.owners())
+          ? Owners.missingRight(job.owners().top().ref())
+          : "add the label " + accounting.rules().queueLabel() + " to " + requireNonNullElse(job.topOwner(), "the pod"));
     }
     if (member.podGroupMissing()) {
       return "PodGroup " + Finding.quote(pod.job().groupKey()) + " does not exist; create it or correct the annotation "

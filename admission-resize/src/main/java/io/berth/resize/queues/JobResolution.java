@@ -38,7 +38,12 @@ final class JobResolution {
   private @Nullable String warning;
   private String project = "";
 
-  private record Value(String text, String source) {
+  /** A setting and its origin. {@code owner} is set if the origin is an owner's label. */
+  private record Value(String text, String source, @Nullable OwnerRef owner) {
+    Value(String text, String source) {
+      this(text, source, null);
+    }
+
     Value or(Supplier<Value> fallback) {
       return text.isEmpty() ? fallback.get() : this;
     }
@@ -71,7 +76,7 @@ final class JobResolution {
     String modeSource = mode.text.isEmpty() ? defaultPreemptibility(priority) : mode.source;
     String leader = leaderLabel();
     return new PodJob(new Membership(own.podGroup(), groupMissing, queue.text, preemptible, warning), priority.value,
-        leader.isEmpty() ? PodJob.Role.WORKER : PodJob.Role.LEADER, chain, project,
+        leader.isEmpty() ? PodJob.Role.WORKER : PodJob.Role.LEADER, chain, queue.owner, project,
         unlabelled != null && unlabelled.holds(pod, rules.gpuNames()),
         new PodJob.Sources(queue.source, priority.source, modeSource, leader.isEmpty() ? "no label marks a head or master" : leader));
   }
@@ -88,7 +93,7 @@ final class JobResolution {
     String pool = own.label("kai.scheduler/node-pool");
     project = named.text.isEmpty() || pool.isEmpty() ? named.text : named.text + "-" + pool;
     if (!project.isEmpty() && tree.queue(project) != null) {
-      return new Value(project, named.source);
+      return new Value(project, named.source, named.owner);
     }
     // A provisional default would charge a queue that the owner's label may not name.
     return new Value(chain.incomplete() ? "" : unlabelled.defaultQueue(), "defaultQueue")
@@ -185,7 +190,8 @@ final class JobResolution {
       String text = workload.labels().getOrDefault(key, "");
       if (!text.isEmpty()) {
         String standsFor = workload.annotations().get(STAND_IN);
-        return new Value(text, "label " + key + " of " + (standsFor == null ? workload.ref() : standsFor.replace('/', ' ')));
+        return new Value(text, "label " + key + " of " + (standsFor == null ? workload.ref() : standsFor.replace('/', ' ')),
+            workload.ref());
       }
     }
     return NONE;

@@ -52,6 +52,15 @@ public record OwnerRef(String apiVersion, String kind, String namespace, String 
     return groupKind() + "/" + namespace + "/" + name;
   }
 
+  /** Returns whether both refer to one object. An empty UID matches any. */
+  boolean isSameObject(OwnerRef other) {
+    return name.equals(other.name) && groupKind().equals(other.groupKind()) && hasUidOf(other);
+  }
+
+  boolean hasUidOf(OwnerRef other) {
+    return uid.equals(other.uid) || uid.isEmpty() || other.uid.isEmpty();
+  }
+
   /** Returns the key that the owner has if its kind is cluster-scoped. */
   String clusterKey() {
     return groupKind() + "//" + name;

@@ -68,6 +68,37 @@ public final class OwnerWatches {
     return Stream.concat(kinds.values().stream().map(kind -> kind.watch), lookUps.stream().map(lookUp -> lookUp.watch)).toList();
   }
 
+  /** Returns whether the job has an owner of a kind that may not be listed, so that the labels of that owner are missing. */
+  public boolean hasUnreadableOwner(PodJob job) {
+    return accounting.owners().isUnreadable(job.owners());
+  }
+
+  /** Returns whether the job's pod has an {@linkplain #unreadableOwner unreadable} or a {@linkplain #lostOwner lost} owner. */
+  public boolean hasOwnerProblem(PodJob job) {
+    return job.lostOwner() != null || hasUnreadableOwner(job);
+  }
+
+  /** Returns a warning that names the missing right, if the pod with this {@code namespace/name} has an unreadable owner. */
+  public @Nullable Finding unreadableOwner(String key) {
+    QueuePod pod = accounting.anyPod(key);
+    if (pod == null || !hasUnreadableOwner(accounting.job(pod))) {
+      return null;
+    }
+    return new Finding(pod.ref(), "OwnerUnreadable", Owners.missingRight(accounting.job(pod).owners().top().ref()));
+  }
+
+  /** Returns a warning if the pod with this {@code namespace/name} stays in the queue of an owner that it has lost. */
+  public @Nullable Finding lostOwner(String key) {
+    QueuePod pod = accounting.anyPod(key);
+    OwnerRef owner = pod == null ? null : accounting.job(pod).lostOwner();
+    if (pod == null || owner == null) {
+      return null;
+    }
+    return new Finding(pod.ref(), "OwnerLost", "pod " + key + " no longer belongs to " + owner + ", and is charged to queue "
+        + accounting.membership(pod).queue() + " only until the scheduler restarts; delete the pod, and put the label "
+        + accounting.rules().queueLabel() + " into pod templates");
+  }
+
   /** Called in the middle of a change of the accounting, so it only opens watches. */
   private void request(OwnerRef owner) {
     if (!requested.add(owner)) {
@@ -100,6 +131,7 @@ public final class OwnerWatches {
 
   private final class KindWatch implements EventSink<PartialObjectMetadata> {
     final ResourceKind<PartialObjectMetadata> kind;
+    final String groupKind;
     final ClusterEvents.Watch watch;
     final List<OwnerRef> unlisted = new ArrayList<>();
     boolean listed;
@@ -108,6 +140,7 @@ public final class OwnerWatches {
 
     KindWatch(OwnerRef first) {
       kind = ResourceKind.metadataOf(first.apiVersion(), first.kind());
+      groupKind = first.groupKind();
       watch = opener.watch(kind.all(), this);
     }
 
@@ -130,6 +163,7 @@ public final class OwnerWatches {
     public void synced() {
       listed = true;
       unavailable = false;
+      accounting.owners().setForbidden(groupKind, false);
       toLookUp.addAll(unlisted);
       unlisted.clear();
       startLookUps();
@@ -145,6 +179,7 @@ public final class OwnerWatches {
       }
       if (failure.isKindUnavailable()) {
         unavailable = true;
+        accounting.owners().setForbidden(groupKind, failure.reason() == WatchFailure.Reason.FORBIDDEN);
         List<OwnerRef> waiting = List.copyOf(unlisted);
         unlisted.clear();
         waiting.forEach(OwnerWatches.this::settle);

@@ -1,9 +1,11 @@
 package io.berth.resize.queues;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,8 @@ final class Owners {
   private final Map<String, Map<String, Owner>> absent = new HashMap<>();
   /** The latest owners that were not found after their pods had gone. A fit check deletes its pods before any look-up ends. */
   private final Set<OwnerRef> notFound = new LinkedHashSet<>();
+  /** The kinds that may not be listed, as {@code group/Kind}. */
+  private final Set<String> forbiddenKinds = new HashSet<>();
   private @Nullable Consumer<OwnerRef> lookUp;
 
   record Owner(OwnerRef ref, Map<String, String> labels, Map<String, String> annotations, @Nullable OwnerRef owner) {
@@ -48,6 +52,10 @@ final class Owners {
     Owner top() {
       return owners.get(owners.size() - 1);
     }
+
+    boolean contains(OwnerRef ref) {
+      return owners.stream().anyMatch(owner -> owner.ref.isSameObject(ref));
+    }
   }
 
   /** From now on an unknown owner may exist, and is passed to the callback by {@link #request}. */
@@ -59,6 +67,27 @@ final class Owners {
     if (chain.incomplete && lookUp != null) {
       lookUp.accept(chain.top().ref);
     }
+  }
+
+  void setForbidden(String groupKind, boolean forbidden) {
+    if (forbidden) {
+      forbiddenKinds.add(groupKind);
+    } else {
+      forbiddenKinds.remove(groupKind);
+    }
+  }
+
+  /** Returns whether the chain ends with an owner that is unknown because its kind may not be listed. */
+  boolean isUnreadable(Chain chain) {
+    return !forbiddenKinds.isEmpty() && !chain.owners.isEmpty() && forbiddenKinds.contains(chain.top().ref.groupKind())
+        && !existing.containsKey(chain.top().ref.key());
+  }
+
+  /** Returns the effect of an {@linkplain #isUnreadable unreadable} owner, and the missing right. */
+  static String missingRight(OwnerRef owner) {
+    ResourceKind<?> kind = ResourceKind.metadataOf(owner.apiVersion(), owner.kind());
+    return "the queue label and gang annotations of " + owner + " do not count, because Berth may not read it; grant list and watch on "
+        + kind.plural() + (kind.group().isEmpty() ? "" : "." + kind.group()) + ", in the Helm chart with queues.ownerKinds";
   }
 
   Chain chain(@Nullable OwnerRef first) {
@@ -81,7 +110,7 @@ final class Owners {
   @Nullable Owner find(OwnerRef ref) {
     String key = ref.key();
     Owner owner = existing.containsKey(key) ? existing.get(key) : existing.get(ref.clusterKey());
-    boolean same = owner != null && (owner.ref.uid().equals(ref.uid()) || owner.ref.uid().isEmpty() || ref.uid().isEmpty());
+    boolean same = owner != null && owner.ref.hasUidOf(ref);
     Owner known = same ? owner : absent.getOrDefault(key, Map.of()).get(ref.uid());
     return known == null && notFound.contains(ref) ? Owner.withoutLabels(ref) : known;
   }

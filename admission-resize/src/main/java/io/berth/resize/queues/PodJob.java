@@ -38,18 +38,52 @@ public final class PodJob {
   private final int priority;
   private final Role role;
   private final Owners.Chain owners;
+  /** The owner whose label gives the queue, if any. */
+  private final @Nullable OwnerRef queueOwner;
+  private final boolean ownerLost;
   private final String project;
   private final boolean queueRequired;
   private final Sources sources;
 
-  PodJob(Membership membership, int priority, Role role, Owners.Chain owners, String project, boolean queueRequired, Sources sources) {
+  PodJob(Membership membership, int priority, Role role, Owners.Chain owners, @Nullable OwnerRef queueOwner, String project,
+      boolean queueRequired, Sources sources) {
     this.membership = membership;
     this.priority = priority;
     this.role = role;
     this.owners = owners;
+    this.queueOwner = queueOwner;
+    this.ownerLost = false;
     this.project = project;
     this.queueRequired = queueRequired;
     this.sources = sources;
+  }
+
+  /** Creates a job with the present owners, and with the queue, priority and preemptibility that a lost owner gave. */
+  private PodJob(PodJob present, PodJob former) {
+    this.membership = former.membership;
+    this.priority = former.priority;
+    this.role = present.role;
+    this.owners = present.owners;
+    this.queueOwner = former.queueOwner;
+    this.ownerLost = true;
+    this.project = present.project;
+    this.queueRequired = present.queueRequired;
+    this.sources = new Sources(former.sources.queue, former.sources.priority, former.sources.preemptibility, present.sources.role);
+  }
+
+  /**
+   * Returns the job of a pod that had the former job until now. The pod stays in its queue if it has lost the owner that named the queue.
+   * Otherwise a tenant could pass a limit by having a controller release its pods. Only a pending pod follows a new owner to another queue.
+   */
+  PodJob after(PodJob former, boolean placed) {
+    boolean keepsQueue = former.queueOwner != null && !membership.queue().equals(former.membership.queue())
+        && !owners.contains(former.queueOwner) && membership.podGroup().isEmpty() && (placed || queueOwner == null);
+    return keepsQueue ? new PodJob(this, former) : this;
+  }
+
+  /** Returns the former owner in whose queue the pod stays, or {@code null}. */
+  @Nullable OwnerRef lostOwner() {
+    return ownerLost ? queueOwner : null;
   }
 
   /** Returns the queue, the PodGroup and the preemptibility. */

@@ -3,7 +3,6 @@ package io.berth.resize.queues;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
 import io.berth.framework.internal.ModelJson;
@@ -57,6 +56,7 @@ public final class QueueAccounting {
   private final Owners owners = new Owners();
   /** Also has the pods without a queue, which can get one from an owner or a new queue. */
   private final Map<String, Charge> charges = new LinkedHashMap<>();
+  private final KeptJobs kept = new KeptJobs(charges::containsKey);
   private final PodIndex byGroup = new PodIndex();
   private final PodIndex byOwner = new PodIndex(owners::lastPodRemoved);
   private final PodIndex byProject = new PodIndex();
@@ -105,6 +105,12 @@ public final class QueueAccounting {
     return charge == null || !charge.job().usesQueues() ? null : charge.pod();
   }
 
+  /** As {@link #pod}, but also returns a pod that has no queue. */
+  @Nullable QueuePod anyPod(String key) {
+    Charge charge = charges.get(key);
+    return charge == null ? null : charge.pod();
+  }
+
   /** Returns the queue and preemptibility of a pod, which need not be counted here. */
   public Membership membership(QueuePod pod) {
     return job(pod).membership();
@@ -113,11 +119,14 @@ public final class QueueAccounting {
   /** Returns the job of a pod, which need not be counted here. For a counted pod this is one look-up. */
   public PodJob job(QueuePod pod) {
     Charge known = charges.get(pod.key());
-    return known != null && known.pod().job().equals(pod.job()) ? known.job() : resolve(pod);
+    return known != null && known.pod().uid().equals(pod.uid()) && known.pod().job().equals(pod.job()) ? known.job() : resolve(pod);
   }
 
   private PodJob resolve(QueuePod pod) {
-    return new JobResolution(pod, groups, owners).resolve(rules, tree);
+    PodJob job = new JobResolution(pod, groups, owners).resolve(rules, tree);
+    Charge known = charges.get(pod.key());
+    PodJob former = known != null && known.pod().uid().equals(pod.uid()) ? known.job() : kept.get(pod);
+    return former == null ? job : job.after(former, pod.placed());
   }
 
   /** Returns the rules by which pods are assigned to queues, at first {@link JobRules#defaults}. */
@@ -288,7 +297,7 @@ public final class QueueAccounting {
     OwnerRef owner = charge.job().topOwner();
     String namespace = pod.job().namespace();
     String subject = owner == null ? "pod " + key + " is" : "the pods of " + owner.kind() + " " + namespace + "/" + owner.name() + " are";
-    return new Finding(new ObjectRef<>(ResourceKind.PODS, namespace, pod.name(), pod.uid()), "NoQueue", subject
+    return new Finding(pod.ref(), "NoQueue", subject
         + " charged to no queue, so no limit applies; add the label " + rules.queueLabel() + ", or set defaultQueue or requireQueue");
   }
 
@@ -558,6 +567,7 @@ public final class QueueAccounting {
     if (after != null) {
       tree.add(after.queue(), before != null && sameQueue ? after.usage().minus(before.usage()) : after.usage());
       owners.request(after.job().owners());
+      kept.set(after.pod(), after.job());
     }
     if (!old.group.equals(now.group)) {
       old.group.forEach(listener::groupChanged);

@@ -3,6 +3,8 @@ package io.berth.resize.queues;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
@@ -179,6 +181,10 @@ public final class QueuePod {
 
   String name() {
     return key.substring(job.namespace().length() + 1);
+  }
+
+  ObjectRef<Pod> ref() {
+    return new ObjectRef<>(ResourceKind.PODS, job.namespace(), name(), uid);
   }
 
   /** Returns the name of the pod's node, empty while it is pending. */

@@ -178,7 +178,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     PodJob job = namesGroup(pod) ? null : queues.job(pod);
     if (group != null) {
       IgnoredSettings.ofKai(group).forEach(problem -> warnings.warn(ObjectRef.of(KaiPodGroup.KIND, group), problem));
-    } else if (job != null && !job.awaitsOwner() && !(waitForPodGrouper && needsPodGrouper(pod, job))) {
+    } else if (job != null && queues.knowsOwners(job) && !(waitForPodGrouper && needsPodGrouper(pod, job))) {
       Stream<String> ungrouped = Stream.of("its pods are placed one by one until they name a PodGroup; run KAI's pod-grouper, and set the "
           + "argument waitForPodGrouper of " + NAME).filter(unused -> job.gangOwner() == null && needsPodGrouper(pod, job));
       OwnerRef owner = job.topOwner();

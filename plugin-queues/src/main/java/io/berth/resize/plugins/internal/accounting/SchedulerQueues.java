@@ -21,7 +21,6 @@ import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
-import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -29,7 +28,6 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.Bound;
-import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.NodePools;
@@ -80,8 +78,8 @@ public final class SchedulerQueues implements QueueListener {
   private final LostPods lost;
   private final EndedPods ended;
   private final OrphanPods orphans;
-  private final GroupWarnings warnings;
-  private final Batch unqueued;
+  private final OwnerWatches owners;
+  private final PodWarnings podWarnings;
   private final QueueMetrics metrics;
   private final Batch unpublished;
   private final FindingReporter queueFindings;
@@ -106,10 +104,9 @@ public final class SchedulerQueues implements QueueListener {
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
     queueFindings = new FindingReporter(handle, this::queueNames, accounting::queueFindings);
     groupFindings = new FindingReporter(handle, accounting::podGroups, accounting::groupFindings);
-    warnings = new GroupWarnings(handle);
-    unqueued = new Batch(handle, PUBLISH_DELAY, keys -> keys.forEach(this::warnIfWithoutQueue));
     FitCheckLink.of(handle).mayWatchOwners();
-    new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
+    owners = new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
+    podWarnings = new PodWarnings(handle, accounting, owners, PUBLISH_DELAY);
     follow(queues);
     follow(handle.informer(KaiPodGroup.KIND));
     follow(handle.informer(QueueAccounting.PRIORITY_CLASSES));
@@ -226,6 +223,11 @@ public final class SchedulerQueues implements QueueListener {
   public PodJob job(PodInfo pod) {
     Charge<QueuePod> known = books.charge(pod.uid());
     return accounting.job(known == null ? QueuePod.of(pod) : known.key());
+  }
+
+  /** Returns whether the labels and annotations of all owners of the job are known, or the owners do not exist. */
+  public boolean knowsOwners(PodJob job) {
+    return !job.awaitsOwner() && !owners.hasUnreadableOwner(job);
   }
 
   /** Returns the priority of the pod's job. A pod without a queue, and a system-critical pod, keep their own. */
@@ -455,9 +457,7 @@ public final class SchedulerQueues implements QueueListener {
     version++;
     planned.podChanged(pod);
     jobRoom.podChanged(pod);
-    if (accounting.pod(pod) == null) {
-      unqueued.add(pod);
-    }
+    podWarnings.podChanged(pod);
     placed.podChanged(pod);
     notify(each -> each.podChanged(pod));
   }
@@ -486,14 +486,6 @@ public final class SchedulerQueues implements QueueListener {
 
   private List<String> queueNames() {
     return accounting.tree().queues().stream().map(QueueInfo::name).toList();
-  }
-
-  /** The pods of a workload have the same message, so it is reported once. */
-  private void warnIfWithoutQueue(String pod) {
-    Finding finding = accounting.withoutQueue(pod);
-    if (finding != null) {
-      warnings.warnOnce(finding.object(), finding.reason(), finding.message());
-    }
   }
 
   private void publish(String queue) {

@@ -1,0 +1,59 @@
+package io.berth.resize.plugins.internal.accounting;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.podgroup.internal.GroupWarnings;
+import io.berth.resize.queues.Finding;
+import io.berth.resize.queues.OwnerWatches;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The warning events of pods that have no queue, have lost their owner, or have an owner that the scheduler may not read. */
+final class PodWarnings {
+  private final Handle handle;
+  private final QueueAccounting accounting;
+  private final OwnerWatches owners;
+  private final GroupWarnings warnings;
+  private final Batch changed;
+  /** The pods that have the event about an unreadable owner, by {@code namespace/name}. */
+  private final Map<String, ObjectRef<?>> withUnreadableOwner = new HashMap<>();
+
+  PodWarnings(Handle handle, QueueAccounting accounting, OwnerWatches owners, Duration delay) {
+    this.handle = handle;
+    this.accounting = accounting;
+    this.owners = owners;
+    this.warnings = new GroupWarnings(handle);
+    this.changed = new Batch(handle, delay, pods -> pods.forEach(this::warn));
+  }
+
+  void podChanged(String pod) {
+    QueuePod counted = accounting.pod(pod);
+    if (counted == null || owners.hasOwnerProblem(accounting.job(counted))) {
+      changed.add(pod);
+    }
+  }
+
+  private void warn(String pod) {
+    Finding unreadable = owners.unreadableOwner(pod);
+    if (unreadable == null) {
+      withUnreadableOwner.remove(pod);
+      warnOnce(accounting.withoutQueue(pod)); // the pods of a workload have the same message
+    } else if (!unreadable.object().equals(withUnreadableOwner.put(pod, unreadable.object()))) {
+      // Each pod gets the event. The log names the missing right once for each kind.
+      handle.eventRecorder()
+          .event(unreadable.object(), EventNote.warning(unreadable.reason(), "Scheduling", unreadable.message(), handle.profileName()));
+    }
+    warnOnce(owners.lostOwner(pod));
+  }
+
+  private void warnOnce(@Nullable Finding finding) {
+    if (finding != null) {
+      warnings.warnOnce(finding.object(), finding.reason(), finding.message());
+    }
+  }
+}
