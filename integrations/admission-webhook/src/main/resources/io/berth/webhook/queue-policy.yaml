@@ -14,6 +14,11 @@ spec:
   matchConditions:
   - name: not-kai-pod-grouper
     expression: request.userInfo.username != 'system:serviceaccount:kai-scheduler:pod-grouper'
+  # A controller that cannot release or adopt a pod stops its whole workload. The scheduler keeps such a pod in its queue.
+  - name: not-a-built-in-controller
+    expression: >-
+      request.userInfo.username != 'system:kube-controller-manager'
+      && !request.userInfo.username.startsWith('system:serviceaccount:kube-system:')
   variables:
   - {name: queueLabel, expression: ${queueLabel}}
   - {name: schedulers, expression: ${schedulers}}
@@ -35,6 +40,7 @@ spec:
   - name: running
     expression: >-
       variables.kind == 'Pod' ? variables.before.spec.?nodeName.orValue('') != ''
+      && !(variables.before.?status.?phase.orValue('') in ['Succeeded', 'Failed'])
       : variables.kind == 'CronJob' ? has(variables.before.status.active)
       : variables.kind == 'Job' ? variables.before.status.?ready.orValue(0) > 0
       : variables.kind == 'DaemonSet' ? variables.before.status.?numberReady.orValue(0) > 0
