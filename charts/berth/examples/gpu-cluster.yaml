@@ -28,3 +28,26 @@ config:
           args:
             stalenessGracePeriod: 5m # a gang that stays below its minimum gives its GPUs back
 featureGates: {DRAPreemption: true} # preemption and reclaim for GPUs in claims
+queues:
+  # Berth reads the queue label and the gang annotations of these workloads. A list in your own values replaces this one.
+  ownerKinds:
+    - {apiGroup: jobset.x-k8s.io, resource: jobsets}
+    - {apiGroup: leaderworkerset.x-k8s.io, resource: leaderworkersets}
+    - {apiGroup: ray.io, resource: rayclusters}
+    - {apiGroup: ray.io, resource: rayjobs}
+    - {apiGroup: ray.io, resource: rayservices}
+    - {apiGroup: kubeflow.org, resource: pytorchjobs}
+    - {apiGroup: kubeflow.org, resource: mpijobs}
+    - {apiGroup: kubeflow.org, resource: notebooks}
+    - {apiGroup: trainer.kubeflow.org, resource: trainjobs}
+    - {apiGroup: batch.volcano.sh, resource: jobs}
+    - {apiGroup: sparkoperator.k8s.io, resource: sparkapplications}
+    - {apiGroup: sparkoperator.k8s.io, resource: scheduledsparkapplications}
+    - {apiGroup: argoproj.io, resource: rollouts}
+    - {apiGroup: argoproj.io, resource: workflows}
+    - {apiGroup: argoproj.io, resource: cronworkflows}
+    - {apiGroup: serving.knative.dev, resource: services}
+    - {apiGroup: serving.knative.dev, resource: configurations}
+    - {apiGroup: serving.knative.dev, resource: revisions}
+    - {apiGroup: kubevirt.io, resource: virtualmachines}
+    - {apiGroup: kubevirt.io, resource: virtualmachineinstances}
