@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 final class QueueProblems {
   /** The webhook watches neither nodes nor claims, so its count of GPUs is not the scheduler's. */
   private static final Set<QueueResource> COUNTED = Set.of(QueueResource.CPU, QueueResource.MEMORY);
+  /** Without nodes, every pool seems empty. */
+  private static final String NEEDS_NODES = "EmptyNodePool";
 
   /** The lock is not fair: without a pause, this thread takes it again before a waiting review has woken up. */
   private static final long PAUSE_NANOS = 300_000;
@@ -38,6 +40,9 @@ final class QueueProblems {
     for (QueueInfo queue : admission.read(accounting -> accounting.tree().queues())) {
       LockSupport.parkNanos(PAUSE_NANOS);
       for (Finding finding : admission.read(accounting -> accounting.queueFindings(queue.name(), COUNTED))) {
+        if (finding.reason().equals(NEEDS_NODES)) {
+          continue;
+        }
         var labels = new Labels(queue.name(), finding.reason());
         current.add(labels);
         if (!reported.contains(labels)) {

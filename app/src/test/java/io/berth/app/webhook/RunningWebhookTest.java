@@ -49,7 +49,9 @@ final class RunningWebhookTest {
 
       Pod pod = Fixtures.pod("a").cpu("8").on("n1").obj();
       pod.getMetadata().setAnnotations(Map.of(KaiPodGroup.ANNOTATION, "g", "gpu-memory", "1000")); // of unknown share: no warning
-      cluster.of(KaiQueue.KIND).add(KaiQueue.of("q", "").withLimit("cpu", 6000).withLimit("gpu", 0.5));
+      KaiQueue queue = KaiQueue.of("q", "").withLimit("cpu", 6000).withLimit("gpu", 0.5);
+      queue.getMetadata().setLabels(Map.of("pool", "h100")); // the webhook sees no nodes: no warning of an empty pool
+      cluster.of(KaiQueue.KIND).add(queue);
       cluster.of(KaiPodGroup.KIND).add(KaiPodGroup.of(pod.getMetadata().getNamespace(), "g", "q"));
       cluster.of(ResourceKind.PODS).add(pod);
       cluster.syncAll();
@@ -70,8 +72,8 @@ final class RunningWebhookTest {
   }
 
   private static WebhookSettings settings(WebServer scheduler) {
-    return new WebhookSettings(WebhookScope.ofSchedulers(List.of("kai")), EffectiveRequests.perContainer(), JobRules.defaults(),
-        ResizePolicy.defaults(), true, FailurePolicy.IGNORE, null,
+    return new WebhookSettings(WebhookScope.ofSchedulers(List.of("kai")), EffectiveRequests.perContainer(),
+        JobRules.defaults().withNodePoolLabel("pool"), ResizePolicy.defaults(), true, FailurePolicy.IGNORE, null,
         List.of(URI.create("http://127.0.0.1:" + scheduler.port() + "/metrics")));
   }
 
