@@ -1,4 +1,5 @@
-# Sourced by conformance/cluster --chart and --gangs, after scratch-cluster.sh. Takes $archive, and sets $berth, $CHART and $server_flags.
+# Sourced by conformance/cluster for the checks with the chart, after scratch-cluster.sh.
+# Takes $archive, and sets $berth, $CHART and $server_flags.
 source "$here/upstream/chart-tools.sh"
 if [ -z "$archive" ]; then
   rm -f "$root"/packaging/distribution/target/berth-*.tar.gz

@@ -50,13 +50,17 @@ public final class ChartChecks {
   private final BerthProcess.Command berth;
   private final ChartRelease release;
   private final ChartWorkloads workloads;
+  private final ChartOwners owners;
+  private final Path adminKubeconfig;
   private final String chart;
 
-  private ChartChecks(World world, BerthProcess.Command berth, ChartRelease release, String chart) {
+  private ChartChecks(World world, BerthProcess.Command berth, ChartRelease release, Path adminKubeconfig, String chart) {
     this.client = world.client();
     this.berth = berth;
     this.release = release;
     this.workloads = new ChartWorkloads(world);
+    this.owners = new ChartOwners(world);
+    this.adminKubeconfig = adminKubeconfig;
     this.chart = chart;
   }
 
@@ -65,7 +69,7 @@ public final class ChartChecks {
     var checks = new Checks(System.out);
     var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[1]), Path.of(args[3]));
     try (var world = new World(Path.of(args[0]), List.of()); var release = new ChartRelease(world.client(), berth, Path.of(args[0]))) {
-      new ChartChecks(world, berth, release, System.getenv().getOrDefault("CHART", "charts/berth")).run(checks);
+      new ChartChecks(world, berth, release, Path.of(args[0]), System.getenv().getOrDefault("CHART", "charts/berth")).run(checks);
     }
     checks.close();
     System.exit(checks.failed() == 0 ? 0 : 1);
@@ -96,8 +100,13 @@ public final class ChartChecks {
     }
     checks.check("the values for a GPU cluster: small pods share a node, and the guide's gang gets a rack", this::runGpuGuide);
     checks.check("the roles let berth dump read everything, and tenants write PodGroups but no Queues", this::rolesSuffice);
-    checks.check("no request of the service accounts was denied",
+    checks.check("with these values, the label of each custom workload of the manual gives the queue", owners::readsCustomWorkloads);
+    checks.check("a relabelled pod is released and replaced, stays charged, and gets a warning", this::releasesPod);
+    checks.check("a Deployment can be deleted without its ReplicaSet, whose pods stay charged", owners::orphansDeployment);
+    checks.check("a finished Job can be deleted without options", owners::deletesFinishedJob);
+    checks.check("no request of the service accounts was denied, those of the controllers included",
         () -> release.expectNothingDenied("berth-scheduler", "berth-webhook", "analyst"));
+    checks.check("the event of a pod whose owner may not be read names the missing right", owners::namesMissingRight);
     checks.check("uninstall: the release's objects are gone, and the Queues are kept", this::uninstall);
   }
 
@@ -365,9 +374,15 @@ public final class ChartChecks {
   }
 
   private void runGpuGuide() throws IOException, InterruptedException {
-    release.helm("upgrade", chart, "--values", chart + "/examples/gpu-cluster.yaml");
+    release.helm("upgrade", chart, "--values", chart + "/examples/gpu-cluster.yaml", "--set", "queues.policy=true");
     release.roll();
     workloads.runGpuGuide(Path.of(chart, "../../examples"));
+  }
+
+  /** The controllers start only now, because the earlier checks do their work. Each has its service account, as in a real cluster. */
+  private void releasesPod() throws IOException, InterruptedException {
+    berth.startControllers(adminKubeconfig, "deployment,replicaset,job,garbagecollector", "--use-service-account-credentials");
+    owners.releasesRelabelledPod();
   }
 
   private void rolesSuffice() throws IOException, InterruptedException {
@@ -391,7 +406,7 @@ public final class ChartChecks {
       JsonNode list = JsonMapper.shared().readTree(client.raw("/" + kind + "?labelSelector=app.kubernetes.io/instance=berth"));
       expectEquals(0, list.path("items").size(), "remaining objects at " + kind);
     }
-    expectEquals(3, client.resources(KaiQueue.class).list().getItems().size(), "queues");
+    expectEquals(6, client.resources(KaiQueue.class).list().getItems().size(), "queues");
   }
 
   private Secret certificate() {

@@ -41,6 +41,7 @@ import java.util.stream.Collectors;
 /**
  * Plays all {@link DisruptionStory stories} at the same time, first on a real control plane with its real timers, then in a simulation,
  * and compares how they end. Both schedulers have the configuration of the GPU guide. In both, a pod takes its whole grace period.
+ * On the control plane, the scheduler is installed by the chart in {@code $CHART}, and has only the rights that the chart grants.
  */
 public final class DisruptionChecks {
   /** Beyond the longest backoff after the last disruption. */
@@ -58,10 +59,10 @@ public final class DisruptionChecks {
   /** Runs the checks with the arguments of {@link Main}, and ends the process: with 0 if all passed. */
   public static void main(String[] args) throws IOException, InterruptedException {
     var checks = new Checks(System.out);
-    var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[0]), Path.of(args[3]));
+    var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[1]), Path.of(args[3]));
     Path config = berth.script().resolveSibling("examples/config/gpu-cluster.yaml");
     try {
-      DisruptionLog real = playOnCluster(berth, config);
+      DisruptionLog real = playOnCluster(berth, Path.of(args[0]), checks);
       compare(real, simulate(real, config, berth.folder()), checks);
     } catch (RuntimeException e) {
       checks.fail("the set-up", e + (e.getCause() == null ? "" : ", from " + e.getCause()));
@@ -91,19 +92,20 @@ public final class DisruptionChecks {
     });
   }
 
-  private static DisruptionLog playOnCluster(BerthProcess.Command berth, Path config) throws IOException, InterruptedException {
+  private static DisruptionLog playOnCluster(BerthProcess.Command berth, Path admin, Checks checks)
+      throws IOException, InterruptedException {
     // The stories share one controller manager, and must not wait for each other's requests.
-    berth.startControllers(berth.kubeconfig(), "job,nodelifecycle,taint-eviction-controller,podgc", "--kube-api-qps=500");
+    berth.startControllers(admin, "job,nodelifecycle,taint-eviction-controller,podgc", "--kube-api-qps=500");
     ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-    try (var world = new World(berth.kubeconfig(), List.of()); var definitions = new WebhookInstallation(world.client(), berth)) {
-      definitions.apply();
+    try (var world = new World(admin, List.of()); var release = new ChartRelease(world.client(), berth, admin)) {
+      install(release, world, berth.folder());
       world.client().resourceList(SURROUNDINGS).create();
       KubeletOptions options = KubeletOptions.defaults().withTerminationDelay(Duration.ofSeconds(30)).withFailing(pod -> true)
           .withRunTime(pod -> Optional.empty()).withHeartbeat(Duration.ofSeconds(10));
       var kubelets = new SimulatedKubelet(world.cluster(), new RealTime(thread), thread, options);
       kubelets.start();
-      try (BerthProcess scheduler = berth.launch("berth.log", "run", "--config", config.toString(), "--port", "0")) {
-        scheduler.awaitReady();
+      try {
+        release.roll();
         var start = new AtomicLong(System.nanoTime());
         Supplier<Duration> clock = () -> Duration.ofNanos(System.nanoTime() - start.get());
         var log = new DisruptionLog(clock);
@@ -116,7 +118,8 @@ public final class DisruptionChecks {
           act(step, world.client(), kubelets);
         }
         waitFor(LENGTH.minus(clock.get()));
-        Checks.expect(scheduler.isAlive(), "the scheduler has ended: " + scheduler.said());
+        release.stop("scheduler"); // fails if it has ended with an error
+        checks.check("no request of the scheduler was denied", () -> release.expectNothingDenied("berth-scheduler"));
         return log;
       } finally {
         kubelets.stop();
@@ -124,6 +127,17 @@ public final class DisruptionChecks {
     } finally {
       thread.shutdownNow();
     }
+  }
+
+  private static void install(ChartRelease release, World world, Path folder) throws IOException, InterruptedException {
+    String chart = System.getenv().getOrDefault("CHART", "charts/berth");
+    Path values = Files.writeString(folder.resolve("values.yaml"), """
+        scheduler: {replicas: 1}
+        webhook: {enabled: false}
+        config: {leaderElection: %s}
+        """.formatted(ControlledCluster.PATIENT_ELECTION));
+    world.namespace(ChartRelease.NAMESPACE);
+    release.helm("install", chart, "--values", chart + "/examples/gpu-cluster.yaml", "--values", values.toString());
   }
 
   private static void waitFor(Duration time) throws InterruptedException {
