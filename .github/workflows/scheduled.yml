@@ -19,6 +19,23 @@ jobs:
           java-version: 25
           cache: maven
       - run: .ci/scheduled
+  e2e:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: conformance/upstream/go.mod
+          cache: false # CI's cache has the same key, and should not grow by the kubelet and the specs
+      # The nodes run in user namespaces, which Ubuntu restricts.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: .ci/scheduled e2e
   readme:
     strategy:
       fail-fast: false

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"os"
@@ -11,12 +12,16 @@ import (
 	"github.com/onsi/ginkgo/v2"
 	"github.com/onsi/ginkgo/v2/types"
 	"github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/kubernetes/test/e2e/framework"
 	_ "k8s.io/kubernetes/test/e2e/node"
 	_ "k8s.io/kubernetes/test/e2e/scheduling"
 )
 
-var results = flag.String("results", os.DevNull, "a file that gets a line for each spec: passed or FAILED, the time and the name")
+var results = flag.String("results", os.DevNull, "a file that gets a line for each spec: passed, listed or FAILED, the time and the name")
+
+// The one failure that conformance/README.md lists: the scheduler's condition arrives after the kubelet has granted the resize.
+const listedRace = "SchedulerEvaluationCompleted condition should be absent once resize is actuated"
 
 func writeResults(report ginkgo.Report) {
 	var lines strings.Builder
@@ -35,7 +40,19 @@ func describe(spec types.SpecReport) string {
 		return "passed " + line
 	}
 	reason, _, _ := strings.Cut(spec.Failure.Message, "\n")
-	return fmt.Sprintf("FAILED %s       %s at %s: %s\n", line, spec.State, spec.Failure.Location, reason)
+	verdict := "FAILED"
+	if reason == listedRace {
+		verdict = "listed"
+	}
+	return fmt.Sprintf("%s %s       %s at %s: %s\n", verdict, line, spec.State, spec.Failure.Location, reason)
+}
+
+// A failed spec leaves its pods to the deletion of its namespace. The next spec would count on their room, and fail too.
+func awaitEmptyNodes(ctx context.Context) {
+	client, err := framework.LoadClientset()
+	framework.ExpectNoError(err)
+	gomega.Eventually(ctx, framework.ListObjects(client.CoreV1().Pods("").List, metav1.ListOptions{})).
+		Should(gomega.HaveField("Items", gomega.BeEmpty()), "pods of an earlier spec")
 }
 
 // exitStatus takes the place of the testing.T that Ginkgo expects.
@@ -50,6 +67,7 @@ func main() {
 	framework.AfterReadingAllFlags(&framework.TestContext)
 	framework.TestContext.IPFamily = "ipv4"
 
+	ginkgo.BeforeEach(awaitEmptyNodes)
 	ginkgo.ReportAfterSuite("results", writeResults)
 	gomega.RegisterFailHandler(framework.Fail)
 	suite, reporter := framework.CreateGinkgoConfig()
