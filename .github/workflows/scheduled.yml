@@ -36,6 +36,8 @@ jobs:
       # The nodes run in user namespaces, which Ubuntu restricts.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/scheduled e2e
+      - if: ${{ !cancelled() }}
+        run: .ci/scheduled kubelet
   readme:
     strategy:
       fail-fast: false
