@@ -13,6 +13,7 @@ import io.berth.testkit.RecordingWrites;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -180,6 +181,21 @@ class ClaimReturnsTest {
     again.unreserve(victim, "n1");
     bench.handle.time().run();
     assertThat(writes.requests()).hasSize(2);
+  }
+
+  @Test
+  void aVictimThatIsTakenBackTwiceHasOneSeriesOfRetries() {
+    IntStream.range(0, 4).forEach(attempt -> writes.next(failure()));
+    takeBack();
+    update(held(20));
+    bench.handle.time().advance(Duration.ofMillis(500));
+    PluginBench.Attempt again = bench.attempt();
+    assertThat(again.reserve(victim, "n1")).isSuccess();
+    again.unreserve(victim, "n1");
+
+    bench.handle.time().advance(Duration.ofMillis(1200));
+
+    assertThat(writes.requests()).hasSize(3); // one for each attempt, and one retry
   }
 
   /** It has lost its claim, and has not been told. */
