@@ -73,12 +73,14 @@ public final class PodJob {
 
   /**
    * Returns the job of a pod that had the former job until now. The pod stays in its queue if it has lost the owner that named the queue.
-   * Otherwise a tenant could pass a limit by having a controller release its pods. Only a pending pod follows a new owner to another queue.
+   * Otherwise a tenant could pass a limit by having a controller release its pods. Only a pending pod follows a new owner to another queue,
+   * or becomes harder to evict through it.
    */
   PodJob after(PodJob former, boolean placed) {
-    boolean keepsQueue = former.queueOwner != null && !membership.queue().equals(former.membership.queue())
-        && !owners.contains(former.queueOwner) && membership.podGroup().isEmpty() && (placed || queueOwner == null);
-    return keepsQueue ? new PodJob(this, former) : this;
+    boolean hasLostOwner = former.queueOwner != null && !owners.contains(former.queueOwner) && membership.podGroup().isEmpty();
+    boolean leavesQueue = !membership.queue().equals(former.membership.queue()) && (placed || queueOwner == null);
+    boolean gainsProtection = placed && (priority > former.priority || (former.membership.preemptible() && !membership.preemptible()));
+    return hasLostOwner && (leavesQueue || gainsProtection) ? new PodJob(this, former) : this;
   }
 
   /** Returns the former owner in whose queue the pod stays, or {@code null}. */

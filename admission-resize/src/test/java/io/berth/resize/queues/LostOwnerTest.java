@@ -89,6 +89,17 @@ final class LostOwnerTest {
   }
 
   @Test
+  void aBoundPodDoesNotBecomeNonPreemptibleThroughANewOwnerInItsQueue() {
+    HasMetadata first = owner("apps/v1", "StatefulSet", null, QUEUE, "b", "kai.scheduler/preemptibility", "preemptible");
+    HasMetadata adopter = owner("batch/v1", "Job", null, QUEUE, "b", "kai.scheduler/preemptibility", "non-preemptible");
+    Pod adopted = pod("q", adopter);
+
+    put(first, pod("q", first), pod("q", null), adopter, adopted);
+
+    assertThat(job(adopted).membership().preemptible()).isTrue();
+  }
+
+  @Test
   void aNewPodOfTheSameNameInheritsNothing() {
     Pod successor = released.edit().editMetadata().withUid("other").endMetadata().build();
 

@@ -29,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -117,7 +118,7 @@ final class KubeletSession {
     }
     if (after == null) {
       NodeLedger removed = ledgers.remove(key.name());
-      List<PodRun> lost = runs.values().stream().filter(run -> run.ledger == removed).toList();
+      List<PodRun> lost = removed == null ? List.of() : List.copyOf(removed.runs());
       lost.forEach(run -> waitFor(key.name(), run.key));
       lost.forEach(run -> runs.remove(run.uid));
       return;
@@ -219,6 +220,7 @@ final class KubeletSession {
       ledger.deferred().add(run);
     }
     runs.put(uid(pod), run);
+    ledger.runs().add(run);
     if (run.loadedSpec == null) { // otherwise the next session must load the pod too
       checkpoints.put(uid(pod), allocated);
     }
@@ -301,7 +303,8 @@ final class KubeletSession {
     if (isPositive(left)) {
       return new Next.After(left);
     }
-    int exitCode = StopExitCodes.of(pod).orElseGet(() -> environment.exitCode(pod));
+    OptionalInt ofContainers = isRunning(pod) ? StopExitCodes.of(pod) : OptionalInt.empty();
+    int exitCode = ofContainers.orElseGet(() -> environment.exitCode(pod));
     return write(pod, KubeletStatus.ended(pod, exitCode, timers.now()));
   }
 
@@ -323,6 +326,7 @@ final class KubeletSession {
     PodRun run = runs.remove(uid(pod));
     checkpoints.remove(uid(pod));
     if (run != null) {
+      run.ledger.runs().remove(run);
       run.ledger.deferred().remove(run);
       run.ledger.release(run.uid);
       resizes.roomChanged(run.ledger);

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeLedger {
   private final Map<String, Resources> pods = new HashMap<>();
   private final Map<String, Supplier<Resources>> uncounted = new HashMap<>();
+  private final Set<PodRun> runs = new LinkedHashSet<>();
   private final Set<PodRun> deferred = new LinkedHashSet<>();
   private final BooleanSupplier connected;
   private Resources given = Resources.EMPTY;
@@ -44,6 +45,11 @@ final class NodeLedger {
   /** Returns whether the node's kubelet can reach the cluster. */
   boolean isConnected() {
     return connected.getAsBoolean();
+  }
+
+  /** Returns the modifiable set of the pods that the kubelet has taken. */
+  Set<PodRun> runs() {
+    return runs;
   }
 
   /** Returns the modifiable set of the pods whose resize waits for room. */

@@ -31,8 +31,8 @@ import java.util.concurrent.Executor;
  * every 10 seconds at the longest.
  *
  * <p>A node that is not there has no kubelet, and that of a {@linkplain #disconnect disconnected} node neither hears nor says anything:
- * its pods stay as they are. Resources are the only thing that a kubelet checks; there are no containers, probes, volumes or restarts in
- * place.
+ * its pods stay as they are. A kubelet checks only resources and, for a resize, node affinity; there are no containers, probes, volumes or
+ * restarts in place.
  *
  * <p>A kubelet that is stopped and started again knows what it has allocated, since that is written down on its node, and nothing else.
  * Of pods that ran before it was first started it believes the statuses: a container that crashes does not become ready, and a resize
