@@ -18,6 +18,7 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.berth.whatif.internal.plan.Question;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -288,7 +289,10 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     for (PodInfo victim : room.victims()) {
       List<String> path = queues.path(victim.pod());
       boolean takenNow = room.causeOf(victim) == EvictionCause.RECLAIM && !victim.terminating() && !room.request().isResumed();
-      if (takenNow && !path.isEmpty() && !queues.poolOf(victim.pod()).equals(queues.poolOf(room.winners().get(0).pod()))) {
+      Pod winner = room.winners().get(0).pod();
+      Node node = known.node(victim.nodeName());
+      boolean runsInWinnersPool = node != null && !queues.isOutsideItsPool(winner, node);
+      if (takenNow && !path.isEmpty() && !runsInWinnersPool && !queues.poolOf(victim.pod()).equals(queues.poolOf(winner))) {
         here.violated("node pool", "pod " + victim.key() + " is reclaimed for a pod of another node pool");
       }
       if (takenNow && !path.isEmpty() && path.stream().allMatch(queues::isWithinQuota)) {
