@@ -86,7 +86,7 @@ final class GangPreemption {
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
-    if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsVictimsOfAnother(it) || awaitsRelease(it))) {
+    if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsVictimsOfAnother(it) || awaitsRelease(it, group))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes", Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
@@ -111,9 +111,11 @@ final class GangPreemption {
    * Returns whether a member is kept from its node by a plugin whose resources outlast their pods. For example, a victim's volume is detached
    * some seconds after the victim is gone; a gang that searched again meanwhile would evict others. The reservation's limit ends this wait.
    */
-  private boolean awaitsRelease(Reservation reservation) {
+  private boolean awaitsRelease(Reservation reservation, PodGroupState group) {
+    Set<String> placed = group.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
     Set<String> releasingLate = handle.runner().victimExtensions().stream().map(Plugin::name).collect(Collectors.toSet());
     return reservation.expires() && handle.planning().trial(trial -> reservation.placements().stream()
+        .filter(placement -> !placed.contains(placement.pod().uid()))
         .anyMatch(placement -> releasingLate.contains(trial.fits(placement.pod(), placement.node()).plugin())));
   }
 
