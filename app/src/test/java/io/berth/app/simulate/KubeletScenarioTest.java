@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the kubelet of a simulation does to the pods of a dump, whose statuses a real kubelet has written. Nodes have 8 CPUs. */
+/** The effects of the simulated kubelet on the pods of a dump, whose statuses a real kubelet has written. Nodes have 8 CPUs. */
 class KubeletScenarioTest {
   private static final String NODE = """
       {apiVersion: v1, kind: Node, metadata: {name: %s}, status: {allocatable: {cpu: 8, memory: 32Gi, pods: 110}}}

@@ -51,7 +51,7 @@ final class PendingResizes {
     return priority == null ? 0 : priority;
   }
 
-  /** Whether the pod as a whole, or else all its containers, have CPU and memory limits and request what they are limited to. */
+  /** Returns whether the pod as a whole, or else each of its containers, has CPU and memory limits that equal its requests. */
   private static boolean isGuaranteed(Pod pod) {
     Stream<ResourceRequirements> resources = PodRequests.isPodLevelResourcesSet(pod)
         ? Stream.of(pod.getSpec().getResources())

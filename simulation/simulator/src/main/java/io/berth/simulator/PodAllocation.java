@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the containers of a pod have of CPU and memory, by their names: requests and limits, as allocated or as actuated. Init containers
+ * The CPU and memory of the containers of a pod, by their names: requests and limits, as allocated or as actuated. Init containers
  * are included, and so are the resources that are set for the pod as a whole. Immutable.
  *
  * <p>Source: pkg/kubelet/allocation/allocation_manager.go (UpdatePodFromAllocation), v1.38.0-rc.0.

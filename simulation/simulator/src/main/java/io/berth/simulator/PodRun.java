@@ -15,7 +15,7 @@ final class PodRun {
   PodAllocation actual;
   /** The sizes that a loaded pod asked for. While they are unchanged, its status is left alone; null once that has ended. */
   @Nullable PodAllocation loadedSpec;
-  /** Whether the pod is kept from starting. Its start time counts from the end of that. */
+  /** True while the pod is kept from starting. Its start time counts from the end of that wait. */
   boolean heldBack;
   boolean hasDevices;
   @Nullable Instant started;

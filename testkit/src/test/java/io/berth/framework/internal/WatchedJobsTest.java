@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What the status of a Job shows of the pods that its controller has yet to create. */
+/** The pods that the controller of a Job has yet to create, as its status shows them. */
 class WatchedJobsTest {
   private static final String UID = "train";
 
