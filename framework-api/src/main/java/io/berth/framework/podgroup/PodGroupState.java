@@ -30,7 +30,10 @@ public interface PodGroupState {
   /** Returns whether the group would have its minimum without some of its placed members. */
   boolean hasMinimumWithout(Predicate<PodInfo> leaving);
 
-  /** Returns pending members that would complete the minimum, the smallest if there is a choice. Empty if too few exist. */
+  /**
+   * Returns pending members that would complete the minimum. If there is a choice, they are the smallest of those that no PreEnqueue plugin
+   * blocks. Empty if too few exist.
+   */
   List<PodInfo> missingCore();
 
   /**

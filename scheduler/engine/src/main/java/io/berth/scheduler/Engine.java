@@ -198,6 +198,7 @@ final class Engine {
     WatchedJobs jobs = WatchedJobs.of(handle);
     jobs.addListener((uid, before, after) -> index.jobChanged(uid, after));
     index.onJobMember(jobs::watch);
+    queue.reportGatesTo(index::setGated);
     queue.classifyBy(pod -> {
       if (index.isElastic(pod)) {
         return new Role.Elastic(index.needsGroupCycle(pod));

@@ -116,6 +116,13 @@ public final class IndexedGroup implements PodGroupState {
     missingCore = null;
   }
 
+  /** A core of all pending members stays, so that opening the gates of n members does not cost n² steps. */
+  void gateChanged() {
+    if (missingCore != null && missingCore.size() < root.count(leaf -> count(leaf, Member.Phase.PENDING))) {
+      missingCore = null;
+    }
+  }
+
   boolean isEmpty() {
     return members.isEmpty();
   }
@@ -312,13 +319,37 @@ public final class IndexedGroup implements PodGroupState {
   @Override
   public List<PodInfo> missingCore() {
     if (missingCore == null) {
-      List<PodInfo> core = new ArrayList<>();
-      if (!hasMinimum() && hasQuorum()) {
-        complete(root, byLeaf(pending().stream().sorted(SMALLEST_FIRST).toList()), new HashMap<>(), core);
-      }
-      missingCore = List.copyOf(core);
+      missingCore = missingCoreIn(SMALLEST_FIRST);
     }
     return missingCore;
+  }
+
+  /**
+   * Returns a gang's missing core, chosen among the preferred members as far as each leaf has enough of them. It is the gang's own list if
+   * all of that are preferred.
+   */
+  public static List<PodInfo> missingCorePreferring(PodGroupState gang, Predicate<PodInfo> preferred) {
+    List<PodInfo> smallest = gang.missingCore();
+    return gang instanceof IndexedGroup group && !smallest.stream().allMatch(preferred)
+        ? group.missingCoreIn(Comparator.comparing((PodInfo pod) -> !preferred.test(pod)).thenComparing(SMALLEST_FIRST))
+        : smallest;
+  }
+
+  private List<PodInfo> missingCoreIn(Comparator<PodInfo> order) {
+    List<PodInfo> core = new ArrayList<>();
+    if (!hasMinimum() && hasQuorum()) {
+      complete(root, candidatesIn(order), new HashMap<>(), core);
+    }
+    return List.copyOf(core);
+  }
+
+  /** Returns the pending members by their leaves. Those that a plugin blocks come last, since no room would let them start. */
+  private Map<PodGroupInfo, List<PodInfo>> candidatesIn(Comparator<PodInfo> order) {
+    return byLeaf(pending().stream().sorted(Comparator.comparing(this::isGated).thenComparing(order)).toList());
+  }
+
+  private boolean isGated(PodInfo pod) {
+    return requireNonNull(members.get(pod.uid())).gated;
   }
 
   @Override
@@ -332,7 +363,7 @@ public final class IndexedGroup implements PodGroupState {
     }
     List<PodInfo> needed = new ArrayList<>();
     if (lacking.hasMinimum(this::existingIn)) {
-      complete(lacking, byLeaf(pending().stream().sorted(SMALLEST_FIRST).toList()), new HashMap<>(), needed);
+      complete(lacking, candidatesIn(SMALLEST_FIRST), new HashMap<>(), needed);
     }
     return needed;
   }
@@ -353,18 +384,23 @@ public final class IndexedGroup implements PodGroupState {
     }
   }
 
-  /** Returns so many of the subgroups: those whose missing members request the least, and among equals the first. */
+  /** Returns so many of the subgroups: those that no gate blocks, then those whose missing members request the least, and among equals the first. */
   private List<PodGroupInfo> smallest(List<PodGroupInfo> subgroups, long count, Map<PodGroupInfo, List<PodInfo>> pending) {
     if (count <= 0 || count >= subgroups.size()) {
       return count <= 0 ? List.of() : subgroups;
     }
     Map<PodGroupInfo, Resources> needs = new HashMap<>();
+    Set<PodGroupInfo> blocked = new HashSet<>();
     for (PodGroupInfo subgroup : subgroups) {
       List<PodInfo> core = new ArrayList<>();
       complete(subgroup, pending, new HashMap<>(), core);
       needs.put(subgroup, core.stream().map(pod -> pod.resources().onNode()).reduce(Resources.EMPTY, Resources::plus));
+      if (core.stream().anyMatch(this::isGated)) {
+        blocked.add(subgroup);
+      }
     }
-    return subgroups.stream().sorted(Comparator.comparing(subgroup -> needs.getOrDefault(subgroup, Resources.EMPTY), LEAST_FIRST))
+    Comparator<PodGroupInfo> blockedLast = Comparator.comparing(blocked::contains);
+    return subgroups.stream().sorted(blockedLast.thenComparing(subgroup -> needs.getOrDefault(subgroup, Resources.EMPTY), LEAST_FIRST))
         .limit(count).toList();
   }
 

@@ -33,6 +33,8 @@ final class Member {
   Phase phase = Phase.LEAVING;
   boolean succeeded;
   boolean resolved;
+  /** Whether a PreEnqueue plugin blocks the pod, whatever its siblings do. */
+  boolean gated;
   /** Whether the member has begun to leave, and its group lacked a minimum without it. */
   boolean missed;
   List<Link> links = List.of();

@@ -197,6 +197,17 @@ public final class PodGroupIndex implements PodGroups {
     }
   }
 
+  /** Reports whether a PreEnqueue plugin blocks the pod for a reason of its own. Such a member is the last choice for its group's core. */
+  public void setGated(PodInfo pod, boolean gated) {
+    Member member = byUid.get(pod.uid());
+    if (member != null && member.gated != gated) {
+      member.gated = gated;
+      if (member.group != null) {
+        member.group.gateChanged();
+      }
+    }
+  }
+
   private @Nullable Member memberFor(PodInfo pod) {
     return byUid.computeIfAbsent(pod.uid(), uid -> linksOf(pod).isEmpty() ? null : new Member(pod));
   }

@@ -71,6 +71,37 @@ class GangQueuesScenarioTest {
   }
 
   @Test
+  void aGangIsAdmittedWithItsPreemptibleMembersIfTheOthersAreOverTheQuota() {
+    kai(nodes(8)).with(KaiQueue.of("a", "").withQuota("cpu", 1000), gang("g", "a", 3))
+        .arrives(kaiMembers("g", 5, (pod, i) -> i < 2 ? pod.label("kai.scheduler/preemptibility", "non-preemptible") : pod))
+        .after(SETTLE).then(bound("g", 4)).run();
+  }
+
+  /** Returns three members, of which two are enough. The first has a scheduling gate. */
+  private static PodFixture[] withGatedSpareMember() {
+    return kaiMembers("g", 3, (pod, i) -> (i == 0 ? pod.schedulingGates("example.com/later") : pod).priority(9));
+  }
+
+  @Test
+  void aGangReclaimsWithoutItsGatedSpareMember() {
+    fair(2, nodes(1, 1, 1, 1)).with(gang("g", "a", 2)).running(single("b", "n0"), single("b", "n1"), single("b", "n2"), single("b", "n3"))
+        .arrives(withGatedSpareMember()).after(GONE).then(bound("g", 2)).then(bound("b-on", 2)).run();
+  }
+
+  @Test
+  void aGangPreemptsWithoutItsGatedSpareMember() {
+    fair(2, nodes(1, 1)).with(gang("g", "a", 2)).running(single("a", "n0"), single("a", "n1")).arrives(withGatedSpareMember()).after(GONE)
+        .then(bound("g", 2)).run();
+  }
+
+  @Test
+  void aGangPreemptsAtItsLimitWithoutItsGatedSpareMember() {
+    kai(nodes(4, 4)).profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true))))
+        .with(KaiQueue.of("a", "").withLimit("cpu", 2000), gang("g", "a", 2)).running(single("a", "n0"), single("a", "n1"))
+        .arrives(withGatedSpareMember()).after(GONE).then(bound("g", 2)).run();
+  }
+
+  @Test
   void aGangPreemptsInItsQueueAndReclaimsInOneRequest() {
     fair(2, nodes(1, 1, 1, 1)).with(gang("g", "a", 2)).running(single("a", "n0"), single("b", "n1"), single("b", "n2"), single("b", "n3"))
         .arrives(kaiMembers("g", 2, (pod, i) -> pod.priority(9))).after(GONE).then(bound("g", 2)).then(bound("a-on", 0))

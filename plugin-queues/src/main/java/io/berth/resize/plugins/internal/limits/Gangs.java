@@ -7,6 +7,7 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
@@ -32,7 +33,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The queues' view of the pod groups of any source: a gang is admitted with the sum of its missing core. */
+/**
+ * The queues' view of the pod groups of any source: a gang is admitted with the sum of its missing core.
+ *
+ * <p>The core is made of the smallest members. If the queues have no room for those, the preemptible members get a chance, since no quota
+ * binds them. For example, a gang needs three of five pods of one CPU each, two of which are not preemptible. Under a quota of one CPU, it
+ * is admitted with the other three.
+ */
 public final class Gangs {
   private final Handle handle;
   private final SchedulerQueues queues;
@@ -125,7 +132,8 @@ public final class Gangs {
     }
     if (lastInputs == null || lastInputs.core != core) {
       List<@Nullable Object> all = core.stream().map(member -> inputsOf(member, queues.counted(member))).toList();
-      lastInputs = new CoreInputs(core, all.contains(null) ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
+      boolean unique = all.contains(null) || !preemptibleCoreOf(pod).equals(core);
+      lastInputs = new CoreInputs(core, unique ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
     }
     return lastInputs.inputs == null ? null : List.of(requireNonNull(own), lastInputs.inputs);
   }
@@ -216,11 +224,32 @@ public final class Gangs {
       return null;
     }
     if (last == null || last.core != core) {
-      List<QueuePod> pods = core.stream().flatMap(member -> Stream.ofNullable(queues.counted(member)))
-          .filter(member -> !member.placed() && !queues.planned().isReserved(member)).toList();
-      last = new Answer(core, queues.planned().newCapacityCheck().holdTogether(pods),
-          queues.demandOf(pods.stream().map(queues::info).toList()));
+      Answer smallest = check(core, core);
+      List<PodInfo> preemptible = smallest.hold == null ? core : preemptibleCoreOf(pod);
+      last = preemptible.equals(core) ? smallest : better(smallest, check(core, preemptible));
     }
     return last;
+  }
+
+  /** Returns the missing core with as few members as possible that count against a quota. */
+  private List<PodInfo> preemptibleCoreOf(PodInfo pod) {
+    return IndexedGroup.missingCorePreferring(
+        requireNonNull(handle.podGroups().of(pod)), member -> queues.job(member).membership().preemptible());
+  }
+
+  private Answer check(List<PodInfo> core, List<PodInfo> chosen) {
+    List<QueuePod> pods = chosen.stream().flatMap(member -> Stream.ofNullable(queues.counted(member)))
+        .filter(member -> !member.placed() && !queues.planned().isReserved(member)).toList();
+    return new Answer(core, queues.planned().newCapacityCheck().holdTogether(pods),
+        queues.demandOf(pods.stream().map(queues::info).toList()));
+  }
+
+  /** Of two holds, the one nearer the root counts: a pod is checked again when room is released below the queue that holds it. */
+  private Answer better(Answer first, Answer second) {
+    return depthOfHold(second) < depthOfHold(first) ? second : first;
+  }
+
+  private int depthOfHold(Answer answer) {
+    return answer.hold == null ? -1 : queues.accounting().tree().path(answer.hold.queue()).size();
   }
 }

@@ -3,15 +3,18 @@ package io.berth.scheduler.internal.queue;
 import io.berth.framework.Code;
 import io.berth.framework.PodWait;
 import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.RelevancePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.holds.Holds;
 import io.berth.scheduler.internal.runtime.PluginFailure;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,7 @@ final class Gatekeeper {
   private final Timers timers;
   private final SchedulerMetrics metrics;
   private final Holds holds;
+  private BiConsumer<PodInfo, Boolean> onGate = (pod, closed) -> {};
   private int runs;
 
   Gatekeeper(Map<String, List<PreEnqueuePlugin>> plugins, Timers timers, SchedulerMetrics metrics, Holds holds) {
@@ -38,6 +42,11 @@ final class Gatekeeper {
     this.plugins = plugins;
     this.timers = timers;
     this.metrics = metrics;
+  }
+
+  /** Plugins that take part in evictions are left out, since their answer may depend on the pod's siblings. */
+  void reportGatesTo(BiConsumer<PodInfo, Boolean> callback) {
+    onGate = callback;
   }
 
   /** Asks the plugin that gates the pod first, then the others, up to the first that holds it back. */
@@ -72,6 +81,7 @@ final class Gatekeeper {
         }
       }
     }
+    onGate.accept(pod.pod(), false);
     for (PreEnqueuePlugin plugin : mine) {
       if (!plugin.name().equals(gate)) {
         Status status = ask(plugin, pod, sampled);
@@ -120,6 +130,7 @@ final class Gatekeeper {
     if (status.isSuccess()) {
       return status;
     }
+    onGate.accept(pod.pod(), !(plugin instanceof PreemptionExtensions));
     pod.awaitsActivation = plugin instanceof ActivatingGate gate && gate.willActivate(pod.pod());
     if (pod.isResize()) {
       pod.gate(plugin.name());

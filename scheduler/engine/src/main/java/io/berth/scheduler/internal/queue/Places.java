@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -158,6 +159,10 @@ final class Places {
 
   void classifyBy(Function<PodInfo, Role> function) {
     roles = function;
+  }
+
+  void reportGatesTo(BiConsumer<PodInfo, Boolean> callback) {
+    gatekeeper.reportGatesTo(callback);
   }
 
   private void classify(QueuedPod pod) {

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -233,6 +234,11 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   /** Sets the function that tells the members of pod groups from single pods. It is asked whenever a pod becomes active or backs off. */
   public void classifyBy(Function<PodInfo, Role> roles) {
     places.classifyBy(roles);
+  }
+
+  /** Sets a callback that hears, at each check of a pod, whether a plugin blocks it for a reason of its own, such as a scheduling gate. */
+  public void reportGatesTo(BiConsumer<PodInfo, Boolean> callback) {
+    places.reportGatesTo(callback);
   }
 
   /** Runs PreEnqueue again for those of the pods that are queued, and returns the ones that pass. The others are gated. */
