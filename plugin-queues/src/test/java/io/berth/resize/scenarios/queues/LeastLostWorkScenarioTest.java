@@ -151,6 +151,28 @@ class LeastLostWorkScenarioTest {
         .after(ofMinutes(2)).then(evicted("young")).then(placed("urgent", 1)).run();
   }
 
+  /** Queue a gives first, but its jobs are protected for nine more minutes. Queue c asks for one GPU. */
+  private static Scenario besideProtectedJobs(PodFixture... ofB) {
+    Scenario scenario = cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork", "defaultReclaimMinRuntime", "10m")), 6)
+        .using(KaiPodGroups.NAME, KaiPodGroups.factory()).kubelets(options -> options.withRunTime(pod -> Optional.empty()))
+        .with(queue("a", "", 0), queue("b", "", 0), queue("c", "", 6), KaiPodGroup.of("default", "elastic", "b").withMinMember(1));
+    Stream<PodFixture> ofA = Stream.of(many("a", 4, pod -> since(1, pod.restartPolicy("Never")).on("n0")));
+    return started(scenario, Stream.concat(ofA, Stream.of(ofB)).toArray(PodFixture[]::new)).arrives(job("c", "owner", 1)).after(SETTLE);
+  }
+
+  @Test
+  void aReclaimComesWhenTheFirstProtectionOfAnyQueueEnds() {
+    besideProtectedJobs(since(1, job("b", "young", 1)).on("n0"), since(8, job("b", "older", 1)).on("n0"))
+        .then(evicted()).then(waits("owner", "can reclaim its 1 GPU from 2026-01-01T00:10")).after(ofMinutes(2)).then(evicted("older"))
+        .run();
+  }
+
+  @Test
+  void aSpareMemberIsReclaimedAlthoughAllJobsAreProtected() {
+    besideProtectedJobs(since(1, member("elastic", job("b", "e0", 1))).on("n0"), since(1, member("elastic", job("b", "e1", 1))).on("n0"))
+        .then(placed("owner", 1)).then(placed("e", 1)).run();
+  }
+
   @Test
   void aTeamFreesANodeOnWhichItsSiblingAndAnotherDepartmentBorrow() {
     started(saving(4).with(queue("east", "", 4), queue("west", "", 0), queue("a", "east", 0), queue("b", "west", 0), queue("c", "east", 4)),

@@ -10,11 +10,13 @@ import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ final class Candidates {
   private final Map<String, Optional<Candidate>> byUid = new HashMap<>();
   private final Map<QueueShare, List<Candidate>> byQueue = new HashMap<>();
   private final Map<QueueShare, Loanable> loanableByQueue = new HashMap<>();
+  private final Map<Object, Instant> protections = new HashMap<>();
   private final Map<String, QueueShare> orphans = new HashMap<>();
 
   /** The pods of a queue that lose little work, and whether it has any others. */
@@ -91,6 +94,12 @@ final class Candidates {
       List<PodInfo> little = all.stream().filter(losses::isLittle).toList();
       return new Loanable(sorted(little), little.size() < all.size());
     });
+  }
+
+  /** Returns the earliest end of a protection among a queue's pods. It is kept for all that ask with equal inputs. */
+  Instant protectedUntil(Object inputs, QueueShare queue, Function<Candidate, Instant> endOfProtection) {
+    return protections.computeIfAbsent(inputs,
+        unused -> of(queue).stream().map(endOfProtection).min(Instant::compareTo).orElse(Instant.MAX));
   }
 
   private List<PodInfo> podsOf(QueueShare queue) {

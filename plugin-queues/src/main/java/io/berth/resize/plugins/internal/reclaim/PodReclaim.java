@@ -79,7 +79,9 @@ final class PodReclaim {
   }
 
   boolean isFutile() {
-    return queues.planned().leaving().isEmpty() && allCandidates().findAny().isEmpty();
+    boolean futile = queues.planned().leaving().isEmpty() && allCandidates().findAny().isEmpty();
+    round.spend(futile && prices != null ? prices.count() / 10 : 0);
+    return futile;
   }
 
   @Nullable ReclaimChoice find() {
@@ -229,7 +231,8 @@ final class PodReclaim {
   }
 
   private Stream<Candidate> allCandidates() {
-    return donors.keySet().stream().flatMap(queue -> rules.affordableIn(queue, check).stream())
+    return donors.keySet().stream().filter(queue -> prices == null || !rules.isProtectedLonger(queue))
+        .flatMap(queue -> rules.affordableIn(queue, check).stream())
         .filter(pod -> !queues.planned().isLeaving(pod.pod()) && (prices == null || prices.isAllowed(pod)));
   }
 

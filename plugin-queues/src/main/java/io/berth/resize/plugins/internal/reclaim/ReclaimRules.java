@@ -38,6 +38,8 @@ final class ReclaimRules {
   private final RunningJobs jobs;
   private final VictimRules rules;
   private final Set<Obstacle> obstacles = new LinkedHashSet<>();
+  /** The earliest end of the protections among the obstacles. */
+  private Instant firstEnd = Instant.MAX;
 
   ReclaimRules(SharedFairShare shared, ReclaimRound round, Asker asker) {
     this.shared = shared;
@@ -146,15 +148,45 @@ final class ReclaimRules {
     return requireNonNullElse(group, jobs.of(candidate.counted()).group());
   }
 
-  private boolean isTooYoung(RunningJobs.Job job, QueueShare queue) {
+  /**
+   * Returns whether all of a queue's pods are too young, and stay so for at least as long as a pod that this search has already met. They
+   * would add neither a victim nor an earlier time to its answer. So a round costs little on a cluster whose jobs have all just started.
+   */
+  boolean isProtectedLonger(QueueShare queue) {
+    if (firstEnd.equals(Instant.MAX)) {
+      return false;
+    }
+    Duration configured = minRuntimeIn(queue);
+    Object inputs = List.of(queue, configured, shared.queues.horizon(), asker.handle());
+    return !round.candidates().protectedUntil(inputs, queue, pod -> protectedUntil(pod, configured)).isBefore(firstEnd);
+  }
+
+  /** Returns the earliest time at which the pod could be the first victim. A spare member of a job has no protection. */
+  private Instant protectedUntil(Candidate pod, Duration configured) {
+    if (pod.isPlaceholder() || shared.queues.planned().isLeaving(pod.pod())) {
+      return Instant.MIN;
+    }
+    VictimGroup group = groupOf(pod);
+    boolean endsJob = GroupLosses.leavingWith(asker.handle(), group, pod.pod(), other -> false).size() >= group.members().size();
+    RunningJobs.Job job = jobs.of(pod.counted());
+    Duration protection = Collections.max(List.of(configured, protectionAfterEvictions(job)));
+    return requireNonNullElse(endsJob ? jobs.protectedUntil(job, protection) : null, Instant.MIN);
+  }
+
+  private Duration minRuntimeIn(QueueShare queue) {
     QueueShare giver = shared.shares.inSamePool(asker.queue(), queue) ? queue.branchApartFrom(asker.queue()) : queue;
     String branch = ReclaimCheck.isOrphan(queue) ? "" : giver.name();
-    Duration configured = jobs.minRuntime(branch, QueueInfo::reclaimMinRuntime, shared.args.defaultReclaimMinRuntime());
+    return jobs.minRuntime(branch, QueueInfo::reclaimMinRuntime, shared.args.defaultReclaimMinRuntime());
+  }
+
+  private boolean isTooYoung(RunningJobs.Job job, QueueShare queue) {
+    Duration configured = minRuntimeIn(queue);
     Duration earned = protectionAfterEvictions(job);
     boolean isEarned = earned.compareTo(configured) > 0;
     Instant end = jobs.protectedUntil(job, isEarned ? earned : configured);
     if (end != null && round.started == null) {
       obstacles.add(isEarned ? Obstacle.earnedProtection(end) : Obstacle.minRuntime(end));
+      firstEnd = Collections.min(List.of(firstEnd, end));
       shared.ticker.requestAt(end);
       ProtectionEnds.of(asker.handle()).reportProtection(end);
     }

@@ -42,6 +42,11 @@ final class VictimPrices {
     return price(pod).isPresent();
   }
 
+  /** Returns the number of pods that have been priced. */
+  int count() {
+    return prices.size();
+  }
+
   /** Returns the two orders to try on a node. The cheapest pods suit a small need, and the cheapest for their size suit a large one. */
   List<Comparator<Candidate>> orders() {
     Comparator<Candidate> byPriority = Comparator.comparingInt(pod -> queues.priority(pod.pod()));

@@ -2,9 +2,9 @@ package io.berth.scheduler.internal.holds;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.StringTokenizer;
 
 /** The message that a waiting pod shows, and the rules for when it is written again. */
 public final class PublishedMessage {
@@ -13,7 +13,7 @@ public final class PublishedMessage {
 
   private static final Duration BETWEEN_FIGURES = Duration.ofMinutes(5);
   private static final Duration LONG_WAIT = Duration.ofHours(1);
-  private static final Pattern BETWEEN_WORDS = Pattern.compile("[ ,.;]+");
+  private static final String BETWEEN_WORDS = " ,.;";
 
   private String text = "";
   private Instant firstAt = Instant.MIN;
@@ -42,9 +42,14 @@ public final class PublishedMessage {
 
   /** Returns the words without figures and times. Their order does not count, since upstream sorts its reasons by their figures. */
   private static Set<String> words(String message) {
-    return BETWEEN_WORDS.splitAsStream(message).filter(word -> !word.isEmpty() && !Character.isDigit(word.charAt(0)))
-        .map(word -> word.endsWith("s") ? word.substring(0, word.length() - 1) : word) // 1 GPU, 2 GPUs
-        .collect(Collectors.toSet());
+    Set<String> words = new HashSet<>();
+    for (var tokens = new StringTokenizer(message, BETWEEN_WORDS); tokens.hasMoreTokens();) {
+      String word = tokens.nextToken();
+      if (!Character.isDigit(word.charAt(0))) {
+        words.add(word.endsWith("s") ? word.substring(0, word.length() - 1) : word); // 1 GPU, 2 GPUs
+      }
+    }
+    return words;
   }
 
   /** Notes that the message and its event are written now. */
