@@ -116,9 +116,15 @@ public final class IndexedGroup implements PodGroupState {
     missingCore = null;
   }
 
-  /** A core of all pending members stays, so that opening the gates of n members does not cost n² steps. */
-  void gateChanged() {
-    if (missingCore != null && missingCore.size() < root.count(leaf -> count(leaf, Member.Phase.PENDING))) {
+  /** Keeps the core unless the member should leave or enter it. Otherwise opening the gates of a large gang would sort it for each member. */
+  void gateChanged(Member member) {
+    if (missingCore == null || missingCore.size() == root.count(leaf -> count(leaf, Member.Phase.PENDING))) {
+      return;
+    }
+    boolean isInCore = missingCore.stream().anyMatch(pod -> pod.uid().equals(member.pod.uid()));
+    boolean mayEnter = !member.gated && !isInCore
+        && missingCore.stream().anyMatch(pod -> isGated(pod) || SMALLEST_FIRST.compare(member.pod, pod) < 0);
+    if (mayEnter || (member.gated && isInCore)) {
       missingCore = null;
     }
   }
@@ -375,16 +381,18 @@ public final class IndexedGroup implements PodGroupState {
         node.children().stream().filter(child -> !child.hasMinimum(pods) && child.hasMinimum(this::existingIn)).toList();
     smallest(candidates, missing, pending).forEach(child -> complete(child, pending, taken, core));
     int lacking = node.minPods() - node.count(pods);
-    for (PodGroupInfo leaf : node.tree().toList()) {
-      List<PodInfo> waiting = pending.getOrDefault(leaf, List.of());
-      for (int i = taken.getOrDefault(leaf, 0); lacking > 0 && i < waiting.size(); i++, lacking--) {
-        core.add(waiting.get(i));
-        taken.put(leaf, i + 1);
+    for (boolean gated : List.of(false, true)) {
+      for (PodGroupInfo leaf : node.tree().toList()) {
+        List<PodInfo> waiting = pending.getOrDefault(leaf, List.of());
+        for (int i = taken.getOrDefault(leaf, 0); lacking > 0 && i < waiting.size() && isGated(waiting.get(i)) == gated; i++, lacking--) {
+          core.add(waiting.get(i));
+          taken.put(leaf, i + 1);
+        }
       }
     }
   }
 
-  /** Returns so many of the subgroups: those that no gate blocks, then those whose missing members request the least, and among equals the first. */
+  /** Returns so many of the subgroups. Those that a gate blocks come last, and otherwise those whose missing members request the most. */
   private List<PodGroupInfo> smallest(List<PodGroupInfo> subgroups, long count, Map<PodGroupInfo, List<PodInfo>> pending) {
     if (count <= 0 || count >= subgroups.size()) {
       return count <= 0 ? List.of() : subgroups;

@@ -203,7 +203,7 @@ public final class PodGroupIndex implements PodGroups {
     if (member != null && member.gated != gated) {
       member.gated = gated;
       if (member.group != null) {
-        member.group.gateChanged();
+        member.group.gateChanged(member);
       }
     }
   }

@@ -89,6 +89,25 @@ class GangQueuesScenarioTest {
   }
 
   @Test
+  void aGangTakesAFurtherMemberOfAnotherSubgroupInsteadOfAGatedOne() {
+    List<Map<String, Object>> subGroups = List.of(Map.of("name", "s0", "minMember", 1), Map.of("name", "s1", "minMember", 1));
+    fair(3, nodes(1, 1, 1)).with(kaiGroup("g", 3).withSpec(new KaiPodGroup.Spec("a", null, null, 3, null, subGroups, null)))
+        .when("b loses its quota", stage -> stage.update(KaiQueue.of("b", "").withQuota("cpu", 0)))
+        .running(single("b", "n0"), single("b", "n1"), single("b", "n2"))
+        .arrives(kaiMembers("g", 4,
+            (pod, i) -> (i == 0 ? pod.schedulingGates("example.com/later") : pod).label("kai.scheduler/subgroup-name", "s" + i / 2)))
+        .after(GONE).then(bound("g", 3)).run();
+  }
+
+  @Test
+  void aMemberWhoseGateOpensTakesThePlaceOfOneThatIsStillGated() {
+    fair(2, nodes(1, 1, 1, 1)).with(gang("g", "a", 2)).running(single("b", "n0"), single("b", "n1"), single("b", "n2"), single("b", "n3"))
+        .arrives(kaiMembers("g", 3, (pod, i) -> i > 0 ? pod.schedulingGates("example.com/later") : pod)).after(GONE).then(evicted())
+        .when("the last gate opens", stage -> stage.changePod("g-2", pod -> pod.editSpec().withSchedulingGates(List.of()).endSpec()))
+        .after(GONE).then(bound("g", 2)).run();
+  }
+
+  @Test
   void aGangPreemptsWithoutItsGatedSpareMember() {
     fair(2, nodes(1, 1)).with(gang("g", "a", 2)).running(single("a", "n0"), single("a", "n1")).arrives(withGatedSpareMember()).after(GONE)
         .then(bound("g", 2)).run();

@@ -53,7 +53,8 @@ public final class Gangs {
 
   private record CoreInputs(List<PodInfo> core, @Nullable Object inputs) {}
 
-  private record Answer(List<PodInfo> core, @Nullable Hold hold, QueueAmounts demand) {}
+  /** The check of the chosen members. It holds as long as the group has this core. */
+  private record Answer(List<PodInfo> core, List<PodInfo> chosen, @Nullable Hold hold, QueueAmounts demand) {}
 
   Gangs(Handle handle, SchedulerQueues queues, LimitPreemption preemption) {
     this.preemption = preemption;
@@ -174,7 +175,8 @@ public final class Gangs {
           .forEach(queue -> kept.merge(queue.name(), QueueUsage.placed(queues.accounting().amountsOf(amounts), job.preemptible()),
               QueueUsage::plus));
     });
-    List<QueuePod> core = missingCoreOf(pod).stream().map(queues::counted).filter(Objects::nonNull).toList();
+    Answer gang = answer(pod);
+    List<QueuePod> core = (gang == null ? missingCoreOf(pod) : gang.chosen).stream().map(queues::counted).filter(Objects::nonNull).toList();
     Hold hold = new CapacityCheck(
         queues.accounting(), (unused, queue) -> queues.planned().reserved(queue).plus(kept.getOrDefault(queue, QueueUsage.ZERO)))
         .holdTogether(core.isEmpty() ? List.of(counted) : core, queues.accounting().amountsOf(start.toCome()));
@@ -240,7 +242,7 @@ public final class Gangs {
   private Answer check(List<PodInfo> core, List<PodInfo> chosen) {
     List<QueuePod> pods = chosen.stream().flatMap(member -> Stream.ofNullable(queues.counted(member)))
         .filter(member -> !member.placed() && !queues.planned().isReserved(member)).toList();
-    return new Answer(core, queues.planned().newCapacityCheck().holdTogether(pods),
+    return new Answer(core, chosen, queues.planned().newCapacityCheck().holdTogether(pods),
         queues.demandOf(pods.stream().map(queues::info).toList()));
   }
 

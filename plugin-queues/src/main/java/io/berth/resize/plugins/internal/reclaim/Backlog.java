@@ -112,12 +112,11 @@ public final class Backlog implements Remedies.Reclaiming {
 
   /** Records that a plugin wants the pod to preempt in its queue. Only then may a reclaim preempt for it, or for its gang. */
   public void triesToPreempt(PodInfo pod) {
-    Entry entry = entry(pod);
-    PodGroupState gang = entry.triedToPreempt || !shared.limits.held().contains(pod) ? null : handle.podGroups().of(pod);
+    entry(pod).triedToPreempt = true;
+    PodGroupState gang = shared.limits.held().contains(pod) ? handle.podGroups().of(pod) : null;
     if (gang != null) {
       gang.missingCore().forEach(this::entry); // one member searches for a gang that a limit holds
     }
-    entry.triedToPreempt = true;
   }
 
   boolean hasTriedToPreempt(PodInfo pod) {

@@ -96,10 +96,19 @@ final class Candidates {
     });
   }
 
-  /** Returns the earliest end of a protection among a queue's pods. It is kept for all that ask with equal inputs. */
+  /** Returns the earliest end of a protection among a queue's pods, or {@code MIN} if one has none. Equal inputs share the answer. */
   Instant protectedUntil(Object inputs, QueueShare queue, Function<Candidate, Instant> endOfProtection) {
-    return protections.computeIfAbsent(inputs,
-        unused -> of(queue).stream().map(endOfProtection).min(Instant::compareTo).orElse(Instant.MAX));
+    return protections.computeIfAbsent(inputs, unused -> {
+      Instant first = Instant.MAX;
+      for (Candidate pod : of(queue)) {
+        Instant end = endOfProtection.apply(pod);
+        if (end.equals(Instant.MIN)) {
+          return end;
+        }
+        first = end.isBefore(first) ? end : first;
+      }
+      return first;
+    });
   }
 
   private List<PodInfo> podsOf(QueueShare queue) {
