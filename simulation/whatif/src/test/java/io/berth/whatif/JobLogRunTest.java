@@ -171,7 +171,7 @@ class JobLogRunTest {
   void rowsThatAreLeftOutOrRoundedUpAreGuesses() throws IOException {
     SimulationResult result = playing("0,owner,0,1h\n0,owner,1,0\n0,owner,9,1h\n").run();
 
-    assertThat(String.join("\n", result.guesses())).contains("jobs.csv:2: gpus: is 0; the job is left out",
+    assertThat(String.join("\n", result.guesses())).contains("jobs.csv:2: gpus: is 0, or missing; the job is left out",
         "jobs.csv:3: run_time: is less than a second", "jobs.csv:4: gpus: 9 GPUs cannot be divided evenly among 2 nodes; the job gets 10");
   }
 

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden not API
  */
 public final class DocumentTree {
+  private static final Pattern DIGITS = Pattern.compile("\\d+");
 
   private final Tokens tokens;
   private final BiConsumer<Integer, String> duplicateKey;
@@ -79,6 +81,9 @@ public final class DocumentTree {
       String key = tokens.text();
       int line = tokens.line();
       Object value = value(tokens.next());
+      if (value == null && !map.isEmpty() && DIGITS.matcher(key).matches()) { // as in {quota: 4,5}
+        throw new MalformedException(line, "the comma before " + key + " ends the number", "write it like 4.5 or 1000");
+      }
       if ((value == null ? map.remove(key) : map.put(key, value)) != null) {
         duplicateKey.accept(line, key);
       }

@@ -6,6 +6,8 @@ import java.util.List;
 /** Keeps what is wrong with the object that is being read until its name is known. */
 final class ObjectIssues implements Binder.Issues {
 
+  private static final String UNKNOWN_FIELD = "unknown field";
+
   private record Issue(boolean error, int line, String field, String what, String advice, String pattern) {}
 
   private final Problems problems;
@@ -29,7 +31,7 @@ final class ObjectIssues implements Binder.Issues {
   @Override
   public void unknownField(int line, String field, String pattern) {
     String advice = adviceOnSpaces(field, "check its spelling and place");
-    pending.add(new Issue(false, line, field, "unknown field", "it is ignored; " + advice, pattern));
+    pending.add(new Issue(false, line, field, UNKNOWN_FIELD, "it is ignored; " + advice, pattern));
   }
 
   /** Returns the advice for text that was not understood: a space that is pasted from a web page cannot be seen. */
@@ -70,10 +72,21 @@ final class ObjectIssues implements Binder.Issues {
 
   /** Tells all of them as problems of one object. */
   void tell(Origin origin, String kind, String subject) {
+    tell(origin, kind, subject, false);
+  }
+
+  /**
+   * Tells all of them as problems of one object.
+   *
+   * @param handWritten whether no API server has seen the object. An unknown field is then likely misspelt, and may change the answer
+   */
+  void tell(Origin origin, String kind, String subject, boolean handWritten) {
     for (Issue issue : pending) {
       var problem = new Problem(origin.atLine(issue.line), subject, issue.field, issue.what, issue.advice);
       if (issue.error) {
         problems.error(problem);
+      } else if (handWritten && issue.what.equals(UNKNOWN_FIELD)) {
+        problems.guess(issue.what + " " + kind + " " + issue.pattern, problem);
       } else {
         problems.warning(issue.what + " " + kind + " " + issue.pattern, problem);
       }

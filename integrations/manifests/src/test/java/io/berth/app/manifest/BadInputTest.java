@@ -3,6 +3,10 @@ package io.berth.app.manifest;
 import static io.berth.app.manifest.ManifestReaderTest.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.resize.kai.KaiQueue;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BadInputTest {
@@ -107,6 +111,25 @@ class BadInputTest {
             "in.yaml:8: document 1: Pod default/a: spec.containers[0].resource: unknown field; it is ignored; check its spelling and place (3 times; this is the first)",
             "in.yaml:11: document 1: Pod default/a: status2: unknown field; it is ignored; check its spelling and place");
     assertThat(reading.problems().warningCount()).isEqualTo(4);
+  }
+
+  @Test
+  void anUnknownFieldIsAGuessUnlessAnApiServerHasAcceptedIt() {
+    String object = "apiVersion: v1\nkind: Node\nmetadata: {name: n1%s}\nspec: {taint: []}\n";
+
+    assertThat(Reading.of(object.formatted("")).problems().guesses()).singleElement().asString().contains("spec.taint: unknown field");
+    assertThat(Reading.of(object.formatted(", uid: u1")).problems().guesses()).isEmpty();
+  }
+
+  @Test
+  void aDecimalCommaInACustomObjectIsAnError() {
+    String queue = "apiVersion: scheduling.run.ai/v2\nkind: Queue\nmetadata: {name: a}\nspec: {resources: {gpu: {quota: 4,5}}}\n";
+    var problems = new Problems();
+
+    new ManifestReader(manifest -> {}, problems, (source, bytes, objects) -> {}, List.of(KaiQueue.KIND))
+        .read(List.of(new Source("in.yaml", 0, true, () -> new ByteArrayInputStream(queue.getBytes(StandardCharsets.UTF_8)))));
+
+    assertThat(problems.errors()).singleElement().asString().contains("in.yaml:4", "the comma before 5 ends the number; write it like 4.5");
   }
 
   @Test

@@ -72,6 +72,11 @@ final class CsvTable {
       return header.titlesOf(column).stream().findFirst().orElse(column);
     }
 
+    /** Returns the file's own titles of all columns. */
+    List<String> titles() {
+      return header.titles();
+    }
+
     /** The value in a column. */
     String text(String column) {
       return values.get(header.names().indexOf(column));

@@ -18,7 +18,7 @@ final class DateText {
   private static final Pattern DATE =
       Pattern.compile("(?<first>\\d{4}|\\d{1,2})(?<mark>[-/.])(?<second>\\d{1,2})\\k<mark>(?<third>\\d{1,4})"
           + "(?:(?:T|,? +)(?<hour>\\d{1,2}):(?<minute>\\d{2})(?::(?<seconds>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)?"
-          + " ?(?<half>[AP]M)? ?(?:Z|UTC|GMT)?(?<offset>[-+]\\d{2}(?::?\\d{2})?)?(?: UTC)?)?");
+          + " ?(?<half>[AP]M)? ?(?<utc>Z|UTC|GMT)?(?<offset>[-+]\\d{2}(?::?\\d{2})?)?(?: UTC)?)?");
 
   /** The reading of a date that ends with the year. One with dots always begins with the day. */
   enum Order {
@@ -33,6 +33,13 @@ final class DateText {
     long dayFirst = texts.stream().filter(text -> parse(text, Order.DAY_FIRST) != null).count();
     long monthFirst = texts.stream().filter(text -> parse(text, Order.MONTH_FIRST) != null).count();
     return dayFirst == monthFirst ? List.of(Order.values()) : List.of(dayFirst > monthFirst ? Order.DAY_FIRST : Order.MONTH_FIRST);
+  }
+
+  /** Returns whether some of the dates name no time zone, while others name one that is not UTC. */
+  static boolean mixZones(List<String> texts) {
+    List<String> zones = texts.stream().map(text -> DATE.matcher(text.toUpperCase(Locale.ROOT))).filter(Matcher::matches)
+        .map(parts -> requireNonNullElse(parts.group("offset"), requireNonNullElse(parts.group("utc"), ""))).distinct().toList();
+    return zones.contains("") && zones.stream().anyMatch(zone -> zone.matches(".*[1-9].*"));
   }
 
   /** Returns the instant, or {@code null} if the text is not a date in this order. */

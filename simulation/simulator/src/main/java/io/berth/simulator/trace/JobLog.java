@@ -51,8 +51,10 @@ public final class JobLog {
    * @param timeLimits the limits of the jobs that have one, by line
    * @param steps the number of rows that were skipped as steps of a Slurm job
    * @param titles the file's own title of each column that it has
+   * @param unreadLimits the titles of the columns that seem to have time limits, if no column was taken for those
    */
-  public record Contents(List<Entry> entries, Map<Integer, Duration> timeLimits, int steps, Map<String, String> titles) {}
+  public record Contents(List<Entry> entries, Map<Integer, Duration> timeLimits, int steps, Map<String, String> titles,
+      List<String> unreadLimits) {}
 
   private JobLog() {}
 
@@ -77,7 +79,10 @@ public final class JobLog {
     List<CsvTable.Row> jobs = withoutSteps(all);
     Map<String, String> titles = new HashMap<>();
     all.stream().limit(1).forEach(row -> JobLogColumns.ALL.stream().filter(row::has).forEach(name -> titles.put(name, row.title(name))));
-    return new Contents(entries(jobs), timeLimits(jobs), all.size() - jobs.size(), titles);
+    List<String> unreadLimits = all.isEmpty() || titles.containsKey(TIME_LIMIT) || columns.containsKey(TIME_LIMIT)
+        ? List.of()
+        : all.get(0).titles().stream().filter(title -> JobLogColumns.looksLikeTimeLimit(title) && !titles.containsValue(title)).toList();
+    return new Contents(entries(jobs), timeLimits(jobs), all.size() - jobs.size(), titles, unreadLimits);
   }
 
   private static List<CsvTable.Row> withoutSteps(List<CsvTable.Row> rows) {
@@ -91,7 +96,7 @@ public final class JobLog {
     List<Entry> entries = new ArrayList<>();
     for (CsvTable.Row row : rows) {
       int gpus = hasValue(row, GPUS) ? gpus(row) : 0;
-      Duration runTime = hasValue(row, RUN_TIME) ? inUnitOfTitle(runTimes, row, RUN_TIME) : Duration.ZERO;
+      Duration runTime = hasValue(row, RUN_TIME) ? runTimes.duration(row) : Duration.ZERO;
       boolean played = gpus > 0 && !runTime.isZero(); // any other job may lack its submission and team
       Duration submission = played || hasValue(row, SUBMIT) ? submissions.sinceStart(row) : Duration.ZERO;
       var entry = new Entry(row.line(), submission, played ? row.name(TEAM) : row.text(TEAM), gpus, runTime);
@@ -124,19 +129,15 @@ public final class JobLog {
     var column = new TimeColumn(TIME_LIMIT, rows);
     Map<Integer, Duration> limits = new HashMap<>();
     for (CsvTable.Row row : rows) {
-      if (isNumber(row, TIME_LIMIT) && JobLogColumns.secondsPerUnit(row.title(TIME_LIMIT)).isEmpty()) {
+      if (isNumber(row, TIME_LIMIT) && JobLogColumns.unitOf(row.title(TIME_LIMIT)).isEmpty()) {
         row.wrong(TIME_LIMIT, "\"" + row.text(TIME_LIMIT) + "\" may be seconds, or minutes as in Slurm",
             "name the column time_limit_s or time_limit_min, or ignore it with --job-log-columns time_limit=");
         break;
       }
-      limits.put(row.line(), inUnitOfTitle(column, row, TIME_LIMIT));
+      limits.put(row.line(), column.duration(row));
     }
     limits.values().removeIf(Duration::isZero);
     return limits;
-  }
-
-  private static Duration inUnitOfTitle(TimeColumn times, CsvTable.Row row, String column) {
-    return times.duration(row, isNumber(row, column) ? JobLogColumns.secondsPerUnit(row.title(column)).orElse(1) : 1);
   }
 
   private static boolean isNumber(CsvTable.Row row, String column) {

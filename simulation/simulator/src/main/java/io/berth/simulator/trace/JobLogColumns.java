@@ -1,10 +1,11 @@
 package io.berth.simulator.trace;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -23,8 +24,8 @@ final class JobLogColumns {
   private static final String SECONDS = "\\(?(s|secs?|seconds)\\)?";
   private static final String MINUTES = "\\(?(mins?|minutes)\\)?";
   private static final String IN_SECONDS = "(_?" + SECONDS + ")?";
-  private static final Pattern TITLE_IN_SECONDS = Pattern.compile(".*[_(]" + SECONDS);
-  private static final Pattern TITLE_IN_MINUTES = Pattern.compile("timelimitraw|.*[_(]" + MINUTES);
+  private static final String IN_OTHER_UNIT = "_?[(\\[]?(ms|milliseconds|mins?|minutes|h|hrs?|hours|days)[)\\]]?";
+  private static final Pattern LIKE_A_LIMIT = Pattern.compile(".*(time.*lim|wall_?time|deadline|timeout).*");
   /** The name of a column that is not read, although its title is one of {@link #ALL}. */
   private static final String UNREAD = "(unread)";
 
@@ -34,6 +35,20 @@ final class JobLogColumns {
     }
   }
 
+  /** An abbreviation must be a word of its own, while a full name may end any title. */
+  private record Unit(Duration length, Pattern titles) {
+    Unit(Duration length, String abbreviations, String names) {
+      this(length, Pattern.compile("((.*[_(\\[])?(" + abbreviations + ")|.*(" + names + "))[)\\]]?"));
+    }
+  }
+
+  private static final List<Unit> UNITS = List.of(
+      new Unit(Duration.ofMillis(1), "ms", "millis|milliseconds"),
+      new Unit(Duration.ofSeconds(1), "s|secs?", "seconds"),
+      new Unit(Duration.ofMinutes(1), "mins?", "minutes|timelimitraw"),
+      new Unit(Duration.ofHours(1), "h|hrs?|hour", "hours"),
+      new Unit(Duration.ofDays(1), "d", "days"));
+
   /** A synonym counts only if the column has not been found by its name, or by an earlier synonym. */
   private static final List<Synonym> SYNONYMS = List.of(
       new Synonym(SUBMIT, "(submit|submitted|submission)(_?(time|at|date))?" + IN_SECONDS),
@@ -42,8 +57,10 @@ final class JobLogColumns {
       new Synonym(GPUS, "alloc_?tres"),
       new Synonym(RUN_TIME, "(run(_?time)?|duration|elapsed)" + IN_SECONDS),
       new Synonym(RUN_TIME, "elapsedraw"),
+      new Synonym(RUN_TIME, "(run(_?time)?|duration|elapsed)" + IN_OTHER_UNIT),
       new Synonym(TIME_LIMIT, "time_?limit" + IN_SECONDS),
       new Synonym(TIME_LIMIT, "time_?limit_?(raw|" + MINUTES + ")"),
+      new Synonym(TIME_LIMIT, "time_?limit" + IN_OTHER_UNIT),
       new Synonym(JOB_ID, "jobid(raw)?"));
 
   private JobLogColumns() {}
@@ -70,12 +87,13 @@ final class JobLogColumns {
     return names;
   }
 
-  /** Returns the seconds in the unit that a title names, as {@code time_limit_min} does. */
-  static OptionalInt secondsPerUnit(String title) {
+  /** Returns the unit that a title names, as {@code time_limit_min} does. */
+  static Optional<Duration> unitOf(String title) {
     String name = CsvHeader.normalised(title);
-    if (TITLE_IN_MINUTES.matcher(name).matches()) {
-      return OptionalInt.of(60);
-    }
-    return TITLE_IN_SECONDS.matcher(name).matches() ? OptionalInt.of(1) : OptionalInt.empty();
+    return UNITS.stream().filter(unit -> unit.titles.matcher(name).matches()).map(Unit::length).findFirst();
+  }
+
+  static boolean looksLikeTimeLimit(String title) {
+    return LIKE_A_LIMIT.matcher(CsvHeader.normalised(title)).matches();
   }
 }

@@ -24,6 +24,8 @@ final class TimeColumn {
   private static final Duration EARLIEST_UNIX_TIME = Duration.ofSeconds(1_000_000_000);
   /** A spreadsheet's number for a time in the years 2009 to 2064: the days since 1900, with a fraction unless it is midnight. */
   private static final Pattern SERIAL_DATE = Pattern.compile("[45]\\d{4}([.,]\\d+)?");
+  private static final Pattern COMPACT_DATE = Pattern.compile("20\\d\\d(0[1-9]|1[0-2])(0[1-9]|[12]\\d|3[01])");
+  private static final Duration SECOND = Duration.ofSeconds(1);
 
   static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,' ]*([eE][-+]?\\d+)?");
   private static final Pattern DECIMAL = Pattern.compile("\\d{1,18}[.,]\\d{1,18}");
@@ -38,7 +40,10 @@ final class TimeColumn {
   private final Set<Character> decimalMarks;
   private final List<DateText.Order> orders;
   private final boolean hasDates;
-  private final boolean hasSerialDates;
+  /** The unit of a bare number, which the column's title may name. */
+  private final Duration unit;
+  /** Why all values of the column can be read in two ways, if they can. */
+  private final @Nullable String doubtOfAll;
   /** The start of the run: since 1970 for dates and Unix times, and zero otherwise. */
   private final Duration start;
   private boolean reportedDoubt;
@@ -47,12 +52,23 @@ final class TimeColumn {
     this.column = column;
     List<String> texts = rows.stream().map(row -> row.text(column)).toList();
     decimalMarks = texts.stream().filter(TimeColumn::showsDecimalMark).map(TimeColumn::lastMark).collect(Collectors.toSet());
-    hasSerialDates = !decimalMarks.isEmpty() && texts.stream().allMatch(text -> SERIAL_DATE.matcher(text).matches());
+    unit = rows.stream().findFirst().flatMap(row -> JobLogColumns.unitOf(row.title(column))).orElse(SECOND);
+    doubtOfAll = doubtOf(texts, !decimalMarks.isEmpty());
     orders = DateText.likeliestOrders(texts);
     hasDates = 2 * texts.stream().filter(text -> DateText.parse(text, orders.get(0)) != null).count() > texts.size();
     Duration earliest =
         rows.stream().map(row -> time(row.silent())).filter(Objects::nonNull).min(Comparator.naturalOrder()).orElse(Duration.ZERO);
     start = hasDates || earliest.compareTo(EARLIEST_UNIX_TIME) >= 0 ? earliest : Duration.ZERO;
+  }
+
+  private static @Nullable String doubtOf(List<String> texts, boolean hasFractions) {
+    if (hasFractions && texts.stream().allMatch(text -> SERIAL_DATE.matcher(text).matches())) {
+      return "may be seconds or a spreadsheet's number for a date";
+    }
+    if (texts.stream().allMatch(text -> COMPACT_DATE.matcher(text).matches())) {
+      return "may be seconds or a date";
+    }
+    return DateText.mixZones(texts) ? "is in a column in which only some rows name their time zone" : null;
   }
 
   private static boolean showsDecimalMark(String text) {
@@ -72,9 +88,9 @@ final class TimeColumn {
     Duration time = time(row);
     if (time != null && time.minus(start).compareTo(EARLIEST_UNIX_TIME) >= 0) {
       row.wrong(column, "\"" + row.text(column) + "\" is more than 30 years after the earliest row", "correct one of them");
-    } else if (!reportedDoubt && (hasSerialDates || readings(row).size() > 1)) {
+    } else if (!reportedDoubt && (doubtOfAll != null || readings(row).size() > 1)) {
       reportedDoubt = true;
-      String doubt = hasSerialDates ? "may be seconds or a spreadsheet's number for a date" : "may begin with the day or the month";
+      String doubt = Objects.requireNonNullElse(doubtOfAll, "may begin with the day or the month");
       row.wrong(column, "\"" + row.text(column) + "\" " + doubt, "give whole seconds, or save the dates like 2026-03-02 09:30:00");
     }
     return time == null ? Duration.ZERO : time.minus(start);
@@ -83,7 +99,7 @@ final class TimeColumn {
   private @Nullable Duration time(CsvTable.Row row) {
     String text = row.text(column);
     if (!hasDates) {
-      return length(row, 1, "give all rows seconds, or all a date like 2026-03-02 09:30:00");
+      return length(row, "give all rows seconds, or all a date like 2026-03-02 09:30:00");
     }
     List<Instant> readings = readings(row);
     if (readings.isEmpty()) {
@@ -98,12 +114,12 @@ final class TimeColumn {
     return orders.stream().map(order -> DateText.parse(row.text(column), order)).filter(Objects::nonNull).distinct().toList();
   }
 
-  /** Returns a length of time, multiplied by the factor of its unit; zero after reporting an error. */
-  Duration duration(CsvTable.Row row, int factor) {
-    return Objects.requireNonNullElse(length(row, factor, "give seconds, or write it like 1h30m, 01:30:00 or 2-01:30:00"), Duration.ZERO);
+  /** Returns a length of time; zero after reporting an error. */
+  Duration duration(CsvTable.Row row) {
+    return Objects.requireNonNullElse(length(row, "give seconds, or write it like 1h30m, 01:30:00 or 2-01:30:00"), Duration.ZERO);
   }
 
-  private @Nullable Duration length(CsvTable.Row row, int factor, String advice) {
+  private @Nullable Duration length(CsvTable.Row row, String advice) {
     String text = row.text(column);
     Matcher clock = CLOCK.matcher(text);
     Matcher grouped = GROUPED_DECIMAL.matcher(text);
@@ -124,11 +140,12 @@ final class TimeColumn {
         return null;
       }
     }
-    if (length != null && length.compareTo(LONGEST.dividedBy(factor)) > 0) {
+    long millisPerUnit = (NUMBER.matcher(text).matches() ? unit : SECOND).toMillis();
+    if (length != null && length.compareTo(LONGEST.multipliedBy(1000).dividedBy(millisPerUnit)) > 0) {
       row.wrong(column, text + " is more than 100 years", "give times in seconds");
       return null;
     }
-    return length == null ? null : length.multipliedBy(factor);
+    return length == null ? null : length.multipliedBy(millisPerUnit).dividedBy(1000);
   }
 
   private static Duration seconds(String decimal) {

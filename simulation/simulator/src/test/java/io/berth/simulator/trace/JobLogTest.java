@@ -69,6 +69,41 @@ class JobLogTest {
     assertThat(read(HEADER + "0;a;1;" + text)).extracting(JobLog.Entry::runTime).containsExactly(Duration.ofHours(25).plusMinutes(30));
   }
 
+  @ParameterizedTest
+  @CsvSource({"run_time (h), 1.5", "Duration [hours], 1.5", "run_min, 90", "duration_ms, 5400000", "run_time_h, 90m"})
+  void aBareNumberHasTheUnitOfItsTitle(String title, String text) throws IOException {
+    assertThat(read("submit,team,gpus," + title + "\n0,a,1," + text)).extracting(JobLog.Entry::runTime)
+        .containsExactly(Duration.ofMinutes(90));
+  }
+
+  @Test
+  void aChosenColumnHasTheUnitOfItsTitleToo() throws IOException {
+    JobLog.Contents log = read("at_ms,team,gpus,hours,Time Limit (days)\n1773403200000,a,1,9,2\n1773403260000,a,1,9,2",
+        Map.of("submit", "at_ms", "run_time", "hours"));
+
+    assertThat(log.entries()).last().isEqualTo(new JobLog.Entry(3, Duration.ofMinutes(1), "a", 1, Duration.ofHours(9)));
+    assertThat(log.timeLimits()).containsEntry(2, Duration.ofDays(2));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      20260302                  | 20260305         | may be seconds or a date
+      2026-03-02T07:00:00+02:00 | 2026-03-02 09:00 | only some rows name their time zone
+      """)
+  void submissionsThatCannotBeTrustedAreOneError(String first, String second, String cause) throws IOException {
+    read(HEADER + first + ";a;1;1\n" + second + ";a;1;1");
+
+    assertThat(problems).singleElement().asString().contains(cause);
+  }
+
+  @Test
+  void anUnreadColumnThatLooksLikeTimeLimitsIsNamedUnlessTheUserHasTurnedThemOff() throws IOException {
+    String text = "submit,team,gpus,run_time,time_limt,memory_limit\n0,a,1,9,1h,4";
+
+    assertThat(read(text, Map.of()).unreadLimits()).containsExactly("time_limt");
+    assertThat(read(text, Map.of("time_limit", "")).unreadLimits()).isEmpty();
+  }
+
   @Test
   void threeDecimalPlacesAreReadIfAnotherRowShowsTheDecimalMark() throws IOException {
     assertThat(read(HEADER + "0;a;1;1,250\n0;a;1;7,5")).extracting(JobLog.Entry::runTime)
@@ -201,7 +236,7 @@ class JobLogTest {
 
   @Test
   void aColumnInAnotherUnitIsNotTakenForSeconds() throws IOException {
-    assertThat(read("submit,team,gpus,run time (h)\n0,a,1,2")).isEmpty();
+    assertThat(read("submit,team,gpus,run time (weeks)\n0,a,1,2")).isEmpty();
     assertThat(problems).singleElement().asString().startsWith("1: has no column run_time");
   }
 }

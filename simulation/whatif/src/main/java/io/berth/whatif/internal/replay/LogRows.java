@@ -42,12 +42,15 @@ final class LogRows {
         problems.guess("job without run time", problem(row, "run_time", "is less than a second, or missing", "the job is left out"));
       } else if (row.gpus() == 0) {
         neverRan.put(row.line(), "no GPUs in the log");
-        problems.guess("job without GPUs", problem(row, "gpus", "is 0", "the job is left out"));
+        problems.guess("job without GPUs", problem(row, "gpus", "is 0, or missing", "the job is left out"));
       }
     }
     if (neverRan.size() == log.entries().size() && !problems.hasErrors()) {
       refuse("has no jobs", "give a row for each job, with its GPUs and run time");
     }
+    log.unreadLimits()
+        .forEach(title -> problems.guess("unread limits", Problem.ofFile(file.toString(), "the column \"" + title + "\" is not read",
+            "if it has the time limits, name it with --job-log-columns time_limit=TITLE; time_limit= says that there are none")));
     if ("AllocTRES".equalsIgnoreCase(log.titles().get("gpus")) && !log.titles().containsKey("job_id")) {
       problems.guess("steps",
           Problem.ofFile(file.toString(), "has no column JobID, so any steps count as jobs", "add it to sacct's format"));

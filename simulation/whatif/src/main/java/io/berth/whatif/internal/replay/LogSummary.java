@@ -24,7 +24,8 @@ record LogSummary(Path file, int jobs, int teams, Duration span, double gpuHours
   static LogSummary of(Path file, JobLog.Contents log, List<JobLog.Entry> jobs) {
     LongSummaryStatistics submissions = jobs.stream().mapToLong(job -> job.submission().toSeconds()).summaryStatistics();
     double gpuSeconds = jobs.stream().mapToDouble(job -> job.gpus() * (job.runTime().toMillis() / 1000.0)).sum();
-    return new LogSummary(file, jobs.size(), (int) jobs.stream().map(JobLog.Entry::team).distinct().count(),
+    return new LogSummary(file, jobs.size(),
+        (int) jobs.stream().map(JobLog.Entry::team).distinct().map(TeamNames::asName).distinct().count(),
         Duration.ofSeconds(submissions.getMax() - submissions.getMin()), gpuSeconds / 3600,
         (int) jobs.stream().filter(job -> log.timeLimits().containsKey(job.line())).count(), log.steps());
   }

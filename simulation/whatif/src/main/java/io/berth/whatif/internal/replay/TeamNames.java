@@ -50,7 +50,7 @@ final class TeamNames {
   }
 
   /** Returns the text in lower case, without accents, and with hyphens between words: {@code Vision Lab} becomes {@code vision-lab}. */
-  private static String asName(String text) {
+  static String asName(String text) {
     return Normalizer.normalize(text, Normalizer.Form.NFKD).toLowerCase(Locale.ROOT).replaceAll("\\p{M}", "")
         .replaceAll("[^\\p{L}\\p{N}]+", "-").replaceAll("^-|-$", "");
   }
