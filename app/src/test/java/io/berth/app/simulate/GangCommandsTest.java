@@ -125,6 +125,20 @@ final class GangCommandsTest {
     assertThat(simulate(input, "--config", config("berth", "QueueCapacity")).get("warnings").toString()).contains("is a gang");
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 3, false", "5, 0, true"})
+  void aJobWhoseMinimumIsAboveItsParallelismIsToldSo(int minimum, int placed, boolean told) throws IOException {
+    String job = """
+        {apiVersion: batch/v1, kind: Job, metadata: {name: j, labels: {kai.scheduler/queue: q},
+         annotations: {kai.scheduler/batch-min-member: "%d"}}, spec: {parallelism: 3, template: {
+         spec: {schedulerName: berth, restartPolicy: Never, containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}}}
+        ---
+        """.formatted(minimum);
+    JsonNode answer = simulate(node("n1", "a", 8) + job + QUEUE, "--config", config("berth", "QueueCapacity", "KaiPodGroups"));
+    assertThat(placed(answer)).isEqualTo(placed);
+    assertThat(answer.toString().contains("can never start, since its minimum is above its parallelism")).isEqualTo(told);
+  }
+
   @Test
   void aVolcanoJobIsAGangByItsRule() throws IOException {
     String task = "{name: %s, replicas: %d, template: {spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}}";

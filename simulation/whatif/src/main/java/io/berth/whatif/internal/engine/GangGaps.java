@@ -108,7 +108,15 @@ final class GangGaps {
       warn(gang, ONE_BY_ONE, "enable " + KaiPodGroups.NAME + " with --config");
     } else if (setup.formats.isEmpty()) {
       warn(gang, ONE_BY_ONE, "enable " + KaiPodGroups.NAME + " or " + VolcanoPodGroups.NAME + " with --config");
+    } else if (gang.object() instanceof Job job && needsMorePodsThanItRuns(job)) {
+      warn(gang, "can never start, since its minimum is above its parallelism", "raise that, or lower " + KaiPodGroup.MIN_MEMBER);
     }
+  }
+
+  private static boolean needsMorePodsThanItRuns(Job job) {
+    String minimum = annotations(job).getOrDefault(KaiPodGroup.MIN_MEMBER, "");
+    return !annotations(job).containsKey(Workloads.CUSTOM_SOURCE) && minimum.matches("\\d{1,9}")
+        && Integer.parseInt(minimum) > requireNonNullElse(job.getSpec().getParallelism(), 1);
   }
 
   /** Checks a pod that is in a gang by a workload rule alone. On a cluster, a controller must declare that gang. */
