@@ -91,6 +91,9 @@ class DeviceChargesTest {
     put(shareableGpu("n1", "80Gi"), allocated, user("a", "c").on("n1").obj(), user("b", "c").on("n1").obj());
 
     assertThat(accounting.tree().usage("q").allocated().get(QueueResource.GPU)).isEqualByComparingTo("0.25");
+
+    accounting.remove(shareableGpu("n1", "80Gi"));
+    assertThat(accounting.tree().usage("q").allocated().get(QueueResource.GPU)).as("without its slice").isEqualByComparingTo("0.25");
   }
 
   @Test

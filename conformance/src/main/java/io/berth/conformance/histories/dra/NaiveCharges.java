@@ -37,6 +37,8 @@ public final class NaiveCharges {
   /** The least that is rightly charged, and whether nothing else is right. */
   public record Charge(long least, boolean exact) {
     static final Charge UNKNOWN = new Charge(0, false);
+    /** An allocated GPU whose slice is gone is still in use, but its size is not known. */
+    static final Charge PART_OF_A_GPU = new Charge(1, false);
 
     Charge plus(Charge other) {
       return new Charge(least + other.least, exact && other.exact);
@@ -101,7 +103,8 @@ public final class NaiveCharges {
 
   private Charge of(DeviceRequestAllocationResult result) {
     return devices.stream().filter(device -> device.pool.equals(result.getPool()) && device.bean.getName().equals(result.getDevice()))
-        .findFirst().map(device -> device.chargeFor(Devices.share(result))).orElse(Charge.UNKNOWN);
+        .findFirst().map(device -> device.chargeFor(Devices.share(result)))
+        .orElse(PoolSpec.isNetwork(result.getPool()) ? Charge.UNKNOWN : Charge.PART_OF_A_GPU);
   }
 
   private Charge of(NaiveWish wish) {
