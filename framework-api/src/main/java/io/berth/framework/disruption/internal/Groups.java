@@ -1,5 +1,6 @@
 package io.berth.framework.disruption.internal;
 
+import io.berth.framework.Handle;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
@@ -11,15 +12,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The groups of running pods, as plugins report them. Each group is read once, so this is valid for one decision. */
 public final class Groups {
+  private final Handle handle;
   private final List<PreemptionExtensions> plugins;
   private final Map<String, VictimGroup> byMember = new HashMap<>();
   private final Map<String, PluginExceptions.Failure> failures = new HashMap<>();
 
-  public Groups(List<PreemptionExtensions> plugins) {
+  public Groups(Handle handle, List<PreemptionExtensions> plugins) {
+    this.handle = handle;
     this.plugins = plugins;
   }
 
@@ -27,8 +31,9 @@ public final class Groups {
   public @Nullable VictimGroup of(PodInfo pod) {
     for (int i = 0; i < plugins.size() && !byMember.containsKey(pod.uid()); i++) {
       try {
-        VictimGroup group = plugins.get(i).groupOf(pod);
-        if (group != null) {
+        VictimGroup reported = plugins.get(i).groupOf(pod);
+        if (reported != null) {
+          VictimGroup group = relyingOnBoundMembers(reported);
           group.members().forEach(member -> byMember.putIfAbsent(member.uid(), group));
         }
       } catch (Exception e) {
@@ -36,6 +41,26 @@ public final class Groups {
       }
     }
     return byMember.get(pod.uid());
+  }
+
+  /**
+   * Keeps a group from losing the bound members that it needs while others are only reserved, since their binding may still fail. For
+   * example, a gang needs two pods, two run, and a third waits for its device. Only the third can leave alone.
+   */
+  private VictimGroup relyingOnBoundMembers(VictimGroup group) {
+    if (group.surplus() == 0 || group.members().stream().allMatch(member -> isBound(handle, member))) {
+      return group;
+    }
+    List<PodInfo> others = group.members().subList(group.leaders(), group.members().size());
+    List<PodInfo> bound = others.stream().filter(member -> isBound(handle, member)).toList();
+    List<PodInfo> members = Stream.of(group.members().subList(0, group.leaders()), bound, others).flatMap(List::stream).distinct().toList();
+    int needed = Math.max(group.leaders(), Math.min(group.minimum(), group.leaders() + bound.size()));
+    return new VictimGroup(group.name(), members, group.minimum(), needed, group.composite());
+  }
+
+  static boolean isBound(Handle handle, PodInfo member) {
+    PodInfo stored = handle.pod(member.key());
+    return stored == null || !stored.nodeName().isEmpty();
   }
 
   /** Returns the failure of a plugin that {@link #of} has asked about the pod, or {@code null}. */

@@ -132,7 +132,7 @@ final class OpenReservation implements Reservation {
     request.victims().forEach(victim -> leaving.put(victim.pod().uid(), victim.pod()));
     ownVictims = Set.copyOf(leaving.keySet());
     List<RoomRequest.Victim> running = request.victims().stream().filter(victim -> !victim.pod().terminating()).toList();
-    run = new EvictionRun(this, handle, new Groups(handle.runner().preemptionExtensions()).units(running));
+    run = new EvictionRun(this, handle, new Groups(handle, handle.runner().preemptionExtensions()).units(running));
   }
 
   /** Returns whether the room is held against all priorities, on the node and in its topology domains, as for a reclaim or plan. */

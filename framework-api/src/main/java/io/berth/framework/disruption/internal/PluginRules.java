@@ -57,8 +57,8 @@ final class PluginRules implements VictimRules {
     this.cause = cause;
     this.preemptor = preemptor;
     this.probed = plugins.stream().filter(BuiltInPlugins::isCustom).toList();
-    this.probedGroups = new Groups(probed);
-    this.groups = new Groups(plugins);
+    this.probedGroups = new Groups(room.handle(), probed);
+    this.groups = new Groups(room.handle(), plugins);
     this.signatures = SignatureCheck.of(room.handle());
     for (PreemptionExtensions plugin : plugins) {
       VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin),

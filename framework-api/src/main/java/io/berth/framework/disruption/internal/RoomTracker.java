@@ -148,7 +148,7 @@ public final class RoomTracker implements RoomService {
       refusals.addAll(PluginExceptions.get(plugin.name(), PluginExceptions.EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
           failure -> List.of(PluginRules.refusal(failure))));
     }
-    var groups = new Groups(plugins);
+    var groups = new Groups(handle(), plugins);
     VictimGroup group = groups.of(pod);
     Optional.ofNullable(groups.failureFor(pod)).map(PluginRules::refusal).ifPresent(refusals::add);
     if (group != null && !group.isElastic(pod)) {

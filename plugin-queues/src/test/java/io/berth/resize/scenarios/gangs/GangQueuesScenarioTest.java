@@ -19,7 +19,11 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.PermitDecision;
+import io.berth.framework.PermitPlugin;
+import io.berth.framework.model.PodInfo;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -118,6 +122,26 @@ class GangQueuesScenarioTest {
     kai(nodes(4, 4)).profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true))))
         .with(KaiQueue.of("a", "").withLimit("cpu", 2000), gang("g", "a", 2)).running(single("a", "n0"), single("a", "n1"))
         .arrives(withGatedSpareMember()).after(GONE).then(bound("g", 2)).run();
+  }
+
+  private record Slow(String pod) implements PermitPlugin {
+    @Override
+    public String name() {
+      return "Slow";
+    }
+
+    @Override
+    public PermitDecision permit(CycleState state, PodInfo info, String nodeName) {
+      return info.name().equals(pod) ? new PermitDecision.WaitAtMost(Duration.ofHours(1)) : new PermitDecision.Allow();
+    }
+  }
+
+  @Test
+  void aGangLosesItsReservedMemberBeforeABoundOneOfLowerPriority() {
+    PodFixture[] members = kaiMembers("g", 3, (pod, i) -> pod.priority(i == 2 ? 2 : 1));
+    kai(nodes(3)).using("Slow", handle -> new Slow("g-2")).with(kaiGroup("g", 2)).arrives(members[0], members[1]).after(SETTLE)
+        .arrives(members[2]).after(SETTLE).arrives(pod("urgent").label("kai.scheduler/queue", "q").cpu("1").priority(9)).after(GONE)
+        .then(bound("urgent", 1)).then(bound("g", 2)).then(evicted()).run();
   }
 
   @Test

@@ -103,7 +103,7 @@ final class ReclaimRound {
     this.preempting = new PreemptingReclaim(shared, this);
     this.jobs = new JobSearch(shared, this, preempting);
     this.starting = new StartingJobs(shared.queues, handle);
-    this.losses = new Losses(shared.queues, handle, new Groups(handle.runner().preemptionExtensions())::of);
+    this.losses = new Losses(shared.queues, handle, new Groups(handle, handle.runner().preemptionExtensions())::of);
     this.candidates = new Candidates(this::snapshot, shared, handle, losses);
   }
 
