@@ -67,6 +67,7 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
 
   @Override
   public void onAdd(ResourceSlice slice) {
+    reportNodesOf(slice);
     String missing = missing(slice);
     if (missing != null) {
       remove(slice.getMetadata().getName());
@@ -95,6 +96,7 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
 
   @Override
   public void onUpdate(ResourceSlice before, ResourceSlice after) {
+    reportNodesOf(before);
     onAdd(after);
     if (missing(before) == null) {
       forgetIfGone(pool(before));
@@ -103,10 +105,21 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
 
   @Override
   public void onDelete(ResourceSlice slice, boolean finalStateUnknown) {
+    reportNodesOf(slice);
     remove(slice.getMetadata().getName());
     if (missing(slice) == null) {
       warnOnce(slice);
       forgetIfGone(pool(slice));
+    }
+  }
+
+  /** Whoever holds devices for a waiting job must choose them anew, or other pods would take the new ones. */
+  private void reportNodesOf(ResourceSlice slice) {
+    String node = slice.getSpec() == null ? null : slice.getSpec().getNodeName();
+    if (node == null || node.isEmpty()) {
+      handle.nodeChanges().allChanged();
+    } else {
+      handle.nodeChanges().changed(node);
     }
   }
 
@@ -187,6 +200,7 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
     private void changed(List<TaintedSlices.Change> changes) {
       for (TaintedSlices.Change change : changes) {
         pools = pools.with(change.after());
+        reportNodesOf(change.after());
       }
       if (!changes.isEmpty()) {
         TaintedSlices.Change last = changes.get(changes.size() - 1);
