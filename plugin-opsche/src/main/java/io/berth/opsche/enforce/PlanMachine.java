@@ -92,10 +92,15 @@ final class PlanMachine implements Enforcer {
     return own == null ? restriction : new Restriction.OneNode(own);
   }
 
+  /** A turn that could not renew its room during a run would lose it to the pods that are released afterwards. */
+  private boolean looksAhead() {
+    return planner.isSearching() || (handle.planning().isInTrial() && RoomTracker.of(handle).held().isReviewingTurns());
+  }
+
   private Restriction byPlan(PodInfo pod) {
     Slots slots = slots();
     if (slots == null) {
-      return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) && !planner.isSearching() ? BLOCKED : NONE;
+      return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) && !looksAhead() ? BLOCKED : NONE;
     }
     if (slots.isNominating() || Pods.isProtected(pod)) {
       return NONE;

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -68,6 +69,7 @@ public final class HeldRoom {
   private @Nullable TurnGiver turns;
   private boolean lastResortClosed;
   private boolean turnsIgnored;
+  private boolean reviewingTurns;
 
   /** The plugin that holds room for waiting jobs. */
   public interface TurnGiver {
@@ -213,6 +215,21 @@ public final class HeldRoom {
     } finally {
       turnsIgnored = false;
     }
+  }
+
+  /** Runs a review of the turns. Its trials are about a later time, so a plugin that blocks all pods for a moment lets them pass. */
+  public boolean reviewTurns(BooleanSupplier review) {
+    reviewingTurns = true;
+    try {
+      return review.getAsBoolean();
+    } finally {
+      reviewingTurns = false;
+    }
+  }
+
+  /** Returns whether {@link #reviewTurns} is running. */
+  public boolean isReviewingTurns() {
+    return reviewingTurns;
   }
 
   private boolean isAgainst(JobRoom job, PodInfo pod) {

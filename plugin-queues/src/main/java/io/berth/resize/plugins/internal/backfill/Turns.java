@@ -283,7 +283,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
     pause = Collections.min(List.of(LONGEST_PAUSE, PAUSE_PER_NODE.multipliedBy(1 + handle.planning().currentSnapshot().nodes().size())));
     waiting.refresh();
-    if (!chooseJobs(renewAll())) {
+    if (!HeldRoom.of(handle).reviewTurns(() -> chooseJobs(renewAll()))) {
       reviewAfterPause(reviewedAt.plusSeconds(1));
     }
     reviewAfterPause(waiting.nextChange());

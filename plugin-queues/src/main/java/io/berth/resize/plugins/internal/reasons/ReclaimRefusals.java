@@ -24,6 +24,7 @@ public final class ReclaimRefusals {
       "The job evicts no pod, because its preemptionPolicy is Never; wait for pods to end, or use another priority class.")
       .withClause("the pod's preemptionPolicy is Never");
   public static final Refusal BEING_EVICTED = noVictims("the pod is being evicted");
+  public static final Refusal ENDS_FIRST = noVictims("the pod reaches its activeDeadlineSeconds about when its victims would be gone");
   public static final Refusal NO_GIVER = noVictims("no other queue has preemptible pods above its share");
   public static final Refusal TOO_FEW_MEMBERS = noVictims("too few of its pods wait");
   public static final Refusal NO_PLACEMENT = noVictims("it has no placement");

@@ -11,6 +11,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.internal.Groups;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
@@ -29,6 +30,8 @@ import io.berth.resize.plugins.internal.limits.PodShape;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueUsage;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -170,7 +173,19 @@ final class ReclaimRound {
       refuse(job, outcome.alone(), outcome.withPreemption());
       return List.of();
     }
+    if (first.isResize() && endsBeforeItsVictims(first.pod(), outcome.reclaims())) {
+      refusals.accept(first.pod(), ReclaimRefusals.ENDS_FIRST);
+      return List.of();
+    }
     return awaitsCheaperVictims(job, outcome.reclaims()) ? List.of() : outcome.reclaims();
+  }
+
+  /** The deadline of a pod that grows is running already, so the pod may be gone when it has its room. */
+  private boolean endsBeforeItsVictims(PodInfo pod, List<ReclaimChoice> found) {
+    Long deadline = pod.pod().getSpec().getActiveDeadlineSeconds();
+    Instant start = pod.startTime();
+    return deadline != null && start != null && JobReclaim.victims(found)
+        .anyMatch(victim -> Duration.between(start, LeavingPods.dueAt(victim, handle.timers().now())).toSeconds() >= deadline);
   }
 
   /** Refuses and charges a job that waits for {@link CheaperVictims}, and returns whether it does. */
