@@ -75,13 +75,14 @@ record Backlog(int gangSize, boolean queued) {
 
   /** Returns the pods that hold all GPUs, pool by pool. Consecutive pods are on different nodes. */
   private List<Pod> running(int nodes) {
+    String start = Instant.now().plus(1, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS).toString(); // too young in the last run too
     List<Pod> pods = new ArrayList<>();
     for (int pool = 0; pool < POOLS; pool++) {
       for (int used = 0; used < GPUS_PER_NODE; used += gpus(pool)) {
         for (int node = pool; node < nodes; node += POOLS) {
           int i = pods.size();
           Pod pod = Pods.running(shaped(i, pool, i / gangSize % SIZES), i, node);
-          pod.getStatus().setStartTime(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString()); // too young to be reclaimed
+          pod.getStatus().setStartTime(start);
           pods.add(member(pod, "running-", i, runningQueue(i)));
         }
       }
