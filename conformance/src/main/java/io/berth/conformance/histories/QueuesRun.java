@@ -18,7 +18,6 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.berth.whatif.internal.plan.Question;
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -290,8 +289,9 @@ final class QueuesRun implements ThemeRun, WorldObserver {
       List<String> path = queues.path(victim.pod());
       boolean takenNow = room.causeOf(victim) == EvictionCause.RECLAIM && !victim.terminating() && !room.request().isResumed();
       Pod winner = room.winners().get(0).pod();
-      Node node = known.node(victim.nodeName());
-      boolean runsInWinnersPool = node != null && !queues.isOutsideItsPool(winner, node);
+      boolean runsInWinnersPool = room.victims().stream() // a gang that is taken for one member leaves whole
+          .filter(other -> other.uid().equals(victim.uid()) || ThemeRun.areSiblings(others, other.pod(), victim.pod()))
+          .flatMap(other -> Stream.ofNullable(known.node(other.nodeName()))).anyMatch(node -> !queues.isOutsideItsPool(winner, node));
       if (takenNow && !path.isEmpty() && !runsInWinnersPool && !queues.poolOf(victim.pod()).equals(queues.poolOf(winner))) {
         here.violated("node pool", "pod " + victim.key() + " is reclaimed for a pod of another node pool");
       }
