@@ -2,8 +2,10 @@ package io.berth.conformance.histories;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Instant;
 import java.util.Set;
 
 /** How far a pod has come. */
@@ -23,6 +25,12 @@ public final class PodStates {
   /** Whether the pod runs no more and never will. */
   public static boolean isEnded(Pod pod) {
     return ENDED.contains(pod.getStatus().getPhase());
+  }
+
+  /** Returns whether a pod on the node has been deleted, and its grace period is not over. A rest may end just after an eviction. */
+  public static boolean hasPodInGracePeriod(World world, String node) {
+    return world.cluster().list(ResourceKind.PODS).stream().filter(pod -> node.equals(pod.getSpec().getNodeName()))
+        .anyMatch(pod -> pod.isMarkedForDeletion() && Instant.parse(pod.getMetadata().getDeletionTimestamp()).isAfter(world.time().now()));
   }
 
   /** Whether the scheduler has a place to find for the pod. */

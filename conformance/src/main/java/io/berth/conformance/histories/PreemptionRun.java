@@ -237,7 +237,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
         long tried = triedAt.getOrDefault(pod.getMetadata().getUid(), 0L);
         String node =
             fit.nodeWithoutLower(here, pod, priority, hearsNothingOf(here, pod), other -> placedAt.getOrDefault(other, 0L) > tried);
-        if (node != null) {
+        if (node != null && !PodStates.hasPodInGracePeriod(here, String.valueOf(pod.getStatus().getNominatedNodeName()))) {
           here.violated("preemption", "pod " + pod.getMetadata().getName() + " waits, and could preempt pods on node " + node);
         }
       }

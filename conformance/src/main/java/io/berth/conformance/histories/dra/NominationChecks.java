@@ -323,7 +323,7 @@ final class NominationChecks implements WorldObserver {
     for (Node node : world.cluster().list(ResourceKind.NODES)) {
       String name = node.getMetadata().getName();
       for (String claim : DynamicResourcesInvariants.outstanding(handle, name)) {
-        if (!abandoned.contains(claim)) {
+        if (!abandoned.contains(claim) && !PodStates.hasPodInGracePeriod(world, name)) {
           world.violated(RULE, "claim " + claim + " is to be released on node " + name + ", and never is");
         }
       }
