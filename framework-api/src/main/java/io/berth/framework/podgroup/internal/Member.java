@@ -33,7 +33,7 @@ final class Member {
   Phase phase = Phase.LEAVING;
   boolean succeeded;
   boolean resolved;
-  /** Whether a PreEnqueue plugin blocks the pod, whatever its siblings do. */
+  /** True while a PreEnqueue plugin blocks the pod, whatever its siblings do. */
   boolean gated;
   /** Whether the member has begun to leave, and its group lacked a minimum without it. */
   boolean missed;
