@@ -96,6 +96,16 @@ class GangPreemptionScenarioTest {
   }
 
   @Test
+  void anElasticMemberTakesItsRoomWhileAnEarlierOneStillWaitsForItsVictim() {
+    for (int slow = 0; slow < 2; slow++) {
+      upstream(nodes(1, 1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(group("g", 1))
+          .running(running("v0", 1, "n0").terminationGracePeriodSeconds(slow == 0 ? 200 : 1),
+              running("v1", 1, "n1").terminationGracePeriodSeconds(slow == 1 ? 200 : 1))
+          .arrives(high("g", 3)).after(GONE).then(bound("g", 2)).after(Duration.ofMinutes(3)).then(bound("g", 3)).run();
+    }
+  }
+
+  @Test
   void aSlowVictimOnANodeWithoutMembersCausesNoSecondPreemption() {
     upstream(node("n0").zone("z0").cpu("2"), node("tiny").zone("z0").cpu("500m"), node("n1").zone("z1").cpu("2"))
         .kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(group("g", 2))

@@ -235,7 +235,9 @@ final class Seating {
         // A user's plugin may tell equal pods apart, so they are tried as long as they can still complete the minimum.
         boolean hopeless = unfit.contains(shapeOf(pod)) && (missing <= 0 || missing > waiting.size() - i);
         if (!hopeless && !place(pod, leaf, core, scopeOf(pod, domain))) {
-          unfit.add(shapeOf(pod));
+          if (!pinned) { // pinned members try different nodes
+            unfit.add(shapeOf(pod));
+          }
           first = first == null ? obstacle : first;
         }
       }
