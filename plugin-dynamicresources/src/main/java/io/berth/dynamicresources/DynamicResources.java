@@ -48,7 +48,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.resource.ResourceName;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -281,8 +280,8 @@ public final class DynamicResources
 
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
-    members.stream().filter(member -> ClaimRelease.hasClaims(member) || member.resources().incoming().names().stream().anyMatch(ResourceName::isDraExtended))
-        .limit(1).forEach(member -> gateAdvice.warnOnce(member, () -> preFilter.look(member).state(), node -> true));
+    members.stream().filter(ClaimRelease::mayNeedDevices).limit(1)
+        .forEach(member -> gateAdvice.warnOnce(member, () -> preFilter.look(member).state(), node -> true));
     return postFilter.giveUpLeftovers(members);
   }
 

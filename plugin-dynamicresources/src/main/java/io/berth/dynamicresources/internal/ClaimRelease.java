@@ -9,6 +9,7 @@ import io.berth.dynamicresources.slices.DevicePools;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
@@ -60,6 +61,11 @@ public final class ClaimRelease {
   public static boolean hasClaims(PodInfo pod) {
     PodSpec spec = pod.pod().getSpec();
     return spec != null && spec.getResourceClaims() != null && !spec.getResourceClaims().isEmpty();
+  }
+
+  /** Returns whether the pod's spec names claims, or an extended resource that devices may provide. */
+  public static boolean mayNeedDevices(PodInfo pod) {
+    return hasClaims(pod) || pod.resources().incoming().names().stream().anyMatch(ResourceName::isDraExtended);
   }
 
   /** Returns whether the pod's spec names claims, or the pod has devices for extended resources. */

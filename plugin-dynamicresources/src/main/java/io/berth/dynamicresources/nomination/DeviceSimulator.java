@@ -1,6 +1,7 @@
 package io.berth.dynamicresources.nomination;
 
 import io.berth.dynamicresources.allocator.Allocated;
+import io.berth.dynamicresources.allocator.AllocationOutcome;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
@@ -8,6 +9,7 @@ import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.PodDemand;
 import io.berth.framework.CycleState;
+import io.berth.framework.Handle;
 import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
@@ -20,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 /** Applies removed victims and nominated pods to a {@link Simulation}, and allocates in it. Called for several nodes at once. */
 final class DeviceSimulator implements PreFilterExtensions {
 
+  private final Handle handle;
   private final ClaimRelease release;
   private final Holds holds;
   private final VictimClaims victims;
 
-  DeviceSimulator(ClaimRelease release, Holds holds, VictimClaims victims) {
+  DeviceSimulator(Handle handle, ClaimRelease release, Holds holds, VictimClaims victims) {
+    this.handle = handle;
     this.release = release;
     this.holds = holds;
     this.victims = victims;
@@ -72,8 +76,20 @@ final class DeviceSimulator implements PreFilterExtensions {
       setRemoved(simulation, added, node.name(), false);
     } else {
       addNominatedPod(simulation, added, node.name());
+      if (needsUnknownDevices(added, node.name())) {
+        simulation.close();
+      }
     }
     return Status.SUCCESS;
+  }
+
+  /**
+   * Returns whether the pod has won room on the node, but has no nomination that says which devices it will take. For example, a plan's
+   * stand-in has no claims until the replacement exists.
+   */
+  private boolean needsUnknownDevices(PodInfo pod, String node) {
+    return holds.find(pod.uid(), node) == null && ClaimRelease.mayNeedDevices(pod) && handle.nominator().nominatedNode(pod.uid()) == null
+        && handle.room().placementsOn(node).stream().anyMatch(winner -> winner.pod().uid().equals(pod.uid()));
   }
 
   private void addNominatedPod(Simulation simulation, PodInfo pod, String node) {
@@ -98,6 +114,9 @@ final class DeviceSimulator implements PreFilterExtensions {
 
   /** Finds devices on the node: those of the {@link FirstPass}, else those held for the pod, else any. */
   DeviceSearch.Result allocate(Simulation simulation, PodInfo pod, NodeInfo node, List<ClaimToAllocate> claims) {
+    if (simulation.isClosed() && !claims.isEmpty()) {
+      return new DeviceSearch.Result(new AllocationOutcome.NotPossible(0), false, null);
+    }
     // The second pass takes over the devices of the first one, so those are packed at once, except in a dry run.
     return allocate(simulation, pod, node, claims, simulation.hasNominatedPods() && simulation.removedPods().isEmpty());
   }

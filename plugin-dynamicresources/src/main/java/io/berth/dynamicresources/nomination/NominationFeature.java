@@ -24,7 +24,7 @@ public final class NominationFeature {
     VictimClaims victims = new VictimClaims(devices.release()::isSettling, handle.nodeChanges());
     WakeUps wakeUps = new WakeUps(handle, devices, holds, victims);
     PendingReleases releases = new PendingReleases(handle, devices, victims);
-    DeviceSimulator simulator = new DeviceSimulator(devices.release(), holds, victims);
+    DeviceSimulator simulator = new DeviceSimulator(handle, devices.release(), holds, victims);
     victims.onRemoval(wakeUps::victimClaimRemoved);
     devices.claims().addListener(victims);
     devices.claims().addListener(releases);

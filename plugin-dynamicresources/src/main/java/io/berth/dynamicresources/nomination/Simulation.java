@@ -36,6 +36,7 @@ final class Simulation implements StateData<Simulation> {
   private List<TakenDevices> held = List.of();
   private List<TakenDevices> settling = List.of();
   private boolean hasNominatedPods;
+  private boolean closed;
 
   Simulation(PodDemand demand) {
     this.demand = demand;
@@ -53,6 +54,7 @@ final class Simulation implements StateData<Simulation> {
     held = parent.held;
     settling = parent.settling;
     hasNominatedPods = parent.hasNominatedPods;
+    closed = parent.closed;
   }
 
   @Override
@@ -119,6 +121,15 @@ final class Simulation implements StateData<Simulation> {
         allocated = allocated.with(devices);
       }
     }
+  }
+
+  /** Keeps all devices of the node from the pod. */
+  void close() {
+    closed = true;
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   private void releaseSettling(String claimUid) {

@@ -47,7 +47,9 @@ final class PlanWorld {
   Consumer<Profile.Builder> profile = builder -> {};
   FeatureGates gates = FeatureGates.defaults();
   PlanObserver observer = PlanObserver.NONE;
+  List<Profile> otherProfiles = List.of();
   World world;
+  ReplicaSetController replicaSets;
   Opsche plugin;
   Handle handle;
 
@@ -65,7 +67,9 @@ final class PlanWorld {
     WorldSettings settings = WorldSettings.defaults().withProfile(builder.build()).withGates(gates);
     world = new World(settings.withKubelets(settings.kubelets().withTerminationDelay(Duration.ofSeconds(10)))).strict();
     Arrays.stream(nodes).forEach(node -> world.cluster().create(node.hostname().obj()));
-    ReplicaSetController.on(world.time(), world.cluster()).start();
+    otherProfiles.forEach(world::addProfile);
+    replicaSets = ReplicaSetController.on(world.time(), world.cluster());
+    replicaSets.start();
     world.startScheduler();
     return this;
   }

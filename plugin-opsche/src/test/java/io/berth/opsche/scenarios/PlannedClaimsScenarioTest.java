@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.FeatureGates;
 import io.berth.opsche.config.Mode;
+import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
+import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.Backfill;
 import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.simulator.controllers.ResourceClaimController;
@@ -21,6 +23,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceCapacity;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -76,6 +79,25 @@ class PlannedClaimsScenarioTest {
     controller.start();
     assertThat(w.settle().firstEnd()).isEqualTo("done: ");
     assertThat(w.nodesOf("big")).containsExactly("n1");
+    assertThat(w.nodesOf("small")).containsExactly("n2");
+  }
+
+  @Test
+  void aPodOfAProfileWithoutPlansLeavesTheDevicesOfAReplacementThatDoesNotExistYet() {
+    w.otherProfiles = List.of(DefaultProfile.builder("other").build());
+    w.args.replacementTimeout(Duration.ofSeconds(30));
+    w.observer = event -> w.replicaSets.stop();
+    start(true);
+    assertThat(w.after(15).nodesOf("small")).isEmpty();
+
+    w.create(claiming("thief", 1, "10").schedulerName("other")).create(pod("plain").schedulerName("other")
+        .nodeSelector("kubernetes.io/hostname", "n2")).after(1);
+    assertThat(w.world.cluster().pod("thief").getSpec().getNodeName()).isNullOrEmpty();
+    assertThat(w.nodesOf("plain")).containsExactly("n2");
+
+    w.observer = PlanObserver.NONE;
+    w.replicaSets.start();
+    assertThat(w.settle().firstEnd()).isEqualTo("done: ");
     assertThat(w.nodesOf("small")).containsExactly("n2");
   }
 

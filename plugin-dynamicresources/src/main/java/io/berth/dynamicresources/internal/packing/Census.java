@@ -1,12 +1,12 @@
 package io.berth.dynamicresources.internal.packing;
 
+import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.resource.ResourceName;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ final class Census {
   Census(Handle handle, ShapeReader reader) {
     this.handle = handle;
     this.reader = reader;
-    candidates = handle.usage(pod -> mayAskForGpus(pod) ? Boolean.TRUE : null);
+    candidates = handle.usage(pod -> ClaimRelease.mayNeedDevices(pod) ? Boolean.TRUE : null);
     candidates.addListener(this::changed);
     handle.informer(ResourceKind.PODS).addHandler(ResourceEventHandler.onChange(pod -> {
       String uid = pod.getMetadata().getUid();
@@ -50,11 +50,6 @@ final class Census {
         unread.add(uid);
       }
     }));
-  }
-
-  private static boolean mayAskForGpus(PodInfo pod) {
-    var claims = pod.pod().getSpec() == null ? null : pod.pod().getSpec().getResourceClaims();
-    return (claims != null && !claims.isEmpty()) || pod.resources().incoming().names().stream().anyMatch(ResourceName::isDraExtended);
   }
 
   private void changed(@Nullable Charge<Boolean> before, @Nullable Charge<Boolean> after) {
