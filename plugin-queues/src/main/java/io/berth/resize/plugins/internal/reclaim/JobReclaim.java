@@ -163,6 +163,9 @@ final class JobReclaim {
     List<ReclaimChoice> planned = round.dryRun(job, nodes, true, reasons::add);
     if (planned.size() < job.missing()) {
       partial = planned;
+      planned = beginningBesideVictims(partial, nodes);
+    }
+    if (planned.size() < job.missing()) {
       return List.of();
     }
     // The last victims may be a large job whose room is enough for all earlier members, or for some of them.
@@ -176,6 +179,22 @@ final class JobReclaim {
       planned = victimJob.size() < earlier.size() && round.mayRefine() ? spare(victimJob, planned, nodes) : planned;
     }
     return planned;
+  }
+
+  /**
+   * Repeats a failed dry run, with the first member on another node of its victims. For example, a borrower runs alone on one node and beside
+   * a small job on another, and its queue is within its quota without it. The small job can then be taken only first, so its node goes first.
+   */
+  private List<ReclaimChoice> beginningBesideVictims(List<ReclaimChoice> failed, Function<Asker, @Nullable List<String>> nodes) {
+    Asker first = job.core().get(0);
+    List<String> allowed = nodes.apply(first);
+    Set<String> tried = failed.stream().map(ReclaimChoice::node).collect(Collectors.toSet());
+    List<String> others = victims(failed).map(PodInfo::nodeName).distinct()
+        .filter(node -> !tried.contains(node) && (allowed == null || allowed.contains(node))).toList();
+    if (others.isEmpty() || !shared.args.savesWork() || !round.mayRefine()) {
+      return List.of();
+    }
+    return round.dryRun(job, member -> member.equals(first) ? others : nodes.apply(member), true, refusal -> {});
   }
 
   /** Returns reclaims that need only the other victims, or else the planned ones. */
