@@ -7,6 +7,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
+import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
@@ -105,10 +106,16 @@ final class GangEvictionChecks implements WorldObserver {
     }
     if (whole && lost.size() > 1 && gang.disruption() != Disruption.SINGLE && (gang.disruption() == Disruption.ALL || !keepsMinimum)) {
       run.count("gangs evicted whole: " + room.cause());
-      units.add(new Unit(room, lost.stream().map(Member::pod).toList(), world.removed().size(), world.requestsHit()));
+      units.add(new Unit(room, new ArrayList<>(lost.stream().map(Member::pod).toList()), world.removed().size(), world.requestsHit()));
     } else {
       run.count("gangs that lost single members: " + room.cause());
     }
+  }
+
+  /** As upstream, a victim that is not bound yet only loses its node. It keeps its UID, and may start again with the replacements. */
+  @Override
+  public void unreserved(World world, PodInfo pod, String nodeName, KnownCluster known) {
+    units.forEach(unit -> unit.pods.removeIf(victim -> victim.getMetadata().getUid().equals(pod.uid())));
   }
 
   @Override
