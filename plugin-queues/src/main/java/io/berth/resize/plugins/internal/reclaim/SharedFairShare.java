@@ -37,7 +37,6 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.PodStatus;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -90,10 +89,9 @@ public final class SharedFairShare implements QueueListener {
   private record PodState(boolean queued, boolean terminating, boolean gated, String unqueuedOn, int generatedClaims,
       boolean placedPlaceholder) {
     static PodState of(PodInfo pod, boolean queued, boolean placeholder) {
-      PodStatus status = queued ? null : pod.pod().getStatus();
       return new PodState(queued, pod.terminating(), pod.nodeName().isEmpty() && !pod.schedulingGates().isEmpty(),
           queued || placeholder || SharedGpus.isReservation(pod.pod()) ? "" : pod.nodeName(),
-          status == null || status.getResourceClaimStatuses() == null ? 0 : status.getResourceClaimStatuses().size(),
+          queued ? 0 : UnplaceablePods.generatedClaims(pod),
           placeholder && !pod.nodeName().isEmpty());
     }
   }

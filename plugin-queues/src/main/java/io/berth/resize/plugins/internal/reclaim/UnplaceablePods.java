@@ -17,6 +17,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,14 +40,22 @@ final class UnplaceablePods {
   private final Map<String, NodeInfo> nodes = new LinkedHashMap<>();
   private Map<Shape, String> lastNodes = Map.of();
 
-  private record Shape(String queue, NodeNeeds needs, Resources requests, Set<Map.Entry<String, String>> gpuFractions) {}
+  /** The needs of a pod. The GPUs of a claim template count only once the pod has its claim. */
+  private record Shape(String queue, NodeNeeds needs, Resources requests, Set<Map.Entry<String, String>> gpuFractions,
+      int generatedClaims) {}
 
   UnplaceablePods(Handle handle, SchedulerQueues queues, ClusterTotal total) {
     this.queues = queues;
     this.total = total;
     pending = handle.usage(pod -> pod.nodeName().isEmpty() && !pod.terminating() && pod.schedulingGates().isEmpty()
-        ? new Shape(queues.job(pod).membership().queue(), NodeNeeds.of(pod), pod.resources().incoming(), gpuFractions(pod))
+        ? new Shape(queues.job(pod).membership().queue(), NodeNeeds.of(pod), pod.resources().incoming(), gpuFractions(pod),
+            generatedClaims(pod))
         : null);
+  }
+
+  static int generatedClaims(PodInfo pod) {
+    PodStatus status = pod.pod().getStatus();
+    return status == null || status.getResourceClaimStatuses() == null ? 0 : status.getResourceClaimStatuses().size();
   }
 
   /** Returns KAI's annotations that ask for parts of GPUs, which the requests do not show. */
