@@ -227,23 +227,28 @@ final class Seating {
     do {
       before = seats.size();
       first = null;
-      Set<Integer> unfit = new HashSet<>();
+      Set<Object> unfit = new HashSet<>();
       List<PodInfo> waiting = waiting(leaf);
       for (int i = 0; i < waiting.size() && !done.getAsBoolean(); i++) {
         PodInfo pod = waiting.get(i);
         int missing = leaf.minPods() - countIn(leaf);
+        Object question = questionOf(pod, domain);
         // A user's plugin may tell equal pods apart, so they are tried as long as they can still complete the minimum.
-        boolean hopeless = unfit.contains(shapeOf(pod)) && (missing <= 0 || missing > waiting.size() - i);
+        boolean hopeless = unfit.contains(question) && (missing <= 0 || missing > waiting.size() - i);
         if (!hopeless && !place(pod, leaf, core, scopeOf(pod, domain))) {
-          if (!pinned) { // pinned members try different nodes
-            unfit.add(shapeOf(pod));
-          }
+          unfit.add(question);
           first = first == null ? obstacle : first;
         }
       }
       // A member may have an affinity to a later one.
     } while (first != null && seats.size() > before && !first.pod.requiredAffinityTerms().isEmpty() && !done.getAsBoolean());
     obstacle = first == null ? obstacle : first;
+  }
+
+  /** Returns a value that is equal for members of one shape that may try the same nodes of the domain. */
+  private Object questionOf(PodInfo pod, Domain domain) {
+    String node = preferredNodes.getOrDefault(pod.uid(), "");
+    return pinned && domain.contains(node) ? List.of(shapeOf(pod), node) : shapeOf(pod);
   }
 
   /** Returns how many of the waiting members below a node of the tree the domain holds, and seats none. */
