@@ -12,6 +12,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -76,7 +77,7 @@ final class DeviceSimulator implements PreFilterExtensions {
       setRemoved(simulation, added, node.name(), false);
     } else {
       addNominatedPod(simulation, added, node.name());
-      if (needsUnknownDevices(added, node.name())) {
+      if (mayNeedDevicesOf(added, podToSchedule, node.name())) {
         simulation.close();
       }
     }
@@ -84,12 +85,14 @@ final class DeviceSimulator implements PreFilterExtensions {
   }
 
   /**
-   * Returns whether the pod has won room on the node, but has no nomination that says which devices it will take. For example, a plan's
-   * stand-in has no claims until the replacement exists.
+   * Returns whether a plan's winner may need the devices that the other pod would take on the node, since none are held for it yet. For
+   * example, a stand-in has no claims until the replacement exists. A pod for which devices are held keeps them.
    */
-  private boolean needsUnknownDevices(PodInfo pod, String node) {
-    return holds.find(pod.uid(), node) == null && ClaimRelease.mayNeedDevices(pod) && handle.nominator().nominatedNode(pod.uid()) == null
-        && handle.room().placementsOn(node).stream().anyMatch(winner -> winner.pod().uid().equals(pod.uid()));
+  private boolean mayNeedDevicesOf(PodInfo winner, PodInfo other, String node) {
+    Reservation room = handle.room().reservationOf(winner);
+    return room != null && room.request().cause().isPlan() && !room.equals(handle.room().reservationOf(other))
+        && ClaimRelease.mayNeedDevices(winner) && holds.find(winner.uid(), node) == null
+        && !Holds.hasDevices(holds.find(other.uid(), node));
   }
 
   private void addNominatedPod(Simulation simulation, PodInfo pod, String node) {
