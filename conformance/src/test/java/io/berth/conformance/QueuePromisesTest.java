@@ -72,6 +72,14 @@ final class QueuePromisesTest {
   }
 
   @Test
+  void aGangGetsItsQuotaWhileASiblingsLoanFillsTheDepartmentsLimit() {
+    play("sibling-fills-the-memory-limit", GPU_CLUSTER, "70m");
+
+    assertThat(startsOf("owner")).containsExactly(60, 60);
+    assertThat(victims).containsExactlyInAnyOrder("borrower", "sibling");
+  }
+
+  @Test
   void aTurnYieldsToAnEarlierJobOfTheSameShape() {
     play("later-job-inherits-the-turn", GPU_CLUSTER, "6h20m");
 

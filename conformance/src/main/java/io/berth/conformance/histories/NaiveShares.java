@@ -165,8 +165,9 @@ final class NaiveShares {
     return giver.isEmpty() || !all(r -> used(giver, r, taken) < Math.min(limit(giver, r), Math.max(quota(giver, r), share(giver, r))));
   }
 
+  /** With {@code leastLostWork}, a side within its quotas is promised its room, so saturations decide only about loans. */
   boolean isBalanced(Pod asker, List<Pod> taken) {
-    return taken.stream().allMatch(victim -> all(resource -> {
+    return taken.stream().filter(victim -> !reader.savesWork || !isSurelyOwed(asker, victim)).allMatch(victim -> all(resource -> {
       String giver = branch(victim, asker);
       String taker = branch(asker, victim);
       double saturation = (double) (used(taker, resource, taken) + takes(asker, resource)) / share(taker, resource);

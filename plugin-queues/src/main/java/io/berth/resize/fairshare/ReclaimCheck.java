@@ -116,17 +116,13 @@ public final class ReclaimCheck {
 
   /** Returns why the job may not reclaim at all, or {@code null}. */
   public @Nullable ShareExcess excess() {
-    ShareExcess ofShare = excessIn(job.queue, allocated(job.queue), shareWithJob(job.queue), false);
-    return ofShare == null ? nonPreemptibleExcess() : ofShare;
-  }
-
-  /** Returns the share of one of the job's queues. Within guaranteed quotas, it covers any use of a resource whose quota does not count. */
-  private ShareAmounts shareWithJob(QueueShare level) {
-    if (policy.guaranteed == null || !staysWithinQuota(level)) {
-      return level.fairShare();
+    ShareAmounts share = job.queue.fairShare();
+    if (policy.guaranteed != null && staysWithinQuota(job.queue)) { // then only a quota of 0 can be exceeded, and that does not count
+      ShareAmounts used = allocated(job.queue).plus(job.demand);
+      share = share.plus(used.minus(QuotaStanding.counted(job.queue.queue(), used, job.demand)));
     }
-    ShareAmounts used = allocated(level).plus(job.demand);
-    return level.fairShare().plus(used.minus(QuotaStanding.counted(level.queue(), used, job.demand)));
+    ShareExcess ofShare = excessIn(job.queue, allocated(job.queue), share, false);
+    return ofShare == null ? nonPreemptibleExcess() : ofShare;
   }
 
   private @Nullable ShareExcess nonPreemptibleExcess() {
@@ -275,6 +271,9 @@ public final class ReclaimCheck {
   /** Returns whether each branch of the job that ends above its fair share stays less saturated than the siblings that gave. */
   public boolean isBalanced() {
     for (QueueShare taker : job.queue.path()) {
+      if (policy.guaranteed != null && staysWithinQuota(taker)) {
+        continue;
+      }
       for (QueueShare giver : taken.keySet()) {
         if (giver.isSiblingOf(taker) && ShareAmounts.RESOURCES.stream().anyMatch(resource -> overtakes(taker, giver, resource))) {
           return false;
@@ -287,7 +286,7 @@ public final class ReclaimCheck {
   private boolean overtakes(QueueShare taker, QueueShare giver, QueueResource resource) {
     ShareAmounts used = remaining(taker).plus(job.demand);
     boolean involved = job.demand.has(resource) || takenFrom(giver).has(resource);
-    if (!involved || !used.exceeds(shareWithJob(taker), resource) || !giver.fairShare().has(resource)) {
+    if (!involved || !used.exceeds(taker.fairShare(), resource) || !giver.fairShare().has(resource)) {
       return false;
     }
     BigDecimal takerSide = used.get(resource).multiply(policy.saturationMultiplier).multiply(giver.fairShare().get(resource));
