@@ -170,6 +170,11 @@ final class NaiveQueues {
     return NaiveShares.RESOURCES.stream().allMatch(resource -> isWithinQuota(queue, resource));
   }
 
+  /** Returns the same, and false if a pod has devices for which more than the least charge may be right. */
+  boolean isSurelyWithinQuota(String queue) {
+    return isWithinQuota(queue) && (in(queue, false).stream().noneMatch(gpus::mayHaveGpus) || gpus.areExact());
+  }
+
   private boolean isWithinQuota(String queue, String resource) {
     KaiQueue.Share share = requireNonNull(queues.get(queue)).share(resource);
     long used = used(queue, resource, false);

@@ -51,13 +51,13 @@ final class Promise {
     return List.copyOf(waiting);
   }
 
-  /** Returns the waiting winner that the pod is, or that it replaces; one on this node is preferred. */
+  /** Returns the waiting winner that the pod is, or that it replaces; one on this node is preferred, and then a stand-in. */
   @Nullable PodInfo winner(PodInfo pod, String node) {
     return waiting.stream()
         .filter(winner -> winner.uid().equals(pod.uid())
             || (room.cause().isPlan() && Workloads.identity(winner.pod()).equals(Workloads.identity(pod.pod()))))
         .min(Comparator.comparing((PodInfo winner) -> !winner.uid().equals(pod.uid()))
-            .thenComparing(winner -> !winner.nodeName().equals(node)))
+            .thenComparing(winner -> !winner.nodeName().equals(node)).thenComparing(winner -> !room.isStandIn(winner)))
         .orElse(null);
   }
 

@@ -295,7 +295,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
       if (takenNow && !path.isEmpty() && !runsInWinnersPool && !queues.poolOf(victim.pod()).equals(queues.poolOf(winner))) {
         here.violated("node pool", "pod " + victim.key() + " is reclaimed for a pod of another node pool");
       }
-      if (takenNow && !path.isEmpty() && path.stream().allMatch(queues::isWithinQuota)) {
+      if (takenNow && !path.isEmpty() && path.stream().allMatch(queues::isSurelyWithinQuota)) {
         here.violated("within quota", "pod " + victim.key() + " is reclaimed, but the queues " + path + " run no more than their quotas");
       }
     }
