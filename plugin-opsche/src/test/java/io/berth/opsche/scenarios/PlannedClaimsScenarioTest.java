@@ -104,17 +104,21 @@ class PlannedClaimsScenarioTest {
   @Test
   void aPodOfAProfileWithoutPlansLeavesTheDevicesOfAReplacementThatHasNoClaimYet() {
     w.otherProfiles = List.of(DefaultProfile.builder("other").build());
+    w.args.replacementTimeout(Duration.ofSeconds(30));
     startEmpty(true);
     publish("n1", "a", "b");
     w.workload(claiming("small", 1, "10"), "").create(claiming("thief", 1, "10").schedulerName("other").schedulingGates("later")).after(5);
     publish("n2", "a");
-    w.observer = event -> controller.stop();
+    w.observer = event -> w.replicaSets.stop();
     w.create(claiming("big", 2, "10")).after(20);
+    w.observer = PlanObserver.NONE;
+    controller.stop();
+    w.replicaSets.start();
+    w.after(1);
 
     w.world.cluster().update(w.world.cluster().pod("thief").edit().editSpec().withSchedulingGates(List.of()).endSpec().build());
     assertThat(w.after(1).world.cluster().pod("thief").getSpec().getNodeName()).isNullOrEmpty();
 
-    w.observer = PlanObserver.NONE;
     controller.start();
     assertThat(w.settle().firstEnd()).isEqualTo("done: ");
     assertThat(w.nodesOf("small")).containsExactly("n2");
