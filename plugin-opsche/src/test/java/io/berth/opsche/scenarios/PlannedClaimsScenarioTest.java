@@ -6,6 +6,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.dynamicresources.DeviceHolds;
+import io.berth.dynamicresources.DynamicResourcesInvariants;
 import io.berth.framework.FeatureGates;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.enforce.PlanObserver;
@@ -13,7 +14,9 @@ import io.berth.opsche.enforce.PlanState;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.Backfill;
 import io.berth.scenario.internal.gangs.Gangs;
+import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.controllers.ResourceClaimController;
+import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;
@@ -131,6 +134,15 @@ class PlannedClaimsScenarioTest {
 
     assertThat(w.after(61).firstEnd()).contains("still waiting for claim default/small-0");
     assertThat(DeviceHolds.of(w.holdsNothing().handle).all()).isEmpty();
+  }
+
+  @Test
+  void theClaimOfAVictimWhoseEvictionFailsIsNoLongerAwaited() {
+    w.observer = event -> w.world.faults().arm(WriteFault.failing().on(Verb.EVICT));
+    start(true);
+
+    assertThat(w.after(15).firstEnd()).contains("pod default/small-0 could not be evicted");
+    assertThat(DynamicResourcesInvariants.outstanding(w.handle, "n1")).isEmpty();
   }
 
   @Test

@@ -371,15 +371,15 @@ final class OpenReservation implements Reservation {
 
   private void spare(Map<RoomRequest.Victim, String> failures) {
     failures.forEach((victim, failure) -> room.victims.remove(victim.pod(), this));
+    List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
+    for (RoomRequest.Placement winner : owner == Owner.POD ? request.placements() : placements()) {
+      if (!pods.isEmpty() && winner.pod().nodeName().isEmpty() && !winner.standIn()) {
+        handle.runner().runNominationExtensionsVictimsSpared(winner.pod(), winner.node(), pods);
+      }
+    }
     if (owner != Owner.POD) {
       failures.entrySet().stream().filter(failure -> !failure.getValue().isEmpty()).findFirst()
           .ifPresent(failure -> abandon("pod " + failure.getKey().pod().key() + " could not be evicted: " + failure.getValue()));
-    }
-    List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
-    for (RoomRequest.Placement placement : request.placements()) {
-      if (!pods.isEmpty() && (isOpen() || owner == Owner.POD) && placement.pod().nodeName().isEmpty() && !placement.standIn()) {
-        handle.runner().runNominationExtensionsVictimsSpared(placement.pod(), placement.node(), pods);
-      }
     }
     pods.forEach(pod -> leaving.remove(pod.uid()));
     leavingByNode = null;
