@@ -172,7 +172,10 @@ final class NominationChecks implements WorldObserver {
       // A victim that is being bound may write its claim for extended resources after the decision.
       boolean isOfVictim = Devices.isSpecial(claim)
           && claim.getMetadata().getOwnerReferences().stream().anyMatch(owner -> decision.victims.contains(owner.getUid()));
-      if ((decision.claims.contains(claim.getMetadata().getUid()) || (isOfVictim && decision.wantsDevices))
+      // A device that its driver has withdrawn is of no use when it comes free.
+      boolean isAwaited = decision.claims.contains(claim.getMetadata().getUid())
+          && NaiveBooks.isLocal(Seen.by(decision.known), devices(claim, inFlight), decision.node);
+      if ((isAwaited || (isOfVictim && decision.wantsDevices))
           && isBooked(claim, inFlight)
           && NaiveBooks.isLeft(Seen.by(decision.known), claim, inFlight, decision.node, decision.leaving())) {
         open.add(claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName());
