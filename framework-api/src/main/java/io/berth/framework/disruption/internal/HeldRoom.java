@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * one order of precedence between a pod and held room. The first rule that applies decides:
  *
  * <ol>
- *   <li>No room is held against a system-critical pod, or against a winner of the same request. A resize holds none: its node counts it.
+ *   <li>No room is held against a system-critical pod. The winners of one request share its domains and their own node. A resize holds
+ *       none: its node counts it.
  *   <li>A search for a reclaim or plan leaves all held room alone.
  *   <li>A preemptor ignores later requests on its node, and the winner of a later reclaim or plan leaves the preemptor's room alone.
  *   <li>A reclaim or plan holds its room against every other pod.
@@ -313,10 +314,18 @@ public final class HeldRoom {
     }
     List<OpenReservation.Slot> waiting = slots.stream().filter(slot -> !slot.isResize() && !slot.pod().uid().equals(pod.uid()))
         .filter(slot -> !room.isPlaced(slot.pod()) && !room.isVictim(slot.pod())).toList();
-    List<OpenReservation.Slot> direct = waiting.stream().filter(slot -> excludes(slot, pod, searching)).toList();
+    List<OpenReservation.Slot> direct =
+        waiting.stream().filter(slot -> excludes(slot, pod, searching) || isSiblingsRoom(slot, pod)).toList();
     List<OpenReservation.Slot> firm = direct.stream().filter(slot -> slot.reservation.isExclusive()).toList();
     return waiting.stream().filter(slot -> direct.contains(slot) || firm.stream().anyMatch(later -> goesFirst(slot, later)))
         .map(RoomHold.class::cast).toList();
+  }
+
+  /** Returns whether the same reclaim or plan has won another node for the pod. The sibling may not fit there, so they do not swap. */
+  private boolean isSiblingsRoom(OpenReservation.Slot slot, PodInfo pod) {
+    OpenReservation.Slot own = room.slotOf(pod);
+    return own != null && own.reservation.equals(slot.reservation) && exclusive.contains(slot) && !pod.isSystemCritical()
+        && !own.placement.node().equals(slot.placement.node());
   }
 
   /** Returns whether any hold may close a topology domain to the pod. */
