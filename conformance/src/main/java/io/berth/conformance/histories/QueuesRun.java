@@ -257,10 +257,15 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     List<String> other = new ArrayList<>(most.path(job.get(0).pod()));
     own.removeIf(other::remove);
     Predicate<String> withinQuota = least.gpus().mayHaveGpus(pod.pod()) ? least::isWithinQuotaOfGpuJobs : least::isWithinQuota;
-    return !own.isEmpty() && !other.isEmpty() && withinQuota.test(own.get(own.size() - 1))
-        && (!most.isWithinQuota(other.get(other.size() - 1))
-            || (own.stream().allMatch(withinQuota) && !other.stream().allMatch(most::isWithinQuota))
-            || most.isChargeUncertain(job.get(0).pod()));
+    if (own.isEmpty() || !withinQuota.test(own.get(own.size() - 1))) {
+      return false;
+    }
+    if (other.isEmpty()) {
+      return most.isOrphan(job.get(0).pod()); // a queue without a root only borrows
+    }
+    return !most.isWithinQuota(other.get(other.size() - 1))
+        || (own.stream().allMatch(withinQuota) && !other.stream().allMatch(most::isWithinQuota))
+        || most.isChargeUncertain(job.get(0).pod());
   }
 
   @Override
