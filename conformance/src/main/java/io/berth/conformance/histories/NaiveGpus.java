@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -45,7 +46,11 @@ final class NaiveGpus {
 
   /** Returns whether only one charge is right for each pod: each claim in use belongs to one pod, and its devices have one size. */
   boolean areExact() {
-    return seen.all(ResourceKind.PODS).stream().allMatch(pod -> (!asksForResource(pod) || devices.hasWholeGpus(pod))
+    return areExactFor(seen.all(ResourceKind.PODS));
+  }
+
+  boolean areExactFor(Collection<Pod> pods) {
+    return pods.stream().allMatch(pod -> (!asksForResource(pod) || devices.hasWholeGpus(pod))
         && claimsOf(pod)
             .allMatch(claim -> charge(claim).exact() && !requireNonNull(claims.get(claim)).getMetadata().getOwnerReferences().isEmpty()));
   }

@@ -172,7 +172,7 @@ final class NaiveQueues {
 
   /** Returns the same, and false if a pod has devices for which more than the least charge may be right. */
   boolean isSurelyWithinQuota(String queue) {
-    return isWithinQuota(queue) && (in(queue, false).stream().noneMatch(gpus::mayHaveGpus) || gpus.areExact());
+    return isWithinQuota(queue) && gpus.areExactFor(in(queue, false));
   }
 
   private boolean isWithinQuota(String queue, String resource) {

@@ -174,7 +174,7 @@ final class NominationChecks implements WorldObserver {
           && claim.getMetadata().getOwnerReferences().stream().anyMatch(owner -> decision.victims.contains(owner.getUid()));
       // A device that its driver has withdrawn is of no use when it comes free.
       boolean isAwaited = decision.claims.contains(claim.getMetadata().getUid())
-          && NaiveBooks.isLocal(Seen.by(decision.known), devices(claim, inFlight), decision.node);
+          && devices(claim, inFlight).stream().anyMatch(device -> NaiveBooks.isLocal(Seen.by(decision.known), List.of(device), decision.node));
       if ((isAwaited || (isOfVictim && decision.wantsDevices))
           && isBooked(claim, inFlight)
           && NaiveBooks.isLeft(Seen.by(decision.known), claim, inFlight, decision.node, decision.leaving())) {
