@@ -22,7 +22,7 @@ public interface VictimExtensions extends Plugin {
 
   /**
    * Called with the victims whose eviction failed or was called off. Only needed by plugins that already count on victims in {@link
-   * NominationExtensions#prepareNomination}. The preemptor keeps its nomination.
+   * NominationExtensions#prepareNomination}. The call itself ends no nomination.
    */
   default void forgetVictims(PodInfo preemptor, String nodeName, List<PodInfo> victims) {}
 

@@ -91,7 +91,7 @@ final class DeviceSimulator implements PreFilterExtensions {
   private boolean mayNeedDevicesOf(PodInfo winner, PodInfo other, String node) {
     Reservation room = handle.room().reservationOf(winner);
     return room != null && room.request().cause().isPlan() && !room.equals(handle.room().reservationOf(other))
-        && ClaimRelease.mayNeedDevices(winner) && holds.find(winner.uid(), node) == null
+        && ClaimRelease.mayNeedDevices(winner) && !Holds.hasDevices(holds.find(winner.uid(), node))
         && !Holds.hasDevices(holds.find(other.uid(), node));
   }
 

@@ -38,13 +38,14 @@ import org.jspecify.annotations.Nullable;
  * one order of precedence between a pod and held room. The first rule that applies decides:
  *
  * <ol>
- *   <li>No room is held against a system-critical pod. The winners of one request share its domains and their own node. A resize holds
- *       none: its node counts it.
+ *   <li>No room is held against a system-critical pod, or against a winner of the same request. A resize holds none: its node counts it.
  *   <li>A search for a reclaim or plan leaves all held room alone.
  *   <li>A preemptor ignores later requests on its node, and the winner of a later reclaim or plan leaves the preemptor's room alone.
  *   <li>A reclaim or plan holds its room against every other pod.
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
  * </ol>
+ *
+ * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone.
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
  * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later.

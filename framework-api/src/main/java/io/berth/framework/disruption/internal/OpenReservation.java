@@ -357,7 +357,10 @@ final class OpenReservation implements Reservation {
     }
     if (expires() && !(outcome instanceof Eviction.InMemory)) {
       room.victims.expectTermination(pod, this, () -> {
-        handle.runner().runNominationExtensionsVictimsSpared(request.placements().get(0).pod(), pod.nodeName(), List.of(pod));
+        PodInfo first = request.placements().get(0).pod();
+        if (!slots.containsKey(first.uid())) { // the winners that still wait are told below
+          handle.runner().runNominationExtensionsVictimsSpared(first, pod.nodeName(), List.of(pod));
+        }
         spare(Map.of(victim, "its eviction showed no effect"));
       });
     }
