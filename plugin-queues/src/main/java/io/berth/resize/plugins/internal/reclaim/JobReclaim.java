@@ -182,8 +182,10 @@ final class JobReclaim {
   }
 
   /**
-   * Repeats a failed dry run, with the first member on another node of its victims. For example, a borrower runs alone on one node and beside
-   * a small job on another, and its queue is within its quota without it. The small job can then be taken only first, so its node goes first.
+   * Repeats a failed dry run, with the first member on another node of its victims.
+   *
+   * <p>For example, a large borrower runs alone on n1, and beside a small one on n2. If the first member takes n1, the borrowers' queue is
+   * within its quota, and the second member may not evict the small job. If it takes n2, it evicts both jobs, the small one first.
    */
   private List<ReclaimChoice> beginningBesideVictims(List<ReclaimChoice> failed, Function<Asker, @Nullable List<String>> nodes) {
     Asker first = job.core().get(0);
