@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,11 +66,21 @@ final class WaitingOwners implements Remedies.Owners {
     return victims.isEmpty() || !mayObjectTo(winners.get(0)) ? null : handle.planning().<Optional<PodInfo>>trial(trial -> {
       Stream.concat(victims.stream(), shared.queues.planned().leaving().stream()).forEach(trial::remove);
       StartCheck.vacate(handle, trial, shared.queues.ended().all());
+      startOtherWinners(trial, winners);
       arriving.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
       Instant soon = handle.timers().now().plus(SOON);
       return trial instanceof StartCheck.EngineTrial engine
           ? engine.host(() -> shared.queues.lookingAheadTo(soon, () -> firstToReclaim(winners))) : Optional.empty();
     }).map(owner -> PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue())).orElse(null);
+  }
+
+  /** Held room is no ground for a reclaim. But once these pods run, they may take the winner's department above its quota. */
+  private void startOtherWinners(Trial trial, List<PodInfo> winners) {
+    Set<String> own = winners.stream().map(PodInfo::uid).collect(Collectors.toSet());
+    handle.room().reservations().stream().flatMap(reservation -> reservation.placements().stream())
+        .filter(other -> !own.contains(other.pod().uid()))
+        .filter(other -> Stream.ofNullable(shared.queues.counted(other.pod())).anyMatch(counted -> !counted.placed()))
+        .forEach(other -> trial.place(other.pod(), other.node()));
   }
 
   private Optional<PodInfo> firstToReclaim(List<PodInfo> winners) {
