@@ -113,7 +113,7 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
     }
   }
 
-  /** Reports the change, so that a turn chooses its devices anew. Otherwise other pods would take the new ones. */
+  /** Reports the change, so that the devices held for a waiting job are chosen again. Otherwise other pods would take the new ones. */
   private void reportNodesOf(ResourceSlice slice) {
     String node = slice.getSpec() == null ? null : slice.getSpec().getNodeName();
     if (node == null || node.isEmpty()) {

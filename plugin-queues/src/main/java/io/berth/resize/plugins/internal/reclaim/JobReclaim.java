@@ -163,7 +163,7 @@ final class JobReclaim {
     List<ReclaimChoice> planned = round.dryRun(job, nodes, true, reasons::add);
     if (planned.size() < job.missing()) {
       partial = planned;
-      planned = beginningBesideVictims(partial, nodes);
+      planned = retryOnOtherVictimNodes(partial, nodes);
     }
     if (planned.size() < job.missing()) {
       return List.of();
@@ -187,7 +187,7 @@ final class JobReclaim {
    * <p>For example, a large borrower runs alone on n1, and beside a small one on n2. If the first member takes n1, the borrowers' queue is
    * within its quota, and the second member may not evict the small job. If it takes n2, it evicts both jobs, the small one first.
    */
-  private List<ReclaimChoice> beginningBesideVictims(List<ReclaimChoice> failed, Function<Asker, @Nullable List<String>> nodes) {
+  private List<ReclaimChoice> retryOnOtherVictimNodes(List<ReclaimChoice> failed, Function<Asker, @Nullable List<String>> nodes) {
     Asker first = job.core().get(0);
     List<String> allowed = nodes.apply(first);
     Set<String> tried = failed.stream().map(ReclaimChoice::node).collect(Collectors.toSet());

@@ -74,7 +74,7 @@ final class WaitingOwners implements Remedies.Owners {
     }).map(owner -> PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue())).orElse(null);
   }
 
-  /** Held room is no ground for a reclaim. But once these pods run, they may take the winner's department above its quota. */
+  /** Starts the pods of other requests in the trial. Only running pods can take the winner's department above its quota. */
   private void startOtherWinners(Trial trial, List<PodInfo> winners) {
     Set<String> own = winners.stream().map(PodInfo::uid).collect(Collectors.toSet());
     handle.room().reservations().stream().flatMap(reservation -> reservation.placements().stream())

@@ -232,11 +232,11 @@ final class Seating {
       for (int i = 0; i < waiting.size() && !done.getAsBoolean(); i++) {
         PodInfo pod = waiting.get(i);
         int missing = leaf.minPods() - countIn(leaf);
-        Object question = questionOf(pod, domain);
+        Object key = attemptKey(pod, domain);
         // A user's plugin may tell equal pods apart, so they are tried as long as they can still complete the minimum.
-        boolean hopeless = unfit.contains(question) && (missing <= 0 || missing > waiting.size() - i);
+        boolean hopeless = unfit.contains(key) && (missing <= 0 || missing > waiting.size() - i);
         if (!hopeless && !place(pod, leaf, core, scopeOf(pod, domain))) {
-          unfit.add(question);
+          unfit.add(key);
           first = first == null ? obstacle : first;
         }
       }
@@ -246,7 +246,7 @@ final class Seating {
   }
 
   /** Returns a value that is equal for members of one shape that may try the same nodes of the domain. */
-  private Object questionOf(PodInfo pod, Domain domain) {
+  private Object attemptKey(PodInfo pod, Domain domain) {
     String node = preferredNodes.getOrDefault(pod.uid(), "");
     return pinned && domain.contains(node) ? List.of(shapeOf(pod), node) : shapeOf(pod);
   }
