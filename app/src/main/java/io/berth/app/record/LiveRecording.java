@@ -2,6 +2,7 @@ package io.berth.app.record;
 
 import io.berth.app.Console;
 import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.internal.OutputFile;
 import io.berth.app.run.ClusterAccess;
 import io.berth.app.run.Termination;
 import io.berth.app.run.UnusableException;
@@ -11,7 +12,6 @@ import io.berth.simulator.record.PluginInputs;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -54,16 +54,20 @@ final class LiveRecording {
         new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LiveRecording::thread, new ThreadPoolExecutor.DiscardPolicy());
     try (Termination termination = Termination.listen();
-        KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv())) {
+        KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv());
+        OutputFile file = OutputFile.open(out)) {
       var cluster = new Fabric8Cluster(client, Clock.systemUTC(), Runnable::run, "berth-record");
-      ClusterRecorder recorder = ClusterRecorder.start(cluster, Clock.systemUTC(), work, Files.newOutputStream(out), options, inputs);
+      ClusterRecorder recorder = ClusterRecorder.start(cluster, Clock.systemUTC(), work, file.stream(), options, inputs);
       console.err().println(Printable.line("berth: recording " + client.getMasterUrl()));
       console.err().flush();
-      awaitEnd(recorder, termination);
+      awaitEnd(recorder, termination, file);
       recorder.end();
       work.shutdown();
       if (!work.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
         throw new UnusableException(out + ": the recording could not be written to its end within " + PATIENCE_SECONDS + " s");
+      }
+      if (recorder.hasBegun()) {
+        file.publish();
       }
       int status = report.applyAsInt(recorder);
       console.err().flush();
@@ -80,7 +84,7 @@ final class LiveRecording {
   }
 
   /** The time counts from when everything that was there has been listed. */
-  private void awaitEnd(ClusterRecorder recorder, Termination termination) throws InterruptedException {
+  private void awaitEnd(ClusterRecorder recorder, Termination termination, OutputFile file) throws InterruptedException, IOException {
     long looks = 0;
     while (!recorder.hasBegun()) {
       boolean tooLong = ++looks * BETWEEN_LOOKS.toMillis() > TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS);
@@ -88,6 +92,7 @@ final class LiveRecording {
         return;
       }
     }
+    file.publish(); // so that a kill leaves what has been recorded
     long begin = console.nanoTime().getAsLong();
     while (!isOver(begin) && !termination.awaitRequest(BETWEEN_LOOKS)) {
       if (recorder.problem().isPresent()) {

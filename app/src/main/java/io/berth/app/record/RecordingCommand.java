@@ -7,6 +7,7 @@ import io.berth.app.config.PluginRegistry;
 import io.berth.app.internal.Output;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.internal.OutputFile;
 import io.berth.app.run.LogTimes;
 import io.berth.app.run.UnusableException;
 import io.berth.app.simulate.SimulationOptions;
@@ -19,7 +20,6 @@ import io.berth.simulator.record.ClusterRecorder;
 import io.berth.simulator.record.PluginInputs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,10 +108,10 @@ public final class RecordingCommand implements Callable<Integer> {
     this.console = console;
   }
 
-  private void startRecorder(InMemoryCluster cluster, VirtualTime time) {
+  private void startRecorder(InMemoryCluster cluster, VirtualTime time, OutputFile file) {
     PluginInputs inputs = toRecord(run.pluginInputs().orElseThrow());
     try {
-      recorder = ClusterRecorder.start(cluster, time::now, Runnable::run, Files.newOutputStream(out), options(), inputs);
+      recorder = ClusterRecorder.start(cluster, time::now, Runnable::run, file.stream(), options(), inputs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -123,7 +123,7 @@ public final class RecordingCommand implements Callable<Integer> {
     if (anonymise && !annotations.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "--annotation can't be combined with --anonymise: its values cannot be anonymised.");
     }
-    String reason = IoReason.againstWriting(out, read());
+    String reason = IoReason.againstReplacingInput(out, read());
     if (reason != null) {
       return unwritable(reason);
     }
@@ -134,9 +134,8 @@ public final class RecordingCommand implements Callable<Integer> {
       if (length != null) {
         throw new ParameterException(spec.commandLine(), "--for goes with --kubeconfig; a simulation ends by itself, or with --until.");
       }
-      int status = run.execute(read(), this::startRecorder);
-      return recorder == null ? status : Math.max(status, end(recorder));
-    } catch (UncheckedIOException e) {
+      return simulated();
+    } catch (IOException | UncheckedIOException e) {
       return unwritable(IoReason.ofWriting(out, e));
     }
   }
@@ -185,9 +184,18 @@ public final class RecordingCommand implements Callable<Integer> {
     return new ClusterRecorder.Options(anonymise, !withoutDevices);
   }
 
-  private int end(ClusterRecorder recorder) {
-    recorder.end();
-    return report(recorder);
+  private int simulated() throws IOException {
+    try (OutputFile file = OutputFile.open(out)) {
+      int status = run.execute(read(), (cluster, time) -> startRecorder(cluster, time, file));
+      if (recorder == null) {
+        return status;
+      }
+      recorder.end();
+      if (recorder.problem().isEmpty()) {
+        file.publish();
+      }
+      return Math.max(status, report(recorder));
+    }
   }
 
   private int report(ClusterRecorder recorder) {

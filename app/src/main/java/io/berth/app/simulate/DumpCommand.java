@@ -10,6 +10,7 @@ import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.internal.OutputFile;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.WatchScope;
@@ -26,10 +27,8 @@ import io.berth.whatif.internal.report.TreeWriter;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -106,7 +105,10 @@ public final class DumpCommand implements Callable<Integer> {
     OptionChecks.refuseEmpty(spec);
     var problems = new Problems();
     Stream<Path> read = Stream.concat(Stream.of(kubeconfig, config).filter(Objects::nonNull), ruleFiles.stream());
-    PageOutput.canBeWritten(out, read.map(Path::toString).toList(), problems);
+    String unwritable = out == null ? null : IoReason.againstWriting(out, read.map(Path::toString).toList());
+    if (out != null && unwritable != null) {
+      problems.error(PageOutput.unwritable(out, unwritable));
+    }
     List<WatchScope<?>> scopes = scopes(problems);
     WorkloadRules rules = WorkloadRules.read(ruleFiles, problems);
     ClusterDump dump = problems.hasErrors() ? null : ClusterDump.read(kubeconfig, scopes, rules, problems);
@@ -154,23 +156,17 @@ public final class DumpCommand implements Callable<Integer> {
       print(dump, console.out());
       return;
     }
-    try (var file = new PrintWriter(Files.newBufferedWriter(createPrivate(out)))) {
-      print(dump, file);
-      if (file.checkError()) {
+    try (OutputFile file = OutputFile.openPrivate(out)) { // environment variables may hold passwords
+      var writer = new PrintWriter(file.stream(), false, StandardCharsets.UTF_8);
+      print(dump, writer);
+      if (writer.checkError()) {
         throw new IOException("the write failed; the disk may be full");
       }
+      file.publish();
       console.err().println(Printable.line("berth: wrote " + dump.summary() + " to " + out));
     } catch (IOException e) {
       problems.error(PageOutput.unwritable(out, IoReason.ofWriting(out, e)));
     }
-  }
-
-  /** Environment variables may hold passwords, so only its owner can read a new file. */
-  private static Path createPrivate(Path file) throws IOException {
-    if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS) && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    }
-    return file;
   }
 
   private void print(ClusterDump dump, PrintWriter writer) {

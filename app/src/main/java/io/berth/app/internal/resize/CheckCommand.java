@@ -6,8 +6,6 @@ import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.FilenameOption;
 import io.berth.app.internal.Output;
-import io.berth.app.manifest.IoReason;
-import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Sources;
 import io.berth.app.page.HtmlPage;
@@ -19,8 +17,7 @@ import io.berth.app.timeline.internal.Note;
 import io.berth.app.webhook.ResizePolicyOptions;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.berth.whatif.internal.engine.PageOutput;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,15 +118,8 @@ final class CheckCommand implements Callable<Integer> {
     problems.warnings().forEach(warning -> notes.add(Note.of("", "warning", warning).tone(Note.Tone.HOLD)));
     notes.addAll(queues.notes());
     Stream<String> options = Stream.concat(proposalOptions.files(), Stream.ofNullable(config).map(Path::toString));
-    String failure = IoReason.againstWriting(file, Stream.concat(inputs.stream(), options).toList());
-    if (failure == null) {
-      try {
-        Files.writeString(file, HtmlPage.ofNotes("Queues of " + String.join(", ", inputs), notes));
-        return;
-      } catch (IOException e) {
-        failure = IoReason.ofWriting(file, e);
-      }
+    if (PageOutput.canBeWritten(file, Stream.concat(inputs.stream(), options).toList(), problems)) {
+      PageOutput.write(file, HtmlPage.ofNotes("Queues of " + String.join(", ", inputs), notes), problems);
     }
-    problems.error(Problem.ofFile(file.toString(), "cannot be written (" + failure + ")", "name a file that can be written"));
   }
 }

@@ -10,17 +10,14 @@ import io.berth.app.internal.FilenameOption;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.WordReader;
 import io.berth.app.internal.dump.ClusterOption;
-import io.berth.app.manifest.IoReason;
-import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.whatif.InvalidInputException;
 import io.berth.whatif.PlanRequest;
 import io.berth.whatif.WhatIf;
+import io.berth.whatif.internal.engine.PageOutput;
 import io.berth.whatif.internal.plan.PlanAnswer;
 import io.berth.whatif.internal.plan.PlanPage;
 import io.berth.whatif.internal.plan.PlanReport;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,9 +127,7 @@ public final class PlanCommand implements Callable<Integer> {
   private @Nullable PlanAnswer plan(Problems problems) {
     PlanRequest request = question.read(console);
     List<String> read = Stream.concat(inputs.stream(), Stream.ofNullable(profiles.file()).map(Path::toString)).toList();
-    String unwritable = html == null ? null : IoReason.againstWriting(html, cluster.and(read));
-    if (unwritable != null) {
-      reportUnwritable(unwritable, problems);
+    if (!PageOutput.canBeWritten(html, cluster.and(read), problems)) {
       return null;
     }
     try {
@@ -144,15 +139,7 @@ public final class PlanCommand implements Callable<Integer> {
 
   private void writePage(PlanReport report, Problems problems) {
     if (html != null) {
-      try {
-        Files.writeString(html, PlanPage.of(String.join(", ", cluster.and(inputs)), report));
-      } catch (IOException e) {
-        reportUnwritable(IoReason.ofWriting(html, e), problems);
-      }
+      PageOutput.write(html, PlanPage.of(String.join(", ", cluster.and(inputs)), report), problems);
     }
-  }
-
-  private void reportUnwritable(String reason, Problems problems) {
-    problems.error(Problem.ofFile(String.valueOf(html), "cannot be written (" + reason + ")", "name a file that can be written"));
   }
 }

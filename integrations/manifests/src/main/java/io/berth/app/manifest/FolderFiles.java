@@ -53,6 +53,12 @@ final class FolderFiles {
     return Packing.of(content) != Packing.NONE || showsObjects(content);
   }
 
+  /** Returns whether the first bytes of a file are those of a page or a recording. */
+  static boolean isPageOrRecording(byte[] head) {
+    String text = new String(gunzip(head), StandardCharsets.ISO_8859_1).stripLeading();
+    return text.startsWith("<") || text.startsWith("{\"berthRecording\"");
+  }
+
   /** Returns the first bytes of the content, or the argument if it is damaged or too short to show them. */
   private static byte[] gunzip(byte[] head) {
     try (var in = new GZIPInputStream(new ByteArrayInputStream(head))) {

@@ -2,6 +2,7 @@ package io.berth.app.manifest;
 
 import io.berth.framework.internal.IoErrors;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -61,6 +62,26 @@ public final class IoReason {
       return folder + " is no folder";
     }
     return Files.isWritable(Files.exists(file) ? file : folder) ? null : "no permission";
+  }
+
+  /** As {@link #againstWriting(Path, List)} for a page or a recording, which also must not replace an input that this run does not name. */
+  public static @Nullable String againstReplacingInput(Path file, List<String> read) {
+    String reason = againstWriting(file, read);
+    return reason == null && looksLikeInput(file) ? "it looks like a manifest or another input, which would be lost" : reason;
+  }
+
+  private static boolean looksLikeInput(Path file) {
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      String name = String.valueOf(file.toRealPath().getFileName());
+      byte[] head = in.readNBytes(FolderFiles.HEAD);
+      boolean isOutput = head.length == 0 || name.endsWith(".berth") || FolderFiles.isPageOrRecording(head);
+      return !isOutput && (FolderFiles.isManifest(name) || name.endsWith(".csv") || FolderFiles.mayHoldObjects(head));
+    } catch (IOException e) {
+      return false; // then it cannot be an input either
+    }
   }
 
   /** Whether the name, as a user gave it, stands for this file. */

@@ -1,11 +1,11 @@
 package io.berth.app.page;
 
+import io.berth.app.manifest.internal.OutputFile;
 import io.berth.app.page.internal.Markup;
 import io.berth.app.timeline.History;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.timeline.internal.Timeline;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class HtmlPage {
    * @throws IOException when the file cannot be written
    */
   public static void write(Path file, String title, History history, Explanations explanations) throws IOException {
-    Files.writeString(file, of(title, Timeline.of(history), explanations));
+    OutputFile.write(file, of(title, Timeline.of(history), explanations));
   }
 
   /** Returns the page of a run. For Berth's own commands. */

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.engine;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.internal.OutputFile;
 import io.berth.app.page.Explanations;
 import io.berth.app.page.HtmlPage;
 import io.berth.app.timeline.Moment;
@@ -10,7 +11,6 @@ import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimelineText;
 import io.berth.app.timeline.internal.Timeline;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -43,7 +43,7 @@ public final class PageOutput {
     if (file == null) {
       return true;
     }
-    String reason = IoReason.againstWriting(file, read);
+    String reason = IoReason.againstReplacingInput(file, read);
     if (reason != null) {
       problems.error(unwritable(file, reason));
     }
@@ -68,8 +68,13 @@ public final class PageOutput {
 
   /** Writes the page after {@link #end}; reports if it cannot be written. */
   public void write(String title, Problems problems) {
+    write(file, HtmlPage.of(title, Objects.requireNonNull(timeline), explanations), problems);
+  }
+
+  /** Writes any page; reports if it cannot be written. */
+  public static void write(Path file, String page, Problems problems) {
     try {
-      Files.writeString(file, HtmlPage.of(title, Objects.requireNonNull(timeline), explanations));
+      OutputFile.write(file, page);
     } catch (IOException e) {
       problems.error(unwritable(file, IoReason.ofWriting(file, e)));
     }
