@@ -11,6 +11,7 @@
   const legend = () => $("curveLegend").textContent;
 
   expect("curves count what there is of each", legend().includes("example.com/gpu 75%") && legend().includes("gpu.vendor.example 50%") && legend().includes("nic.vendor.example 67%"));
+  expect("GPUs are first, and memory, which no pod requests, is left out", legend().startsWith("example.com/gpu") && !legend().includes("memory"));
   expect("a node with the extended resource", node("node-0").includes("example.com/gpu 3 of 4, 75%") && !node("node-0").includes("vendor.example"));
   expect("a node with devices", node("node-1").includes("gpu.vendor.example 2 of 4, 50%") && !node("node-1").includes("example.com/gpu"));
   expect("a node with neither", !node("node-2").includes("gpu") && node("node-2").includes("cpu"));

@@ -12,7 +12,7 @@
   $("tab-queues").click();
   expect("pods are coloured by queue", $("colour").value === "queue" && $("legend").textContent.startsWith("researchserving"));
   const captions = [...$("panel").querySelectorAll("figcaption")].map(caption => caption.textContent).join("|");
-  expect("each queue has its curve", captions === "GPUs: at most 32; dashed: quota; pale: borrowed|GPUs: at most 8; dashed: quota");
+  expect("each queue has its curve", captions === "GPUs: peak 32; dashed: quota; pale: borrowed|GPUs: peak 8; dashed: quota");
   expect("no curve has a gap in its numbers", ![...$("panel").querySelectorAll("path")].some(path => /NaN|undefined/.test(path.getAttribute("d"))));
 
   expect("nodes are grouped by rack", $("group").value === "rack");

@@ -10,6 +10,7 @@ import io.berth.app.timeline.internal.Timeline;
 import io.berth.whatif.internal.RunListener;
 import io.berth.whatif.internal.engine.PageOutput;
 import io.berth.whatif.internal.engine.World;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,11 +91,16 @@ final class ReportOutput implements RunListener {
 
   private String title() {
     Stream<String> names = options.replay == null ? options.inputs.stream() : Stream.of(options.replay.toString());
-    String inputs = names.map(name -> name.equals("-") ? "standard input" : name).collect(Collectors.joining(", "));
+    String inputs = names.map(name -> name.equals("-") ? "standard input" : lastPart(name)).collect(Collectors.joining(", "));
     String cluster = inputs.isEmpty() && !options.trace.isGiven() ? "cluster" : inputs;
     return options.jobLog == null
         ? cluster
-        : options.jobLog.getFileName() + " with " + Objects.toString(options.profiles.file(), "the default profile") + " on " + cluster;
+        : options.jobLog.getFileName() + " with " + lastPart(Objects.toString(options.profiles.file(), "the default profile")) + " on "
+            + cluster;
+  }
+
+  private static String lastPart(String path) {
+    return Objects.toString(Path.of(path).getFileName(), path);
   }
 
   /** The timeline precedes a table. With {@code --speed} its lines have been printed already. */

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code berth simulate}.
@@ -47,6 +49,7 @@ import picocli.CommandLine.Mixin;
           + "3 when memory ran out; 5 for what --fail-on names; 1 when something else failed."
     },
     mixinStandardHelpOptions = true,
+    abbreviateSynopsis = true,
     sortOptions = false,
     usageHelpAutoWidth = true)
 public class SimulateCommand implements Callable<Integer> {
@@ -67,6 +70,11 @@ public class SimulateCommand implements Callable<Integer> {
   /** Creates the command with these plugins. */
   public SimulateCommand(Console console, PluginRegistry plugins) {
     run = new SimulationRun(simulation, cluster, capacity, console, plugins);
+  }
+
+  @Spec
+  void groupOptions(CommandSpec command) {
+    OptionGroups.applyTo(command);
   }
 
   @Override

@@ -75,7 +75,7 @@ public final class SimulationOptions {
 
   @Option(
       names = "--job-log",
-      paramLabel = "FILE",
+      paramLabel = "FILE|-",
       description = "Create a Job for each row of this CSV file, which has the columns submit, team, gpus and run_time.")
   @Nullable Path jobLog;
 
@@ -83,7 +83,8 @@ public final class SimulationOptions {
       names = "--job-log-columns",
       paramLabel = "NAME=TITLE",
       split = ",",
-      description = "The titles of the log's columns, such as team=vc. NAME is submit, team, gpus, run_time, time_limit or job_id.")
+      description = "The titles of the log's columns, such as team=vc. NAME is submit, team, gpus, run_time, time_limit, job_id, "
+          + "eligible, state or end.")
   Map<String, String> jobLogColumns = new LinkedHashMap<>();
 
   @Option(
@@ -149,6 +150,9 @@ public final class SimulationOptions {
     if (inputs.contains("-") && apply.contains("-")) {
       throw invalid("Standard input can be read only once; put the cluster or the manifests of --apply in a file.");
     }
+    if (pipesJobLog() && (inputs.contains("-") || apply.contains("-"))) {
+      throw invalid("Standard input can be read only once; put the manifests or the job log in a file.");
+    }
     if (inputs.isEmpty() && !apply.isEmpty() && !readsCluster) {
       throw invalid("--apply needs a cluster, named before it: berth simulate cluster.yaml --apply web.yaml");
     }
@@ -169,6 +173,10 @@ public final class SimulationOptions {
       String others = "files, --trace-format, --explain, --script, --until and --speed do not go with it.";
       throw invalid("--replay FILE says all that happens: " + others);
     }
+  }
+
+  boolean pipesJobLog() {
+    return Path.of("-").equals(jobLog);
   }
 
   @Nullable Duration until(Instant start) {

@@ -99,9 +99,15 @@ public final class SimulationRun {
     setup.apply = options.apply.isEmpty() ? List.of() : List.of(Input.ofFiles(options.apply, console.in()));
     setup.namespace = options.namespace;
     setup.script = options.script;
-    setup.jobLog = options.jobLog;
+    boolean piped = options.pipesJobLog();
+    setup.jobLog = piped ? Path.of("standard input") : options.jobLog;
+    setup.jobLogContent = piped ? console.in() : null;
     setup.jobLogColumns = options.jobLogColumns;
-    setup.until = options.until(StartTime.EARLIEST);
+    if (options.jobLog == null) {
+      setup.until = options.until(StartTime.EARLIEST);
+    } else {
+      setup.untilText = options.until;
+    }
     setup.explain = options.explain;
     setup.allRejections = !options.output.isTable();
     setup.listener = output;

@@ -230,4 +230,14 @@ final class GpuMeasureScenarioTest {
     assertThat(outcome.nodesOf("request")).hasSize(1);
     assertThat(outcome.nodesOf("claim")).hasSize(2);
   }
+
+  @ParameterizedTest
+  @CsvSource({"amdgpu", "passthrough"})
+  void aGpuThatIsListedWithAndWithoutAParentCountsOnce(String type) {
+    String devices = "devices: " + list(48, i -> "{name: d%d, attributes: {type: {string: %s}, pciBusID: {string: b%d}%s}}"
+        .formatted(i, type, i / 2, i % 2 == 0 ? "" : ", parentPciAddr: {string: p" + i + "}"));
+
+    assertThat(new GpuInput().node("n0", "").slice("n0", DRIVER, 1, devices).run().out())
+        .containsPattern("gpu.example.com +24 GPUs").contains("Devices\nAll 48 devices are free");
+  }
 }

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -134,8 +135,15 @@ public final class GpuPool {
 
     void measure() {
       bySet.forEach((set, draws) -> measureSet(draws, counters.getOrDefault(set, Map.of())));
-      byParent.values().forEach(this::measureFixedPartitions);
-      Set<String> counted = new HashSet<>(byParent.keySet());
+      Set<String> counted = new HashSet<>();
+      for (List<Device> siblings : byParent.values()) {
+        measureFixedPartitions(siblings);
+        List<String> addresses = siblings.stream().map(this::addressOf).filter(Objects::nonNull).toList();
+        if (Collections.disjoint(counted, addresses)) { // a driver may list a GPU both with a parent and without
+          countGpu(siblings.stream().map(Device::getName));
+        }
+        counted.addAll(addresses);
+      }
       for (Device device : whole) {
         sizes.put(device.getName(), Ratio.ONE);
         String address = addressOf(device);
@@ -161,7 +169,6 @@ public final class GpuPool {
     }
 
     private void measureFixedPartitions(List<Device> siblings) {
-      countGpu(siblings.stream().map(Device::getName));
       BigInteger all = siblings.stream().map(GpuPool::memory).reduce(BigInteger.ZERO, BigInteger::add);
       siblings.forEach(
           device -> sizes.put(device.getName(), all.signum() == 0 ? Ratio.of(1, siblings.size()) : new Ratio(memory(device), all)));

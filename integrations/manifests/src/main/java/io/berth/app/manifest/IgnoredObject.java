@@ -105,6 +105,8 @@ final class IgnoredObject {
     }
     if (why != null) {
       problems.guess("kind " + type, new Problem(origin, "", "", why, ""));
+    } else if (apiVersion.startsWith("kai.scheduler/") && kind.equals("Topology")) {
+      problems.harmlessKind(type, "used only by the plugin KaiPodGroups", origin);
     } else {
       problems.harmlessKind(type, Kinds.isBuiltIn(apiVersion) ? "not used by the simulation" : "not known", origin);
     }

@@ -2,6 +2,7 @@ package io.berth.app.manifest;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Keeps what is wrong with the object that is being read until its name is known. */
 final class ObjectIssues implements Binder.Issues {
@@ -92,5 +93,11 @@ final class ObjectIssues implements Binder.Issues {
       }
     }
     pending.clear();
+  }
+
+  /** Returns whether a text begins like a table with a column of submissions. */
+  static boolean looksLikeJobLog(String text) {
+    String head = text.substring(0, Math.min(text.length(), FolderFiles.HEAD)).toLowerCase(Locale.ROOT);
+    return head.contains("submi") && head.split("[|,;\t]", -1).length >= 4;
   }
 }

@@ -62,7 +62,9 @@ final class ObjectReading {
       if (reader.isOptional()) {
         reader.leaveOut(origin);
       } else {
-        String advice = ObjectIssues.adviceOnSpaces(tokens.text(), "begin it with apiVersion and kind");
+        String advice = ObjectIssues.looksLikeJobLog(tokens.text())
+            ? "if it is a job log, give it with --job-log"
+            : ObjectIssues.adviceOnSpaces(tokens.text(), "begin it with apiVersion and kind");
         reader.problems().error(new Problem(origin, "", "", "is " + first.noun() + ", but must be an object", advice));
       }
       tokens.skip(first);

@@ -3,10 +3,11 @@ package io.berth.simulator.trace;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import java.io.Reader;
+import java.io.StringReader;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * @param names the columns as the reader calls them
  */
 record CsvHeader(int line, char separator, List<String> titles, List<String> names) {
-  private static final int SEARCHED_LINES = 50;
+  static final int SEARCHED_LINES = 50;
   private static final int MAX_QUOTED_LENGTH = 400;
 
   /**
@@ -26,8 +27,7 @@ record CsvHeader(int line, char separator, List<String> titles, List<String> nam
    *
    * @param renaming returns the reader's names for a line's {@linkplain #normalised normalised} titles
    */
-  static CsvHeader find(String text, List<String> wanted, UnaryOperator<List<String>> renaming) {
-    List<String> lines = text.lines().limit(SEARCHED_LINES).toList();
+  static CsvHeader find(List<String> lines, List<String> wanted, UnaryOperator<List<String>> renaming) {
     var best = new CsvHeader(1, ',', List.of(lines.get(0)), List.of());
     for (int i = 0; i < lines.size() && !best.missing(wanted).isEmpty(); i++) {
       for (char separator : new char[] {',', ';', '\t', '|'}) {
@@ -60,19 +60,20 @@ record CsvHeader(int line, char separator, List<String> titles, List<String> nam
   }
 
   /** Returns the records below the header; their line numbers are relative to it. */
-  Stream<CsvRecord> records(String text) {
-    return parse(text.lines().skip(line).collect(Collectors.joining("\n")), separator);
+  Stream<CsvRecord> records(CsvText text) {
+    text.skipLines(line);
+    return parse(text, separator);
   }
 
   private static List<String> titles(String line, char separator) {
-    try (Stream<CsvRecord> records = parse(line, separator)) {
+    try (Stream<CsvRecord> records = parse(new StringReader(line), separator)) {
       return records.flatMap(record -> record.getFields().stream()).map(String::strip).toList();
     } catch (CsvParseException e) {
       return List.of(); // a title, or another separator
     }
   }
 
-  private static Stream<CsvRecord> parse(String text, char separator) {
+  private static Stream<CsvRecord> parse(Reader text, char separator) {
     return CsvReader.builder().fieldSeparator(separator).allowExtraFields(true).allowMissingFields(true).trimWhitespacesAroundQuotes(true)
         .ofCsvRecord(text).stream();
   }

@@ -3,21 +3,22 @@ package io.berth.simulator.trace;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import io.berth.framework.internal.IoErrors;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A CSV file with a header, as programs and spreadsheets write it. Title rows, empty rows, comments and totals are skipped. */
 final class CsvTable {
@@ -26,10 +27,6 @@ final class CsvTable {
   static final Pattern AMBIGUOUS = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
   private static final Pattern GROUPED = Pattern.compile("[1-9]\\d{0,2}([.,' ])\\d{3}(\\1\\d{3}){0,5}");
 
-
-  /** The CSV library takes no longer record. */
-  private static final int MAX_LINE_BYTES = 16 << 20;
-
   /** Arithmetic on longer numbers would take quadratic time. */
   private static final int MAX_NUMBER_LENGTH = 1_000;
 
@@ -37,12 +34,17 @@ final class CsvTable {
   private final Consumer<TraceProblem> problems;
   private final CsvHeader header;
   private final CsvColumns expected;
+  /** The names of the columns that a row keeps, and their places in the file. */
+  private final List<String> kept;
+  private final List<Integer> places;
 
   private CsvTable(Path file, CsvColumns expected, CsvHeader header, Consumer<TraceProblem> problems) {
     this.expected = expected;
     this.header = header;
     this.file = file;
     this.problems = problems;
+    kept = header.names().stream().filter(expected::isRead).distinct().toList();
+    places = kept.stream().map(header.names()::indexOf).toList();
   }
 
   /** One line. */
@@ -60,11 +62,16 @@ final class CsvTable {
 
     /** Returns a copy that reports nothing. */
     Row silent() {
-      return new Row(values, line, problem -> {});
+      return reportingTo(problem -> {});
+    }
+
+    /** Returns a copy whose faults go to this consumer, and leave the original usable. */
+    Row reportingTo(Consumer<TraceProblem> faults) {
+      return new Row(values, line, faults);
     }
 
     boolean has(String column) {
-      return header.names().contains(column);
+      return kept.contains(column);
     }
 
     /** Returns the file's own title of a column. */
@@ -72,14 +79,13 @@ final class CsvTable {
       return header.titlesOf(column).stream().findFirst().orElse(column);
     }
 
-    /** Returns the file's own titles of all columns. */
-    List<String> titles() {
-      return header.titles();
+    CsvHeader header() {
+      return header;
     }
 
     /** The value in a column. */
     String text(String column) {
-      return values.get(header.names().indexOf(column));
+      return values.get(kept.indexOf(column));
     }
 
     /** The value in a column that must not be empty. */
@@ -148,68 +154,40 @@ final class CsvTable {
 
   /** Passes each data row to the consumer, if the file has the expected columns. */
   static void read(Path file, CsvColumns expected, Consumer<TraceProblem> problems, Consumer<Row> rows) {
-    read(file, expected, Long.MAX_VALUE, problems, rows);
+    read(file, null, expected, Long.MAX_VALUE, problems, rows);
   }
 
-  /** As above, but refuses a file of more lines than the caller has memory for. */
-  static void read(Path file, CsvColumns expected, long maxLines, Consumer<TraceProblem> problems, Consumer<Row> rows) {
+  /**
+   * As above, but refuses a file of more lines than the caller has memory for.
+   *
+   * @param content read in place of the file, if given
+   */
+  static void read(Path file, @Nullable InputStream content, CsvColumns expected, long maxLines, Consumer<TraceProblem> problems,
+      Consumer<Row> rows) {
     List<String> wanted = expected.required();
-    try {
-      String text = decode(readWithinLimits(file));
-      if (text.isBlank()) {
+    try (InputStream in = content == null ? Files.newInputStream(file) : content) {
+      var text = new CsvText(in, maxLines);
+      List<String> head = text.peek(CsvHeader.SEARCHED_LINES);
+      if (head.stream().allMatch(String::isBlank)) {
         problems.accept(TraceProblem.ofFile(file, "is empty", "its first line names the columns: " + String.join(",", wanted)));
         return;
       }
-      if (text.startsWith("\u001f") || text.startsWith("PK\3\4")) { // the signatures of gzip and zip
+      if (head.get(0).startsWith("\u001f") || head.get(0).startsWith("PK\3\4")) { // the signatures of gzip and zip
         problems.accept(TraceProblem.ofFile(file, "is compressed, or is a workbook", "unpack it, or save it as CSV"));
         return;
       }
-      if (text.lines().skip(maxLines).findAny().isPresent()) {
-        problems.accept(TraceProblem.ofFile(file, "has more than " + maxLines + " lines, the limit for Java's heap",
-            "play a shorter period, or raise the heap with -Xmx in BERTH_JAVA_OPTS"));
-        return;
-      }
-      var table = new CsvTable(file, expected, CsvHeader.find(text, wanted, expected.renaming()), problems);
+      var table = new CsvTable(file, expected, CsvHeader.find(head, wanted, expected.renaming()), problems);
       Stream<String> begun =
           expected.optional().stream().filter(group -> !Collections.disjoint(group, table.header.names())).flatMap(List::stream);
       if (table.hasColumns(Stream.concat(wanted.stream(), begun).distinct().toList())) {
         table.rows(text, rows);
       }
+    } catch (CsvText.TooManyLinesException e) {
+      problems.accept(TraceProblem.ofFile(file, "has more than " + maxLines + " lines, the limit for Java's heap",
+          "play a shorter period, or raise the heap with -Xmx in BERTH_JAVA_OPTS"));
     } catch (IOException e) {
       problems.accept(TraceProblem.ofFile(file, "cannot be read (" + IoErrors.describe(e) + ")", "check the file"));
     }
-  }
-
-  /** The objects of a trace need many times the size of their rows, so a file above an eighth of the heap cannot be played. */
-  private static byte[] readWithinLimits(Path file) throws IOException {
-    long limit = Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
-    var all = new ByteArrayOutputStream();
-    try (InputStream in = Files.newInputStream(file)) {
-      int line = 0;
-      for (byte[] part = in.readNBytes(1 << 16); part.length > 0; part = in.readNBytes(1 << 16)) {
-        for (byte each : part) {
-          line = each == '\n' || each == '\r' ? 0 : line + 1;
-          if (line > MAX_LINE_BYTES) {
-            throw new IOException("a line is longer than " + (MAX_LINE_BYTES >> 20) + " MiB");
-          }
-        }
-        if (all.size() + part.length > limit) {
-          throw new IOException("it is larger than " + (limit >> 20) + " MiB; the limit is an eighth of Java's heap, up to 1 GiB");
-        }
-        all.writeBytes(part);
-      }
-    }
-    return all.toByteArray();
-  }
-
-  /** Decodes UTF-16 with a byte order mark, UTF-8, or else the Western code page of Windows. Non-breaking spaces become spaces. */
-  private static String decode(byte[] bytes) {
-    boolean utf16 = bytes.length > 0 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-    String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    if (!utf16 && text.contains("\ufffd")) {
-      text = new String(bytes, Charset.forName("windows-1252"));
-    }
-    return text.replace("\ufeff", "").replace('\u00a0', ' ').replace('\u202f', ' ');
   }
 
   private boolean hasColumns(List<String> wanted) {
@@ -224,14 +202,18 @@ final class CsvTable {
     return missing.isEmpty() && repeated.isEmpty();
   }
 
-  private void rows(String text, Consumer<Row> rows) {
+  private void rows(CsvText text, Consumer<Row> rows) throws IOException {
     int line = header.line();
     try (Stream<CsvRecord> records = header.records(text)) {
       for (Iterator<CsvRecord> rest = records.iterator(); rest.hasNext(); ) {
         CsvRecord record = rest.next();
         line = header.line() + (int) record.getStartingLineNumber();
         row(record.getFields().stream().map(String::strip).toList(), line, rows);
+        text.release(IntStream.range(0, record.getFieldCount()).filter(place -> !places.contains(place))
+            .map(place -> record.getField(place).length() + 1).sum());
       }
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
     } catch (CsvParseException e) {
       report(line + 1, "has text after a closing quote", "double the quotes inside a quoted value");
     }
@@ -249,7 +231,7 @@ final class CsvTable {
     } else if (!isBlankFrom(values, columns) || !isBlankFrom(header.names(), values.size())) {
       report(line, "has " + values.size() + " values, but the header names " + columns, "correct the line");
     } else {
-      rows.accept(new Row(values, line, problems));
+      rows.accept(new Row(places.stream().map(values::get).toList(), line, problems));
     }
   }
 

@@ -18,8 +18,11 @@ final class JobLogColumns {
   static final String RUN_TIME = "run_time";
   static final String TIME_LIMIT = "time_limit";
   static final String JOB_ID = "job_id";
+  static final String ELIGIBLE = "eligible";
+  static final String STATE = "state";
+  static final String END = "end";
   static final List<String> REQUIRED = List.of(SUBMIT, TEAM, GPUS, RUN_TIME);
-  static final List<String> ALL = List.of(SUBMIT, TEAM, GPUS, RUN_TIME, TIME_LIMIT, JOB_ID);
+  static final List<String> ALL = List.of(SUBMIT, TEAM, GPUS, RUN_TIME, TIME_LIMIT, JOB_ID, ELIGIBLE, STATE, END);
 
   private static final String SECONDS = "\\(?(s|secs?|seconds)\\)?";
   private static final String MINUTES = "\\(?(mins?|minutes)\\)?";
@@ -52,6 +55,7 @@ final class JobLogColumns {
   /** A synonym counts only if the column has not been found by its name, or by an earlier synonym. */
   private static final List<Synonym> SYNONYMS = List.of(
       new Synonym(SUBMIT, "(submit|submitted|submission)(_?(time|at|date))?" + IN_SECONDS),
+      new Synonym(SUBMIT, ELIGIBLE),
       new Synonym(TEAM, "tenant|queue|account"),
       new Synonym(GPUS, "(num_?)?gpus?|gpu_?(num|count)"),
       new Synonym(GPUS, "alloc_?tres"),
@@ -61,14 +65,16 @@ final class JobLogColumns {
       new Synonym(TIME_LIMIT, "time_?limit" + IN_SECONDS),
       new Synonym(TIME_LIMIT, "time_?limit_?(raw|" + MINUTES + ")"),
       new Synonym(TIME_LIMIT, "time_?limit" + IN_OTHER_UNIT),
-      new Synonym(JOB_ID, "jobid(raw)?"));
+      new Synonym(JOB_ID, "jobid"),
+      new Synonym(JOB_ID, "jobidraw"),
+      new Synonym(JOB_ID, "id"));
 
   private JobLogColumns() {}
 
   /** Returns the columns of a log in which the user has chosen the titles of some. An empty title turns an optional column off. */
   static CsvColumns with(Map<String, String> chosen) {
     List<String> required = ALL.stream().filter(name -> REQUIRED.contains(name) || !chosen.getOrDefault(name, "").isEmpty()).toList();
-    return new CsvColumns(required, List.of(List.of(TIME_LIMIT)), titles -> renamed(titles, chosen),
+    return new CsvColumns(required, List.of(), ALL, titles -> renamed(titles, chosen),
         header -> "the header is " + header.quoted() + "; say which column is which with --job-log-columns NAME=TITLE");
   }
 

@@ -1,7 +1,7 @@
 package io.berth.simulator.trace;
 
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,13 +12,30 @@ final class SlurmCells {
   private static final Pattern RESOURCE = Pattern.compile("[^=]+=[\\d.]+[KMGTP]?");
   private static final Pattern GPUS = Pattern.compile("(?:gres/)?gpu(:[^=]+)?=(.*)");
   private static final Pattern COUNT = Pattern.compile("\\d{1,5}");
+  private static final Pattern MIG_PROFILE = Pattern.compile("gpu:[^=,]*?(\\d+g\\.\\d+gb)");
+  private static final Pattern UNFINISHED = Pattern.compile("(?i)running|suspended|stopped|R|S");
 
   private SlurmCells() {}
 
-  /** Returns whether an ID is that of a step. {@code 101.0} is one only beside job 101, since pandas also writes whole numbers so. */
-  static boolean isStep(String id, Set<String> allIds) {
+  /** Returns the ID of a step's job; empty if the ID is not written like that of a step. */
+  static Optional<String> jobOfStep(String id) {
     Matcher step = STEP.matcher(id);
-    return step.matches() && (step.group(2) != null || allIds.contains(step.group(1)));
+    return step.matches() ? Optional.of(step.group(1)) : Optional.empty();
+  }
+
+  /** Returns whether an ID is one like {@code 101.batch}, which only Slurm writes. */
+  static boolean isNamedStep(String id) {
+    Matcher step = STEP.matcher(id);
+    return step.matches() && step.group(2) != null;
+  }
+
+  /** Returns the first MIG profile in a list of resources, such as {@code 1g.10gb}. */
+  static Optional<String> migProfile(String resources) {
+    return MIG_PROFILE.matcher(resources).results().map(found -> found.group(1)).findFirst();
+  }
+
+  static boolean isUnfinished(String state) {
+    return UNFINISHED.matcher(state).matches();
   }
 
   /**

@@ -57,8 +57,22 @@ final class TimeColumn {
     orders = DateText.likeliestOrders(texts);
     hasDates = 2 * texts.stream().filter(text -> DateText.parse(text, orders.get(0)) != null).count() > texts.size();
     Duration earliest =
-        rows.stream().map(row -> time(row.silent())).filter(Objects::nonNull).min(Comparator.naturalOrder()).orElse(Duration.ZERO);
+        rows.stream().map(row -> time(row.silent(), column)).filter(Objects::nonNull).min(Comparator.naturalOrder()).orElse(Duration.ZERO);
     start = hasDates || earliest.compareTo(EARLIEST_UNIX_TIME) >= 0 ? earliest : Duration.ZERO;
+  }
+
+  /** Returns the date at which the run begins, if the column has dates or Unix times. */
+  @Nullable Instant firstDate() {
+    return hasDates || !start.isZero() ? Instant.EPOCH.plus(start) : null;
+  }
+
+  /** Reads a cell of another column, which is written like this one, as the time since the start of the run. */
+  Duration sinceStart(CsvTable.Row row, String other) {
+    Duration time = Objects.requireNonNullElse(time(row, other), start).minus(start);
+    if (time.abs().compareTo(EARLIEST_UNIX_TIME) >= 0 || readings(row, other).size() > 1) {
+      row.wrong(other, "\"" + row.text(other) + "\" is not a clear time of this log", "write it like those of " + row.title(column));
+    }
+    return time;
   }
 
   private static @Nullable String doubtOf(List<String> texts, boolean hasFractions) {
@@ -85,10 +99,10 @@ final class TimeColumn {
 
   /** Returns the time since the start of the run. Dates and Unix times count from the earliest of the column. */
   Duration sinceStart(CsvTable.Row row) {
-    Duration time = time(row);
+    Duration time = time(row, column);
     if (time != null && time.minus(start).compareTo(EARLIEST_UNIX_TIME) >= 0) {
       row.wrong(column, "\"" + row.text(column) + "\" is more than 30 years after the earliest row", "correct one of them");
-    } else if (!reportedDoubt && (doubtOfAll != null || readings(row).size() > 1)) {
+    } else if (!reportedDoubt && (doubtOfAll != null || readings(row, column).size() > 1)) {
       reportedDoubt = true;
       String doubt = Objects.requireNonNullElse(doubtOfAll, "may begin with the day or the month");
       row.wrong(column, "\"" + row.text(column) + "\" " + doubt, "give whole seconds, or save the dates like 2026-03-02 09:30:00");
@@ -96,12 +110,12 @@ final class TimeColumn {
     return time == null ? Duration.ZERO : time.minus(start);
   }
 
-  private @Nullable Duration time(CsvTable.Row row) {
+  private @Nullable Duration time(CsvTable.Row row, String column) {
     String text = row.text(column);
     if (!hasDates) {
-      return length(row, "give all rows seconds, or all a date like 2026-03-02 09:30:00");
+      return length(row, column, "give all rows seconds, or all a date like 2026-03-02 09:30:00");
     }
-    List<Instant> readings = readings(row);
+    List<Instant> readings = readings(row, column);
     if (readings.isEmpty()) {
       row.wrong(column, text.isEmpty() ? "is empty" : "\"" + text + "\" is not a date like those of the other rows",
           "write it like 2026-03-02 09:30:00");
@@ -110,16 +124,16 @@ final class TimeColumn {
     return Duration.between(Instant.EPOCH, readings.get(0));
   }
 
-  private List<Instant> readings(CsvTable.Row row) {
+  private List<Instant> readings(CsvTable.Row row, String column) {
     return orders.stream().map(order -> DateText.parse(row.text(column), order)).filter(Objects::nonNull).distinct().toList();
   }
 
   /** Returns a length of time; zero after reporting an error. */
   Duration duration(CsvTable.Row row) {
-    return Objects.requireNonNullElse(length(row, "give seconds, or write it like 1h30m, 01:30:00 or 2-01:30:00"), Duration.ZERO);
+    return Objects.requireNonNullElse(length(row, column, "write it like 1h30m, 01:30:00 or 2-01:30:00"), Duration.ZERO);
   }
 
-  private @Nullable Duration length(CsvTable.Row row, String advice) {
+  private @Nullable Duration length(CsvTable.Row row, String column, String advice) {
     String text = row.text(column);
     Matcher clock = CLOCK.matcher(text);
     Matcher grouped = GROUPED_DECIMAL.matcher(text);

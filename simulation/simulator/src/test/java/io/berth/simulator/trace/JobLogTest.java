@@ -171,14 +171,14 @@ class JobLogTest {
   }
 
   @Test
-  void stepsAreSkippedButAnIdWithADecimalPlaceIsAJob() throws IOException {
+  void slurmsStepsAreSkippedEvenWithoutTheirJob() throws IOException {
     String rows = Stream.of("101", "101.batch", "101.extern", "101.0", "7_1", "7_1.2", "102.0").map(id -> id + ";0;a;4;60\n")
         .collect(Collectors.joining());
 
     JobLog.Contents log = read("JobID;" + HEADER + rows, Map.of());
 
-    assertThat(log.entries()).extracting(JobLog.Entry::line).containsExactly(2, 6, 8);
-    assertThat(log.steps()).isEqualTo(4);
+    assertThat(log.entries()).extracting(JobLog.Entry::line).containsExactly(2, 6);
+    assertThat(log.steps()).isEqualTo(5);
   }
 
   @ParameterizedTest
@@ -191,13 +191,13 @@ class JobLogTest {
   }
 
   @Test
-  void aTimeLimitWithoutAUnitIsRefusedUnlessItsColumnIsIgnored() throws IOException {
+  void aTimeLimitWithoutAUnitIsRefusedOnlyInAColumnThatTheUserHasNamed() throws IOException {
     String text = "Timelimit;" + HEADER + "120;0;a;1;60\n30;0;a;1;60";
 
-    assertThat(read(text, Map.of("time_limit", "")).entries()).hasSize(2);
+    assertThat(read(text)).hasSize(2);
     assertThat(problems).isEmpty();
-    read(text);
-    assertThat(problems).singleElement().asString().startsWith("2: Timelimit: \"120\" may be seconds, or minutes");
+    read(text, Map.of("time_limit", "Timelimit"));
+    assertThat(problems).first().asString().startsWith("2: Timelimit: \"120\" may be seconds, or minutes");
   }
 
   @Test
@@ -238,5 +238,21 @@ class JobLogTest {
   void aColumnInAnotherUnitIsNotTakenForSeconds() throws IOException {
     assertThat(read("submit,team,gpus,run time (weeks)\n0,a,1,2")).isEmpty();
     assertThat(problems).singleElement().asString().startsWith("1: has no column run_time");
+  }
+
+  @Test
+  void anIdWithADecimalPlaceIsAJobInAPlainLogOrIfPandasWroteIt() throws IOException {
+    assertThat(read("JobID;" + HEADER + "17;0;a;1;60\n17.1;0;a;1;60")).hasSize(2);
+    assertThat(read("JobID|Submit|Account|Elapsed|AllocTRES\n17.0|0|a|60|gres/gpu=1")).hasSize(1);
+  }
+
+  @Test
+  void aJobArrivesWhenItIsEligibleUnlessTheUserNamesTheColumnOfSubmissions() throws IOException {
+    String text = "Eligible;" + HEADER + Stream.of("2026-03-02T09:00:00", "Unknown", "2026-03-01T09:00:00", "yes")
+        .map(eligible -> eligible + ";2026-03-02T07:00:00;a;1;60\n").collect(Collectors.joining());
+
+    assertThat(read(text)).extracting(job -> job.submission().toHours()).containsExactly(2L, 0L, 0L, 0L);
+    assertThat(read(text, Map.of("submit", "submit")).entries()).extracting(JobLog.Entry::submission).containsOnly(Duration.ZERO);
+    assertThat(problems).isEmpty();
   }
 }

@@ -8,6 +8,7 @@ import io.berth.app.timeline.PodFacts;
 import io.berth.app.timeline.internal.Hold;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.timeline.internal.Timeline;
+import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A history as the page reads it: columns of numbers, and each text once. */
 final class PageData {
@@ -78,7 +80,10 @@ final class PageData {
       int unit = name.isMilli() ? 0 : isBytes(name) ? 1 : 2;
       json.open('[').text(name.name()).number(unit).close(']');
     }
-    json.close(']').key("nodes").texts(history.nodes());
+    Stream<String> gpus = Stream.concat(resources.stream().filter(GpuNames.USUAL::isResource).map(ResourceName::name),
+        history.devices().pools().stream().map(DeviceFacts.Pool::driver).distinct().filter(GpuNames.USUAL::isDriver));
+    json.close(']').key("gpus").texts(gpus.toList());
+    json.key("nodes").texts(history.nodes());
     notes();
     holds();
     pods();

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,14 +63,14 @@ public final class ScriptReader {
   }
 
   private final Path folder;
-  private final Instant start;
+  private final Function<String, Optional<Duration>> times;
   private final Collection<ResourceKind<?>> kinds;
   private final Problems problems;
 
-  private ScriptReader(Path folder, Instant start, Collection<ResourceKind<?>> kinds, Problems problems) {
+  private ScriptReader(Path folder, Function<String, Optional<Duration>> times, Collection<ResourceKind<?>> kinds, Problems problems) {
     this.kinds = kinds;
     this.folder = folder;
-    this.start = start;
+    this.times = times;
     this.problems = problems;
   }
 
@@ -84,12 +85,18 @@ public final class ScriptReader {
 
   /** As above; steps may also create, patch and delete objects of these kinds. */
   public static Script read(Path file, Instant start, Collection<ResourceKind<?>> kinds, Problems problems) {
+    return readWithTimes(file, text -> TimeText.parse(text, start), kinds, problems);
+  }
+
+  /** Reads a script whose times the caller converts. Steps at a negative time happen at the start, in their order. */
+  public static Script readWithTimes(Path file, Function<String, Optional<Duration>> times, Collection<ResourceKind<?>> kinds,
+      Problems problems) {
     if (Files.isDirectory(file)) {
       problems.error(Problem.ofFile(file.toString(), "is a directory", "name a file that has the steps"));
       return Script.EMPTY;
     }
     var parent = file.toAbsolutePath().getParent();
-    var reader = new ScriptReader(parent == null ? Path.of("") : parent, start, kinds, problems);
+    var reader = new ScriptReader(parent == null ? Path.of("") : parent, times, kinds, problems);
     List<Source> sources = Sources.of(List.of(file.toString()), InputStream.nullInputStream(), problems);
     var steps = new ArrayList<Script.Step>();
     for (Source source : sources) {
@@ -98,6 +105,7 @@ public final class ScriptReader {
       }
     }
     steps.sort(Comparator.comparing(Script.Step::at));
+    steps.replaceAll(step -> step.at().isNegative() ? new Script.Step(Duration.ZERO, step.origin(), step.text(), step.action()) : step);
     return new Script(steps);
   }
 
@@ -141,7 +149,7 @@ public final class ScriptReader {
       error(step.origin(), "at", "is missing", TimeText.ADVICE);
       return null;
     }
-    Optional<Duration> at = TimeText.parse(String.valueOf(field.value()), start);
+    Optional<Duration> at = times.apply(String.valueOf(field.value()));
     if (at.isEmpty()) {
       error(field.origin(), "at", "\"" + field.value() + "\" is no time of this run", TimeText.ADVICE);
     }

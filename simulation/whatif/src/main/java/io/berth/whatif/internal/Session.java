@@ -7,6 +7,7 @@ import io.berth.app.manifest.Source;
 import io.berth.app.resize.internal.ResizeReview;
 import io.berth.app.script.Script;
 import io.berth.app.script.ScriptReader;
+import io.berth.app.timeline.TimeText;
 import io.berth.framework.Profile;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.whatif.internal.engine.ClusterReasons;
@@ -15,6 +16,7 @@ import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.Input;
 import io.berth.whatif.internal.input.InputReader;
+import io.berth.whatif.internal.input.MissingPods;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.input.StartTime;
 import io.berth.whatif.internal.plan.PlanAnswer;
@@ -23,7 +25,10 @@ import io.berth.whatif.internal.questions.CapacityQuestion;
 import io.berth.whatif.internal.questions.Inquiry;
 import io.berth.whatif.internal.questions.QueuesQuestion;
 import io.berth.whatif.internal.questions.ResizeQuestion;
+import io.berth.whatif.internal.replay.JobLogReport;
 import io.berth.whatif.internal.replay.JobLogRun;
+import io.berth.whatif.internal.replay.LogDates;
+import io.berth.whatif.internal.replay.LogRows;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Report;
 import io.berth.whatif.internal.report.RunReport;
@@ -32,9 +37,11 @@ import io.berth.whatif.result.Answer;
 import io.berth.whatif.result.QueueShares;
 import io.berth.whatif.result.ResizeCheck;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -103,40 +110,54 @@ public final class Session {
 
   /** Applies the changes, follows the script, and reports the state at the end. */
   public Optional<RunReport> run() {
-    return run(world -> {});
+    return run((input, world) -> {});
   }
 
-  private Optional<RunReport> run(Consumer<World> atEnd) {
+  private Optional<RunReport> run(BiConsumer<SimulationInput, World> atEnd) {
     return inWorld(empty -> {
-      Script script = setup.script == null ? Script.EMPTY : ScriptReader.read(setup.script, StartTime.EARLIEST, empty.kinds(), problems);
-      return read(empty, script).flatMap(input -> {
-        try (World world = (setup.jobLog == null ? empty.withClockFor(input) : empty.forJobLog(input)).reportingTo(renderer)) {
-          Optional<RunReport> report = setup.jobLog == null
+      LogRows rows = setup.jobLog == null ? null : new LogRows(setup.jobLog, setup.jobLogContent, setup.jobLogColumns, problems);
+      LogDates dates = rows == null ? LogDates.NONE : rows.dates();
+      Duration until = setup.untilText == null ? setup.until : until(setup.untilText, dates);
+      Script script = setup.script == null
+          ? Script.EMPTY
+          : ScriptReader.readWithTimes(setup.script, text -> dates.parse(text, problems), empty.kinds(), problems);
+      return read(empty, script).filter(input -> !problems.hasErrors()).flatMap(input -> {
+        try (World world = rows == null ? empty.withClockFor(input) : empty.forJobLog(StartTime.ofLog(dates.start(), input))) {
+          world.reportingTo(renderer);
+          Optional<RunReport> report = rows == null
               ? runScript(input, script, world)
-              : JobLogRun.read(setup.jobLog, setup.jobLogColumns, setup.finishedJobsKept, script, world, problems)
-                  .flatMap(log -> runLog(input, script, log, world));
-          atEnd.accept(world);
+              : runLog(input, script, new JobLogRun(rows, setup.finishedJobsKept, setup.explain, script, world, problems), until, world);
+          atEnd.accept(input, world);
           return report;
         }
       });
     });
   }
 
+  private @Nullable Duration until(String text, LogDates dates) {
+    Optional<Duration> time = dates.parse(text, problems).filter(end -> !end.isNegative());
+    if (time.isEmpty()) {
+      String advice = dates.start() == null ? TimeText.ADVICE : "write it like 2h or 1d, or as a date from " + dates.start() + " on";
+      problems.error(new Problem(null, "", "", "--until " + text + " is no time of this run", advice));
+    }
+    return time.orElse(null);
+  }
+
   private Optional<RunReport> runScript(SimulationInput input, Script script, World world) {
-    return play(input, script, null, world).map(report -> {
+    return play(input, script, null, setup.until, world).map(report -> {
       setup.listener.ends();
       return RunReport.of(report, sections(input, report, world), renderer);
     });
   }
 
-  private Optional<RunReport> runLog(SimulationInput input, Script script, JobLogRun log, World world) {
+  private Optional<RunReport> runLog(SimulationInput input, Script script, JobLogRun log, @Nullable Duration until, World world) {
     String line = log.opening();
     String opening = setup.listener.announce(line) ? "" : line + "\n\n";
-    return play(input, script, log, world).map(report -> {
-      Section results = log.finish(report, setup.until != null).section();
+    return play(input, script, log, until, world).map(report -> {
+      JobLogReport results = log.finish(report, until);
       setup.listener.ends();
-      return RunReport.ofLog(opening, report, new Section(world.summaries(), sections(input, report, world).fields()).and(results),
-          renderer);
+      Section sections = new Section(world.summaries(), sections(input, report, world).fields()).and(results.section());
+      return RunReport.ofLog(opening, report, sections, results.closing(), results.leavesJobsWaiting(), renderer);
     });
   }
 
@@ -144,12 +165,12 @@ public final class Session {
     return ClusterReasons.of(input).section(report).and(world.sections());
   }
 
-  private Optional<Report> play(SimulationInput input, Script script, @Nullable JobLogRun log, World world) {
+  private Optional<Report> play(SimulationInput input, Script script, @Nullable JobLogRun log, @Nullable Duration until, World world) {
     setup.listener.begins(world);
-    if (setup.until == null) {
+    if (until == null) {
       world.awaitTimedRefusals();
     }
-    var plan = new Plan(script, log, setup.until, setup.listener::step);
+    var plan = new Plan(script, log, until, setup.listener::step);
     var wishes = new Simulation.Wishes(setup.explain, setup.ignoreVolumes, plan, setup.allRejections);
     return Optional.ofNullable(Simulation.run(input, world, wishes, setup.progress, problems));
   }
@@ -158,26 +179,36 @@ public final class Session {
   public <A extends Answer> Optional<A> ask(CapacityQuestion<A> question) {
     return inWorld(empty -> read(empty, Script.EMPTY).flatMap(input -> {
       empty.close();
+      doubtIfPodsAreMissing(input);
       return Inquiry.ask(question, input, empty.configuration(), setup.seed, setup.progress, problems, renderer);
     }));
   }
 
+  private void doubtIfPodsAreMissing(SimulationInput input) {
+    if (setup.cluster == null) {
+      MissingPods.in(input).ifPresent(renderer::doubtAnswer);
+    }
+  }
+
   /** Seeks a plan. */
   public Optional<PlanAnswer> plan(Question question) {
-    return plan(question, setup.request());
+    return plan(question, setup.request(), this::doubtIfPodsAreMissing);
   }
 
   /** Seeks a plan for the cluster as it is at the end of a run. */
   public Optional<PlanAnswer> planAfterRun(Question question) {
     List<HasMetadata> dump = new ArrayList<>();
-    return run(world -> dump.addAll(world.objects())).flatMap(
-        report -> plan(question, new InputReader.Request(null, List.of(Input.ofObjects(dump)), List.of(), List.of(), setup.namespace,
-            setup.toleratesExtendedResources)));
+    Optional<RunReport> ran = run((input, world) -> {
+      doubtIfPodsAreMissing(input);
+      dump.addAll(world.objects());
+    });
+    return ran.flatMap(report -> plan(question, new InputReader.Request(null, List.of(Input.ofObjects(dump)), List.of(), List.of(),
+        setup.namespace, setup.toleratesExtendedResources), input -> {}));
   }
 
-  private Optional<PlanAnswer> plan(Question question, InputReader.Request request) {
+  private Optional<PlanAnswer> plan(Question question, InputReader.Request request, Consumer<SimulationInput> inspect) {
     return configuration()
-        .map(configuration -> question.answer(request, configuration, setup.progress, problems, renderer))
+        .map(configuration -> question.answer(request, inspect, configuration, setup.progress, problems, renderer))
         .map(report -> PlanAnswer.of(report, renderer));
   }
 

@@ -11,6 +11,7 @@ import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.LiveCluster;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.report.Wording;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,10 +50,14 @@ public final class Setup implements Cloneable {
 
   public @Nullable Path script;
   public @Nullable Path jobLog;
+  /** Read in place of the file of {@link #jobLog}, if given. */
+  public @Nullable InputStream jobLogContent;
   public Map<String, String> jobLogColumns = Map.of();
   /** The number of a log's finished Jobs that stay in the cluster. */
   public int finishedJobsKept = 2_000;
   public @Nullable Duration until;
+  /** The end as the user wrote it, in place of {@link #until}, if it may be a date of the job log. */
+  public @Nullable String untilText;
   public List<String> explain = List.of();
 
   /** True to find the rejections of all pending pods, false for only as many as a table shows. */

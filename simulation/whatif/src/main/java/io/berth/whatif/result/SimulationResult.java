@@ -27,7 +27,7 @@ public interface SimulationResult extends Answer {
   /** Returns the nodes with the requests of their pods, in the order of the input. */
   List<NodeUsage> nodes();
 
-  /** Returns whether no pod is pending and no workload is incomplete. */
+  /** Returns whether no pod is pending, no workload is incomplete, and no job of a log would wait for ever. */
   default boolean everythingRuns() {
     return pending().isEmpty() && incomplete().isEmpty();
   }

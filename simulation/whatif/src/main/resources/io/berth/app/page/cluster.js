@@ -1,6 +1,13 @@
 // The nodes, drawn: as cards while they are few, as tanks that fill up when they are many.
 const view = {colour: "owner", fill: 0, zoom: 1, groupKey: usualGroupKey, cells: [], headings: [], room: new Map(), mode: "card", selected: null, hits: null, hover: -1};
-const resourcesShown = D.resources.map((_, r) => r).filter(r => totals.has[r].some(v => v > 0));
+const isGpu = r => D.gpus.includes(D.resources[r][0]);
+// What nodes offer and some pod requests, GPUs first. While no pod requests anything: GPUs, CPU and memory.
+const resourcesShown = (() => {
+  const PODS = 2, offered = D.resources.map((_, r) => r).filter(r => totals.has[r].some(v => v > 0));
+  const isRequested = r => r < R ? D.requests.some(amounts => amounts[r] > 0) : totals.share[r] > 0 || (C > 0 && isGpu(r));
+  const idle = !offered.some(r => r !== PODS && isRequested(r));
+  return offered.filter(r => r === PODS || isRequested(r) || (idle && (r < PODS || isGpu(r)))).sort((a, b) => isGpu(b) - isGpu(a));
+})();
 // What a node's card has a bar for: what it has, though not devices that are in no single node.
 const inNodes = resourcesShown.filter(r => r < R || deviceDriver.some((d, v) => d === r - R && deviceNode[v] >= 0));
 const barsOf = n => inNodes.filter(r => nodeHas(n, r) > 0 || state.used[n][r] > 0);
@@ -11,7 +18,7 @@ const everHas = (() => {
   deviceNode.forEach((n, v) => { if (n >= 0) has[n].add(R + deviceDriver[v]); });
   return has;
 })();
-const mostBars = Math.max(1, ...everHas.map(has => has.size));
+const mostBars = Math.max(1, ...everHas.map(has => inNodes.filter(r => has.has(r)).length));
 // What half of the nodes have, and is used most, is what tanks are filled with at first.
 const usual = (() => {
   const often = inNodes.filter(r => 2 * everHas.filter(has => has.has(r)).length >= N), among = often.length ? often : inNodes;
@@ -160,15 +167,16 @@ function drawCard(g, n, x, y, ink, colours, group) {
   if (view.hits && !view.hits.nodes.has(n) && view.hits.nodes.size) g.fillStyle = ink.dim;
   const s = here ? D.states[state.node[n]] : null;
   const note = !here ? "not there" : s[1] ? "cordoned" : view.room.has(n) ? "room held" : s[2].length ? plural(s[2].length, "taint") : "";
-  g.fillText(fitText(g, D.nodes[n], w - 24 - (note ? 74 : 0)), x + 12, y + 22);
+  g.fillText(fitText(g, D.nodes[n], w - 24 - (note ? g.measureText(note).width : 0)), x + 12, y + 22);
   if (note) { g.font = "12px system-ui, sans-serif"; g.textAlign = "right"; g.fillStyle = here && (s[1] || view.room.has(n)) ? ink.warn : ink.dim; g.fillText(note, x + w - 12, y + 22); g.textAlign = "left"; }
   if (!here) return;
   const bars = barsOf(n);
   bars.forEach((r, i) => {
     const top = y + 34 + i * 34, has = nodeHas(n, r), used = state.used[n][r];
     g.font = "12px system-ui, sans-serif"; g.fillStyle = ink.dim;
-    g.fillText(fitText(g, D.resources[r][0], w * 0.5), x + 12, top + 10);
-    g.textAlign = "right"; g.fillText(amount(r, used) + " / " + amount(r, has), x + w - 12, top + 10); g.textAlign = "left";
+    const figures = amount(r, used) + " / " + amount(r, has);
+    g.fillText(fitText(g, D.resources[r][0], w - 30 - g.measureText(figures).width), x + 12, top + 10);
+    g.textAlign = "right"; g.fillText(figures, x + w - 12, top + 10); g.textAlign = "left";
     segments(g, n, r, x + 12, top + 15, w - 24, 12, true, ink, colours, group);
   });
   const pods = state.nodePods[n], first = y + 40 + bars.length * 34;

@@ -2,6 +2,7 @@
 let axis = D.length > 0 ? "time" : "step";
 const LEFT = 38;
 let curveImage = null;
+const curveColour = r => shade(resourcesShown.indexOf(r) % LIGHT.length);
 
 function axisPos(fraction) { return axis === "time" ? posAt(fraction * D.length) : Math.round(fraction * M); }
 function axisFraction() { return axis === "time" ? (D.length ? clock / D.length : 0) : (M ? state.pos / M : 0); }
@@ -34,7 +35,7 @@ function drawCurves() {
     g.stroke(); g.setLineDash([]);
   };
   if (totals.peakPending > 0) line(pos => totals.pending[pos] / totals.peakPending, css("--bad"), [3, 3]);
-  resourcesShown.slice().reverse().forEach(r => line(pos => totals.has[r][pos] > 0 ? totals.used[r][pos] / totals.has[r][pos] / end : 0, shade(r % LIGHT.length), []));
+  resourcesShown.slice().reverse().forEach(r => line(pos => totals.has[r][pos] > 0 ? totals.used[r][pos] / totals.has[r][pos] / end : 0, curveColour(r), []));
   drawCursor();
 }
 
@@ -48,8 +49,8 @@ function drawCursor() {
   const x = LEFT + axisFraction() * (w - LEFT - 6);
   g.setTransform(scale, 0, 0, scale, 0, 0);
   g.strokeStyle = css("--accent"); g.lineWidth = 2; g.beginPath(); g.moveTo(x, innerWidth <= 800 ? 2 : 16); g.lineTo(x, h); g.stroke();
-  const parts = resourcesShown.map(r => el("span", {}, el("i", {class: "dot", style: "background:" + shade(r % LIGHT.length)}), D.resources[r][0] + " " + percent(totals.used[r][state.pos], totals.has[r][state.pos]) + "%"));
-  if (totals.peakPending) parts.push(el("span", {}, el("i", {class: "dot", style: "background:var(--bad)"}), "pending " + totals.pending[state.pos] + " (at most " + totals.peakPending + ")"));
+  const parts = resourcesShown.map(r => el("span", {}, el("i", {class: "dot", style: "background:" + curveColour(r)}), D.resources[r][0] + " " + percent(totals.used[r][state.pos], totals.has[r][state.pos]) + "%"));
+  if (totals.peakPending) parts.push(el("span", {}, el("i", {class: "dot", style: "background:var(--bad)"}), "pending " + totals.pending[state.pos] + " (peak " + totals.peakPending + ")"));
   $("curveLegend").replaceChildren(...parts);
   canvas.setAttribute("aria-label", "Utilisation now: " + parts.map(p => p.textContent).join(", "));
 }

@@ -45,19 +45,20 @@ function arrange(groups, width, w, h, gap, between) {
 function layout() {
   const box = $("scroll"), narrow = innerWidth <= 800;
   const width = Math.max(200, box.clientWidth - (narrow ? 20 : 28));
-  const height = narrow ? Math.max(240, innerHeight * 0.44) : Math.max(200, box.clientHeight - 18);
+  const height = narrow ? Math.max(240, innerHeight * 0.3) : Math.max(200, box.clientHeight - 18);
   const bars = mostBars;
   view.mode = N <= 40 ? "card" : "tank";
   const groups = nodeGroups(view.groupKey), between = 12;
   let w, h, gap;
   if (view.mode === "card") {
-    gap = 12;
-    const wanted = Math.min(width, 250 * view.zoom);
-    const columns = Math.max(1, Math.min(N, Math.floor((width + gap) / (wanted + gap))));
-    w = Math.min((width - gap * (columns - 1)) / columns, 420 * view.zoom);
+    gap = N <= 12 ? 12 : 6;
     // While nodes are few, their pods have room for names.
     view.names = N <= 12 ? Math.min(14, mostPods) : 0;
-    h = 42 + bars * 34 + view.names * 20;
+    h = 34 + bars * 34 + (view.names ? 8 + view.names * 20 : 0);
+    // Cards become narrower before the reader has to scroll.
+    const wanted = Math.min(width, (N > 12 && arrange(groups, width, 250, h, gap, between).height > height ? 160 : 250) * view.zoom);
+    const columns = Math.max(1, Math.min(N, Math.floor((width + gap) / (wanted + gap))));
+    w = Math.min((width - gap * (columns - 1)) / columns, 420 * view.zoom);
   } else {
     gap = 3;
     // The largest tanks of which all can be seen at once, though not too small to point at.

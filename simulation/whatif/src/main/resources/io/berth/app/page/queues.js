@@ -36,7 +36,7 @@ function queueChart(name) {
   const top = 1.08 * Math.max(peak, ...columns.map(c => c.quota)) || 1, y = gpus => CHART.height * (1 - gpus / top);
   const area = gpus => "M0," + CHART.height + columns.map((c, x) => "V" + y(gpus(c)) + "H" + (x + 1)).join("") + "V" + CHART.height + "Z";
   const quota = columns.map((c, x) => c.quota < 0 ? "" : (columns[x - 1]?.quota >= 0 ? "V" : "M" + x + ",") + y(c.quota) + "H" + (x + 1)).join("");
-  const colour = shade(groupings.queue?.rank.get(name) ?? -1), caption = "GPUs: at most " + Math.round(peak * 100) / 100;
+  const colour = shade(groupings.queue?.rank.get(name) ?? -1), caption = "GPUs: peak " + Math.round(peak * 100) / 100;
   const borrows = columns.some(c => c.quota >= 0 && c.used > c.quota);
   return el("figure", {class: "chart"},
     svg("svg", {viewBox: "0 0 " + CHART.columns + " " + CHART.height, preserveAspectRatio: "none", role: "img", "aria-label": caption},

@@ -148,7 +148,8 @@ public final class OutputFile implements Closeable {
 
   private static Path createDraft(Path folder, String permissions) throws IOException {
     return isUnix(folder)
-        ? Files.createTempFile(folder, ".berth-", ".tmp", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)))
+        ? Files.createTempFile(folder, ".berth-", ".tmp",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)))
         : Files.createTempFile(folder, ".berth-", ".tmp");
   }
 

@@ -215,9 +215,17 @@ public final class ResizeSimulation {
 
   /** Returns the charge of the pod with this {@code namespace/name}; empty if it has ended or does not use queues. */
   public Optional<Charge> chargeOf(String key) {
+    return Optional.ofNullable(queues.accounting().pod(key)).map(this::charge);
+  }
+
+  /** Returns the charge that a pod would get if it were created; empty if it does not use queues. */
+  public Optional<Charge> chargeOf(Pod draft) {
+    return queuesEnabled && queues.accounting().rules().reads(draft) ? Optional.of(charge(QueuePod.of(draft, rule))) : Optional.empty();
+  }
+
+  private Charge charge(QueuePod pod) {
     QueueAccounting accounting = queues.accounting();
-    return Optional.ofNullable(accounting.pod(key))
-        .map(pod -> new Charge(accounting.membership(pod).queue(), accounting.demand(pod, pod.node()).get(QueueResource.GPU)));
+    return new Charge(accounting.membership(pod).queue(), accounting.demand(pod, pod.node()).get(QueueResource.GPU));
   }
 
   /** Returns the same sections as fields of the report's tree. */

@@ -58,6 +58,7 @@ public final class ControlPlane {
   private final SharedInformers informers;
   private final InjectedContainers injected;
   private final PodCreator creator;
+  private final RefusedPods refusedPods;
   private final Cluster client;
   private final Kubelets kubelets;
   private final NodeOperations nodes;
@@ -87,7 +88,8 @@ public final class ControlPlane {
     injected = new InjectedContainers(cluster, problems);
     kubelets = new Kubelets(cluster, informers.asCluster(), time, pod -> !informers.isOmitted(pod));
     var admission = new KubeletAdmission(cluster, kubelets);
-    creator = new PodCreator(cluster, informers, injected, admission);
+    refusedPods = new RefusedPods(cluster, time::now);
+    creator = new PodCreator(cluster, informers, injected, admission, refusedPods);
     client = new ControllerClient(informers, creator);
     nodes = new NodeOperations(cluster, kubelets, new NodeDrain(client, loop, loop, Duration.ZERO));
     applier = new Applier(cluster, ownership, admission, kinds, problems);
@@ -244,6 +246,10 @@ public final class ControlPlane {
   /** Lets the pods end that were terminating when they were loaded, so that no rollout waits for them for ever. */
   public void finishTerminations() {
     cluster.list(ResourceKind.PODS).stream().filter(Pod::isMarkedForDeletion).map(PodStates::node).forEach(kubelets::finishTerminations);
+  }
+
+  public RefusedPods refusedPods() {
+    return refusedPods;
   }
 
   public Kubelets kubelets() {

@@ -28,12 +28,15 @@ final class PodCreator {
   private final SharedInformers informers;
   private final InjectedContainers injected;
   private final KubeletAdmission kubelet;
+  private final RefusedPods refused;
   private final GeneratedNames names = new GeneratedNames();
   private final Map<String, String> unusedNames = new HashMap<>();
   private final Map<String, String> refusals = new HashMap<>();
   private final Map<String, Integer> boundAtCreation = new HashMap<>();
 
-  PodCreator(InMemoryCluster cluster, SharedInformers informers, InjectedContainers injected, KubeletAdmission kubelet) {
+  PodCreator(InMemoryCluster cluster, SharedInformers informers, InjectedContainers injected, KubeletAdmission kubelet,
+      RefusedPods refused) {
+    this.refused = refused;
     this.kubelet = kubelet;
     this.injected = injected;
     this.informers = informers;
@@ -56,6 +59,7 @@ final class PodCreator {
         Pod pod = cluster.create(named);
         unusedNames.remove(prefix);
         refusals.remove(owner);
+        refused.created(owner, pod);
         if (PodStates.isBound(pod)) {
           boundAtCreation.merge(owner, 1, Integer::sum);
         }
@@ -65,6 +69,7 @@ final class PodCreator {
       }
     }
     refusals.put(owner, refusal);
+    refused.refused(owner, named);
     return null;
   }
 

@@ -4,7 +4,9 @@ import io.berth.app.resize.internal.ResizeSimulation;
 import io.berth.app.timeline.internal.Changes;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodHistory;
+import io.berth.app.workload.internal.PodLimit;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.RefusedPods;
 import io.berth.app.workload.internal.RunTimes;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
@@ -14,6 +16,7 @@ import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +46,7 @@ final class JobLedger {
   /** The pods to look at once this instant's events have reached the scheduler and the queues' accounting. */
   private final Set<String> changed = new LinkedHashSet<>();
   private Predicate<Pod> followed = pod -> true;
+  private Supplier<List<RefusedPods.Wait>> withoutPods = List::of;
   private boolean hasRunTimes;
 
   JobLedger(VirtualTime time, SimulatedGangs gangs, ResizeSimulation queues) {
@@ -52,10 +57,11 @@ final class JobLedger {
 
   /** Starts to follow the pods. Call it before the scheduler starts. */
   void follow(ControlPlane plane) {
+    withoutPods = plane.refusedPods()::withoutPods;
     Consumer<Pod> added = pod -> {
       PodHistory.Replica replica = plane.history().replica(uid(pod));
       if (replica != null && PodStates.isActive(pod) && followed.test(pod)) {
-        added(pod, replica);
+        added(pod, replica, plane.refusedPods().wantedSince(pod).orElse(time.now()));
       }
     };
     plane.events().watch(ResourceKind.PODS, new Changes<Pod>(added, (before, after) -> updated(after, false), pod -> updated(pod, true)));
@@ -76,9 +82,9 @@ final class JobLedger {
     return hasRunTimes;
   }
 
-  private void added(Pod pod, PodHistory.Replica replica) {
+  private void added(Pod pod, PodHistory.Replica replica, Instant wanted) {
     hasRunTimes |= RunTimes.isGiven(pod);
-    var attempt = new JobRecord.Attempt(pod, time.now());
+    var attempt = new JobRecord.Attempt(pod, wanted);
     present.put(Workloads.key(pod), attempt);
     JobRecord.Attempt before = latest.put(replica, attempt);
     if (before == null || !before.handOverTo(attempt)) {
@@ -159,9 +165,17 @@ final class JobLedger {
         form(pod, gangs.of(pod).map(group -> waitingWith(pod, group)).orElse(List.of()));
       }
     }
+    withoutPods.get().stream().filter(wait -> followed.test(wait.draft())).forEach(this::formRefused);
     Instant now = time.now();
     present.values().forEach(attempt -> attempt.countUntil(now));
     return jobs;
+  }
+
+  /** A workload whose pods have all been refused waits as one job. */
+  private void formRefused(RefusedPods.Wait wait) {
+    var attempt = new JobRecord.Attempt(wait.draft(), wait.since());
+    queues.chargeOf(wait.draft()).ifPresent(charge -> attempt.charge(charge, time.now()));
+    jobs.add(new JobRecord(Collections.nCopies(Math.max(1, Math.min(wait.replicas(), PodLimit.MOST)), attempt)));
   }
 
   private static String uid(Pod pod) {

@@ -28,6 +28,7 @@ final class JobRecord {
 
   /** One pod of a job. */
   static final class Attempt {
+    /** The first attempt to create the pod. */
     private final Instant created;
     private Pod pod;
     private @Nullable JobRecord job;
@@ -139,16 +140,22 @@ final class JobRecord {
 
   /** Returns the time from the submission to the first start, or else to {@code now}; empty if the job was found running. */
   Optional<Duration> waitUntil(Instant now) {
-    Instant start = attempts.stream().flatMap(attempt -> Stream.ofNullable(attempt.started)).min(Comparator.naturalOrder()).orElse(now);
-    return foundRunning ? Optional.empty() : Optional.of(Duration.between(submitted, start));
+    return foundRunning ? Optional.empty() : Optional.of(Duration.between(submitted, start().orElse(now)));
   }
 
   /** Returns the time from the submission to the last pod's success; empty if the job is unfinished or was found running. */
   Optional<Duration> completion() {
-    return foundRunning || !isFinished()
-        ? Optional.empty()
-        : attempts.stream().flatMap(attempt -> Stream.ofNullable(attempt.ended)).max(Comparator.naturalOrder())
-            .map(end -> Duration.between(submitted, end));
+    return foundRunning ? Optional.empty() : end().map(end -> Duration.between(submitted, end));
+  }
+
+  Optional<Instant> start() {
+    return attempts.stream().flatMap(attempt -> Stream.ofNullable(attempt.started)).min(Comparator.naturalOrder());
+  }
+
+  /** Returns the time of the last pod's success; empty if the job is unfinished. */
+  Optional<Instant> end() {
+    return attempts.stream().flatMap(attempt -> Stream.ofNullable(attempt.ended)).max(Comparator.naturalOrder())
+        .filter(last -> isFinished());
   }
 
   int evictions() {

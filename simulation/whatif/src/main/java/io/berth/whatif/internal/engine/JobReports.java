@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The report's sections on the jobs of a {@link JobLedger}: the waits by size, for runs in which a pod has a run time, and the
@@ -38,6 +40,7 @@ final class JobReports implements SimulationFeature {
   private final Map<Size, Tally> tallies = new TreeMap<>(Comparator.comparing(Size::resource).thenComparingLong(Size::upTo));
   private Consumer<Note> notes = note -> {};
   private Section byQueue = Section.EMPTY;
+  private boolean playsLog;
 
   /** The jobs that request more than half of {@code upTo}, a power of two, and at most that. */
   private record Size(String resource, long upTo) {
@@ -105,12 +108,16 @@ final class JobReports implements SimulationFeature {
   }
 
   /** Sums up the jobs at the end of the run, and shows the result on the page. */
-  void finish(boolean timed, Predicate<JobRecord> counts) {
+  void finish(boolean timed, Predicate<JobRecord> counts, @Nullable JobSource log) {
     if (!timed && !ledger.hasRunTimes()) {
       return;
     }
     List<JobRecord> all = ledger.finish().stream().filter(counts).toList();
-    var outcomes = new QueueOutcomes(all, time.now());
+    if (log != null) {
+      playsLog = true;
+      all.forEach(job -> log.recordOutcome(job.firstPods().get(0), job.start().orElse(null), job.end().orElse(null), job.evictions()));
+    }
+    var outcomes = new QueueOutcomes(all, log == null ? Set.of() : log.queues(), time.now());
     byQueue = outcomes.section();
     outcomes.cards().forEach(card -> show("queueJobs", card));
     if (ledger.hasRunTimes()) {
@@ -127,7 +134,7 @@ final class JobReports implements SimulationFeature {
   @Override
   public Section section() {
     if (tallies.isEmpty()) {
-      return byQueue;
+      return playsLog ? new Section("", Map.of("jobWaits", List.of())).and(byQueue) : byQueue;
     }
     var table = new TextTable("SIZE", "JOBS", "STILL WAITING", "MEAN WAIT", "LONGEST WAIT");
     List<Map<String, Object>> rows = new ArrayList<>();

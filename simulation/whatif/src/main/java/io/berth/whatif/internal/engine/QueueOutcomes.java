@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -92,6 +93,9 @@ final class QueueOutcomes {
 
     Map<String, Object> tree() {
       Map<String, Object> tree = ReportTree.map("jobs", jobs.size(), "finished", finished());
+      if (jobs.isEmpty()) { // scripts read this key for every queue of a log
+        tree.put("waitSeconds", new Spread(Duration.ZERO, Duration.ZERO, Duration.ZERO).tree());
+      }
       waits().ifPresent(spread -> tree.put("waitSeconds", spread.tree()));
       completions().ifPresent(spread -> tree.put("completionSeconds", spread.tree()));
       waitsAfterEvictions().ifPresent(spread -> tree.put("waitAfterEvictionSeconds", spread.tree()));
@@ -114,8 +118,9 @@ final class QueueOutcomes {
     }
   }
 
-  /** Sums up the jobs that have a queue, for a run that has ended at {@code end}. */
-  QueueOutcomes(List<JobRecord> jobs, Instant end) {
+  /** Sums up the jobs that have a queue, for a run that has ended at {@code end}. The expected queues get a row even without jobs. */
+  QueueOutcomes(List<JobRecord> jobs, Set<String> expected, Instant end) {
+    expected.forEach(queue -> byQueue.put(queue, new Outcome(new ArrayList<>(), end)));
     total = new Outcome(jobs.stream().filter(job -> !job.queue().isEmpty()).toList(), end);
     total.jobs.forEach(job -> byQueue.computeIfAbsent(job.queue(), queue -> new Outcome(new ArrayList<>(), end)).jobs.add(job));
   }

@@ -126,7 +126,7 @@ public final class Simulation {
       return playLog(log, plan, player);
     }
     plan.run(world, player, Collections.emptyIterator(), this::showProgress);
-    world.jobs().finish(plan.isTimed(), job -> true);
+    world.jobs().finish(plan.isTimed(), job -> true, null);
     return true;
   }
 
@@ -141,7 +141,8 @@ public final class Simulation {
     world.skipLongPauses();
     plan.run(world, player, arrivals, () -> progress.show(log::progress));
     laterWorkloads.addAll(log.samples());
-    world.jobs().finish(true, job -> job.hasStarted() || plan.until() != null); // the wait of a job that can never start has no length
+    // The wait of a job that can never start has no length.
+    world.jobs().finish(true, job -> job.hasStarted() || plan.until() != null, log);
     return true;
   }
 
@@ -244,7 +245,9 @@ public final class Simulation {
     List<String> nodes = nodeNames();
     Outcome outcome = outcome();
     List<PendingPod> reasons = new PendingReasons(world, progress).of(outcome.pending(), wishes.allRejections);
-    List<Explained> explanations = new ExplainRequests(input, world, plane, problems).answer(wishes.explain);
+    JobSource log = wishes.plan.log();
+    List<Explained> explanations =
+        new ExplainRequests(input, world, plane, problems).answer(log == null ? wishes.explain : log.toExplain());
     progress.clear();
     Caveats.tellVolumes(reasons, problems);
     TolerationGaps.warn(input, world, outcome.pending(), problems);

@@ -206,10 +206,10 @@ public final class World implements AutoCloseable {
     return create(configuration, pace, false, start, seed);
   }
 
-  /** Closes this world, which must be empty, and returns one like it for a job log beside this input. */
-  public World forJobLog(SimulationInput input) {
+  /** Closes this world, which must be empty, and returns one like it for a job log that begins at this time. */
+  public World forJobLog(Instant start) {
     close();
-    return create(configuration, pace, false, StartTime.of(input.manifests()), seed, FewerRetries.suits(configuration.profiles()));
+    return create(configuration, pace, false, start, seed, FewerRetries.suits(configuration.profiles()));
   }
 
   /** Returns the scheduler's rule for requests, which reports must use too. */
@@ -374,10 +374,7 @@ public final class World implements AutoCloseable {
         quietSince = time.now();
       }
       Optional<Instant> next = time.nextEvent();
-      boolean binding = !SchedulerInvariants.unrest(assembly.scheduler()).isEmpty();
-      Duration limit = binding ? LONGEST_BINDING : patience;
-      boolean quiet = (idle() && !binding) || next.isEmpty() || next.get().isAfter(quietSince.plus(limit));
-      if (next.isEmpty() || (!awaited && quiet)) {
+      if (next.isEmpty() || (!awaited && isQuiet(quietSince, next.get()))) {
         return;
       }
       goTo(isInLongPause() ? controllers.nextPodEnd().orElse(next.get()) : next.get());
@@ -385,6 +382,12 @@ public final class World implements AutoCloseable {
         quietSince = time.now();
       }
     }
+  }
+
+  /** Looks at every waiting pod, so it is asked last. */
+  private boolean isQuiet(Instant since, Instant nextEvent) {
+    boolean binding = !SchedulerInvariants.unrest(assembly.scheduler()).isEmpty();
+    return (idle() && !binding) || nextEvent.isAfter(since.plus(binding ? LONGEST_BINDING : patience));
   }
 
   /** Settles, and also waits for the pods that have a run time. Questions do not: they are about pods that run side by side. */

@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.input;
 
 import io.berth.app.manifest.Manifest;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
@@ -24,6 +25,12 @@ public final class StartTime {
     var time = new StartTime();
     input.forEach(manifest -> time.add(manifest.object()));
     return time.latest.equals(EARLIEST) ? EARLIEST : time.latest.plusSeconds(1);
+  }
+
+  /** Returns the first date of a job log, if it has one and the input has no pods or workloads, whose ages would then be wrong. */
+  public static Instant ofLog(@Nullable Instant firstDate, SimulationInput input) {
+    boolean hasAges = input.manifests().stream().map(Manifest::object).anyMatch(each -> each instanceof Pod || Workloads.isWorkload(each));
+    return firstDate == null || hasAges ? of(input.manifests()) : firstDate;
   }
 
   private void add(HasMetadata object) {

@@ -133,6 +133,14 @@ public final class FrozenCluster implements AutoCloseable {
         .orElseThrow();
   }
 
+  SimulationInput input() {
+    return input;
+  }
+
+  List<String> doubts() {
+    return renderer.doubts();
+  }
+
   List<Pod> givenPods() {
     return Stream.concat(input.running().stream(), input.waiting().stream()).map(manifest -> (Pod) manifest.object()).toList();
   }

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain the answer of {@code berth simulate --drain} for the nodes that the goal names; empty if it names none
  * @param given the pods of the input; all others were made up by simulated controllers
  * @param lacksPods whether the input has workloads, but no running pod of any
+ * @param doubts the sentences that put the whole answer in doubt
  */
 public record PlanReport(
     PlanSnapshot snapshot,
@@ -50,7 +51,8 @@ public record PlanReport(
     List<PlanCost> costs,
     Map<String, Object> drain,
     List<Pod> given,
-    boolean lacksPods) {
+    boolean lacksPods,
+    List<String> doubts) {
   static final String LACKS_PODS = "No workload of the input has a running pod, so all replicas count as pending and none can move. "
       + "Give the pods too (berth dump saves them), or ask berth simulate whether the workloads fit.";
 
@@ -140,7 +142,10 @@ public record PlanReport(
   }
 
   private List<String> notes(String hint) {
-    List<String> notes = new ArrayList<>(lacksPods ? List.of(LACKS_PODS) : List.of());
+    List<String> notes = new ArrayList<>(doubts);
+    if (lacksPods) {
+      notes.add(LACKS_PODS);
+    }
     if (!emptied().isEmpty()) {
       notes.add("Empty afterwards: " + emptied().stream().map(SnapshotNode::name).collect(Collectors.joining(", ")));
       emptied().stream().filter(node -> !node.isRemovable()).forEach(node -> notes.add("Do not remove " + node + ": it " + node.keptBy()));

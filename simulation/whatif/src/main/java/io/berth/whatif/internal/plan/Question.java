@@ -29,6 +29,7 @@ import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.result.ByHand;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -76,15 +77,16 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     }
   }
 
-  /** Returns the report, or {@code null} after reporting errors. */
-  public @Nullable PlanReport answer(
-      InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems, Renderer renderer) {
+  /** Returns the report, or {@code null} after reporting errors. The input is passed to {@code inspect} before the search. */
+  public @Nullable PlanReport answer(InputReader.Request request, Consumer<SimulationInput> inspect,
+      SchedulerConfiguration configuration, Progress progress, Problems problems, Renderer renderer) {
     List<Probe> probes = new ArrayList<>();
     FrozenCluster cluster = FrozenCluster.read(request, withProbe(configuration, probes::add), progress, problems, renderer);
     if (cluster == null) {
       return null;
     }
     try (cluster) {
+      inspect.accept(cluster.input());
       Optional<Found> found = progress.during("searching for a plan", () -> find(cluster, probes.get(0), problems));
       SchedulerConfiguration ordinary = configuration.without(SnapshotReader.PLUGIN);
       return found.map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, problems))).orElse(null);
@@ -121,7 +123,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
-        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.givenPods(), cluster.lacksPods());
+        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.givenPods(), cluster.lacksPods(), cluster.doubts());
   }
 
   /**

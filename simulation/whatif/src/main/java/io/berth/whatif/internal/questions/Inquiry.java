@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The input of a {@link CapacityQuestion}, from which any number of independent simulations can be started.
@@ -84,7 +85,8 @@ public record Inquiry(
    */
   Rendering render(String headline, String details, Map<String, Object> fields) {
     Section ofLoops = Loop.section(List.copyOf(loops.values()));
-    String text = (Printable.line(headline) + "\n\n" + ofLoops.text() + details).stripTrailing() + "\n";
+    String doubts = renderer.doubts().stream().map(line -> "\n" + line).collect(Collectors.joining());
+    String text = (Printable.line(headline) + doubts + "\n\n" + ofLoops.text() + details).stripTrailing() + "\n";
     Map<String, Object> tree = ReportTree.map("answer", headline);
     tree.putAll(fields);
     tree.putAll(ofLoops.fields());

@@ -14,6 +14,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAccounting;
@@ -207,6 +208,19 @@ final class GpuFleet {
   /** Returns why the queue would not admit this many GPUs even if it were idle. */
   Optional<String> refusal(String queue, ResourceName resource, int gpus) {
     return Optional.ofNullable(new CapacityCheck(accounting).hold(probe(queue, resource, gpus))).map(hold -> hold.message());
+  }
+
+  /** Describes the limits of the queue or of an ancestor that admit no CPU or no memory at all. */
+  Optional<String> closedLimits(String queue) {
+    for (QueueInfo each : accounting.tree().path(queue)) {
+      List<String> closed = Stream.of(QueueResource.CPU, QueueResource.MEMORY)
+          .filter(resource -> Objects.requireNonNullElse(each.bound(Bound.LIMIT, resource), BigDecimal.ONE).signum() <= 0)
+          .map(resource -> "spec.resources." + resource.key() + ".limit").toList();
+      if (!closed.isEmpty()) {
+        return Optional.of("queue " + each.name() + " has 0 or nothing for " + String.join(" and ", closed));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the GPUs of a pod that is bound. */

@@ -1,15 +1,20 @@
 package io.berth.whatif.internal.replay;
 
+import io.berth.app.timeline.TimeText;
 import io.berth.framework.Timers;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.Map;
 
 /** The share of a cluster's GPUs that jobs use over time. A state that lasts for no time does not count. */
 final class GpuUse {
 
   private final Timers time;
+  private final LogDates dates;
+  private final long runStart;
+  private long countedFrom = Long.MAX_VALUE;
   private double capacity;
   private long used;
   private long countedUntil = Long.MAX_VALUE;
@@ -18,12 +23,15 @@ final class GpuUse {
   private long peak;
   private double peakShare;
 
-  GpuUse(Timers time) {
+  GpuUse(Timers time, LogDates dates) {
     this.time = time;
+    this.dates = dates;
+    runStart = time.nanoTime();
   }
 
   /** Begins the measured period, unless it has begun. */
   void begin() {
+    countedFrom = Math.min(countedFrom, time.nanoTime());
     countedUntil = Math.min(countedUntil, time.nanoTime());
   }
 
@@ -54,8 +62,23 @@ final class GpuUse {
         + TableReport.count((int) peak, "GPU") + ") at the peak.";
   }
 
+  /** Returns the sentence on the period that the means cover. */
+  String period() {
+    Duration from = inRun(countedFrom);
+    Duration to = inRun(countedUntil);
+    return "The means cover " + dates.text(from) + " to " + dates.text(to)
+        + (dates.start() == null ? " of the run." : " (" + TimeText.of(to.minus(from).withNanos(0)) + ").");
+  }
+
+  private Duration inRun(long nanoTime) {
+    return nanoTime == Long.MAX_VALUE ? Duration.ZERO : Duration.ofNanos(nanoTime - runStart);
+  }
+
   Map<String, Object> tree() {
-    return ReportTree.map("meanPercent", meanPercent(), "peakPercent", percent(peakShare), "peakGpus", peak);
+    Map<String, Object> tree = ReportTree.map("meanPercent", meanPercent(), "peakPercent", percent(peakShare), "peakGpus", peak);
+    dates.put(tree, "from", inRun(countedFrom));
+    dates.put(tree, "to", inRun(countedUntil));
+    return tree;
   }
 
   private double meanPercent() {

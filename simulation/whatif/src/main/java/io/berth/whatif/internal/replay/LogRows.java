@@ -4,7 +4,9 @@ import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.PodLimit;
+import io.berth.simulator.internal.LoggedJobs;
 import io.berth.simulator.trace.JobLog;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,27 +18,29 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The rows of a job log, sorted into the jobs to play and those that never run. */
-final class LogRows {
+public final class LogRows {
 
   private static final Duration SHORTEST = Duration.ofSeconds(1);
   /** The heap that a run keeps for each pod until its end, with a margin. */
   private static final long BYTES_PER_POD = 8 << 10;
 
   private final Path file;
-  private final JobLog.Contents log;
+  private final LoggedJobs log;
   private final Problems problems;
   private final SortedMap<Integer, String> neverRan = new TreeMap<>();
 
   private record Request(String queue, int gpus) {}
 
-  /** Reads the file, and reports what is wrong with it. */
-  LogRows(Path file, Map<String, String> columns, Problems problems) {
+  /** Reads the file, or the content in its place, and reports what is wrong with it. */
+  public LogRows(Path file, @Nullable InputStream content, Map<String, String> columns, Problems problems) {
     this.file = file;
     this.problems = problems;
-    log = JobLog.read(file, columns, problem -> problems.error(Traces.told(problem)));
-    for (JobLog.Entry row : log.entries()) {
+    log = JobLog.read(file, content, columns, problem -> problems.error(Traces.told(problem)));
+    log.doubts().forEach(this::warn);
+    for (LoggedJobs.Row row : log.jobs()) {
       if (row.runTime().compareTo(SHORTEST) < 0) {
         neverRan.put(row.line(), "no run time in the log");
         problems.guess("job without run time", problem(row, "run_time", "is less than a second, or missing", "the job is left out"));
@@ -45,11 +49,11 @@ final class LogRows {
         problems.guess("job without GPUs", problem(row, "gpus", "is 0, or missing", "the job is left out"));
       }
     }
-    if (neverRan.size() == log.entries().size() && !problems.hasErrors()) {
+    if (neverRan.size() == log.jobs().size() && !problems.hasErrors()) {
       refuse("has no jobs", "give a row for each job, with its GPUs and run time");
     }
     log.unreadLimits()
-        .forEach(title -> problems.guess("unread limits", Problem.ofFile(file.toString(), "the column \"" + title + "\" is not read",
+        .forEach(title -> problems.warning("unread limits", Problem.ofFile(file.toString(), "the column \"" + title + "\" is not read",
             "if it has the time limits, name it with --job-log-columns time_limit=TITLE; time_limit= says that there are none")));
     if ("AllocTRES".equalsIgnoreCase(log.titles().get("gpus")) && !log.titles().containsKey("job_id")) {
       problems.guess("steps",
@@ -57,16 +61,40 @@ final class LogRows {
     }
   }
 
+  private void warn(LoggedJobs.Doubt doubt) {
+    var problem = new Problem(new Origin(file.toString(), 0, 0, doubt.line()), "", doubt.column(), doubt.what(), doubt.advice());
+    if (doubt.isGuess()) {
+      problems.guess(doubt.kind(), problem);
+    } else {
+      problems.warning(doubt.kind(), problem);
+    }
+  }
+
+  /** Returns whether a row has GPUs and a run time. */
+  static boolean isJob(LoggedJobs.Row row) {
+    return row.gpus() > 0 && row.runTime().compareTo(SHORTEST) >= 0;
+  }
+
+  /** Returns all rows in the order of the file. */
+  List<LoggedJobs.Row> all() {
+    return log.jobs();
+  }
+
+  public LogDates dates() {
+    return new LogDates(log.start(),
+        log.jobs().stream().map(row -> row.submission().plus(row.runTime())).max(Comparator.naturalOrder()).orElse(Duration.ZERO));
+  }
+
   /** Returns the rows with GPUs and a run time in figures. */
   LogSummary summary() {
     return LogSummary.of(file, log,
-        log.entries().stream().filter(row -> row.gpus() > 0 && row.runTime().compareTo(SHORTEST) >= 0).toList());
+        log.jobs().stream().filter(LogRows::isJob).toList());
   }
 
   /** Reports each team that has no queue, at its first row. */
   void requireQueues(TeamNames teams) {
     Set<String> seen = new HashSet<>();
-    for (JobLog.Entry row : log.entries()) {
+    for (LoggedJobs.Row row : log.jobs()) {
       if (!neverRan.containsKey(row.line()) && seen.add(row.team()) && !teams.hasQueue(row.team())) {
         problems.error(problem(row, "team", "\"" + row.team() + "\" has no queue", teams.adviceFor(row.team())));
       }
@@ -77,8 +105,8 @@ final class LogRows {
   List<TrainingJob> fitTo(GpuFleet fleet, TeamNames teams, boolean checksQueues) {
     Map<Request, JobFit> fits = new HashMap<>();
     List<TrainingJob> jobs = new ArrayList<>();
-    for (int number = 0; number < log.entries().size(); number++) {
-      JobLog.Entry row = log.entries().get(number);
+    for (int number = 0; number < log.jobs().size(); number++) {
+      LoggedJobs.Row row = log.jobs().get(number);
       if (neverRan.containsKey(row.line())) {
         continue;
       }
@@ -86,7 +114,7 @@ final class LogRows {
       JobFit fit = fits.computeIfAbsent(new Request(queue, row.gpus()), key -> JobFit.of(key.gpus, key.queue, fleet, checksQueues));
       if (fit instanceof JobFit.Pods pods) {
         warnIfRounded(row, pods);
-        jobs.add(new TrainingJob(teams.jobName(row.team(), number), queue, row, pods, log.timeLimits().get(row.line())));
+        jobs.add(new TrainingJob(teams.jobName(row.team(), number), queue, row, pods));
       } else if (fit instanceof JobFit.Never never) {
         leaveOut(row, never.reason());
       }
@@ -96,7 +124,7 @@ final class LogRows {
     return jobs;
   }
 
-  private void warnIfRounded(JobLog.Entry row, JobFit.Pods pods) {
+  private void warnIfRounded(LoggedJobs.Row row, JobFit.Pods pods) {
     if (pods.gpus() != row.gpus()) {
       String what = row.gpus() + " GPUs cannot be divided evenly among " + pods.count() + " nodes";
       problems.guess("uneven job", problem(row, "gpus", what, "the job gets " + pods.gpus()));
@@ -113,7 +141,7 @@ final class LogRows {
   }
 
   /** Records that a row cannot run on this cluster. */
-  void leaveOut(JobLog.Entry row, String reason) {
+  void leaveOut(LoggedJobs.Row row, String reason) {
     neverRan.put(row.line(), reason);
     problems.guess("job that cannot run", new Problem(originOf(row), "", "", "the job cannot run, and is left out: " + reason, ""));
   }
@@ -127,11 +155,11 @@ final class LogRows {
     problems.error(Problem.ofFile(file.toString(), what, advice));
   }
 
-  Origin originOf(JobLog.Entry row) {
+  Origin originOf(LoggedJobs.Row row) {
     return new Origin(file.toString(), 0, 0, row.line());
   }
 
-  private Problem problem(JobLog.Entry row, String column, String what, String advice) {
+  private Problem problem(LoggedJobs.Row row, String column, String what, String advice) {
     return new Problem(originOf(row), "", log.titles().getOrDefault(column, column), what, advice);
   }
 }

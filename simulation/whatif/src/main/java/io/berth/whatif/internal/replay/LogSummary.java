@@ -4,7 +4,7 @@ import static io.berth.whatif.internal.report.TableReport.count;
 
 import io.berth.app.manifest.Printable;
 import io.berth.app.timeline.TimeText;
-import io.berth.simulator.trace.JobLog;
+import io.berth.simulator.internal.LoggedJobs;
 import io.berth.whatif.internal.report.ReportTree;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,13 +21,13 @@ import java.util.Map;
 record LogSummary(Path file, int jobs, int teams, Duration span, double gpuHours, int timeLimits, int steps) {
 
   /** Sums up these jobs of a log, of which there must be at least one. */
-  static LogSummary of(Path file, JobLog.Contents log, List<JobLog.Entry> jobs) {
+  static LogSummary of(Path file, LoggedJobs log, List<LoggedJobs.Row> jobs) {
     LongSummaryStatistics submissions = jobs.stream().mapToLong(job -> job.submission().toSeconds()).summaryStatistics();
     double gpuSeconds = jobs.stream().mapToDouble(job -> job.gpus() * (job.runTime().toMillis() / 1000.0)).sum();
     return new LogSummary(file, jobs.size(),
-        (int) jobs.stream().map(JobLog.Entry::team).distinct().map(TeamNames::asName).distinct().count(),
+        (int) jobs.stream().map(LoggedJobs.Row::team).distinct().map(TeamNames::asName).distinct().count(),
         Duration.ofSeconds(submissions.getMax() - submissions.getMin()), gpuSeconds / 3600,
-        (int) jobs.stream().filter(job -> log.timeLimits().containsKey(job.line())).count(), log.steps());
+        (int) jobs.stream().filter(job -> job.timeLimit() != null).count(), log.steps());
   }
 
   String sentence() {

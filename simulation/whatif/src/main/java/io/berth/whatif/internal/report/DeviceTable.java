@@ -60,6 +60,9 @@ final class DeviceTable {
       return table.toString();
     }
     String of = drivers.size() == 1 ? "" : " of " + drivers.size() + " drivers";
+    if (rows == 0) {
+      return "All " + devices.size() + " devices" + of + " are free; -o json lists them\n";
+    }
     return table + "... of " + devices.size() + " devices" + of + ", " + held + " are held; -o json has them all\n";
   }
 

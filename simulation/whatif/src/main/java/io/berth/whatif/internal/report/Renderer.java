@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Gives one question's answer its forms: in the caller's terms, and with the exceptions that plugins threw in any of its simulations. */
 public final class Renderer {
   private final Wording wording;
   private final Problems problems;
   private final Map<String, Throwable> firstByPlugin = new LinkedHashMap<>();
+  private @Nullable Problem doubt;
 
   public Renderer(Wording wording, Problems problems) {
     this.wording = wording;
@@ -23,6 +25,19 @@ public final class Renderer {
 
   public Wording wording() {
     return wording;
+  }
+
+  /** Records a guess that puts the whole answer in doubt, so that it also follows the answer's first line. Only the first one counts. */
+  public void doubtAnswer(Problem guess) {
+    if (doubt == null) {
+      doubt = guess;
+      problems.guess("doubtful answer", guess);
+    }
+  }
+
+  /** Returns the lines that follow an answer's first line. */
+  public List<String> doubts() {
+    return doubt == null ? List.of() : List.of(Printable.line("In doubt: " + doubt.what() + "."));
   }
 
   /** Records the exception of a plugin, whose name is empty if it is unknown. */

@@ -12,21 +12,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** A report with the sections of the features, as the result of a run. */
-public record RunReport(Report report, Rendering rendering) implements SimulationResult, Rendering.Rendered {
+/**
+ * A report with the sections of the features, as the result of a run.
+ *
+ * @param leavesJobsWaiting whether jobs of a log would never start, although the report has no pending pods for them
+ */
+public record RunReport(Report report, boolean leavesJobsWaiting, Rendering rendering) implements SimulationResult, Rendering.Rendered {
   /** Returns the result whose sections follow those on pods. */
   public static RunReport of(Report report, Section sections, Renderer renderer) {
-    return rendered(report, () -> TableReport.of(report, sections.text()), sections.fields(), renderer);
+    return rendered(report, false, () -> TableReport.of(report, sections.text()), sections.fields(), renderer);
   }
 
   /** Returns the result of a job log, whose text lists no pods or nodes. */
-  public static RunReport ofLog(String opening, Report report, Section sections, Renderer renderer) {
-    return rendered(report, () -> opening + TableReport.brief(report, sections.text()), sections.fields(), renderer);
+  public static RunReport ofLog(String opening, Report report, Section sections, String closing, boolean leavesJobsWaiting,
+      Renderer renderer) {
+    Supplier<String> text = () -> opening + TableReport.brief(report, sections.text()) + closing;
+    return rendered(report, leavesJobsWaiting, text, sections.fields(), renderer);
   }
 
-  private static RunReport rendered(Report report, Supplier<String> text, Map<String, Object> fields, Renderer renderer) {
+  private static RunReport rendered(Report report, boolean leavesJobsWaiting, Supplier<String> text, Map<String, Object> fields,
+      Renderer renderer) {
     String doubts = report.controllers().differences() == null ? "" : doubts(report, renderer);
-    return new RunReport(report, renderer.report(
+    return new RunReport(report, leavesJobsWaiting, renderer.report(
         () -> beforeLastLine(text.get(), doubts),
         () -> new Section("", ReportTree.of(report)).and(new Section("", fields)).fields()));
   }
@@ -67,6 +74,11 @@ public record RunReport(Report report, Rendering rendering) implements Simulatio
   @Override
   public Map<String, String> incomplete() {
     return rendering.wording().ofValues(report.controllers().incomplete());
+  }
+
+  @Override
+  public boolean everythingRuns() {
+    return !leavesJobsWaiting && SimulationResult.super.everythingRuns();
   }
 
   @Override

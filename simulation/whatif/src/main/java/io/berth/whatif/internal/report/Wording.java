@@ -25,6 +25,7 @@ public enum Wording {
       new Rule("--also-move ([\\w-]+)", "alsoMoving($1)"),
       new Rule("--job-log-columns (\\w+)=(\\w*)", "withJobLogColumns(Map.of(\"$1\", \"$2\"))"),
       new Rule("--job-log-columns", "withJobLogColumns()"),
+      new Rule("--job-log", "withJobLog()"),
       new Rule("-Xmx in BERTH_JAVA_OPTS", "-Xmx"),
       new Rule("--apply", "apply()"),
       new Rule("--config file", "file of withConfiguration()"),

@@ -1,0 +1,36 @@
+package io.berth.simulator.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of a job log.
+ *
+ * @param jobs in the order of the file
+ * @param start the date of the earliest submission, if the log has dates
+ * @param steps the number of rows that were skipped as steps of a Slurm job
+ * @param titles the file's own title of each column that it has
+ * @param unreadLimits the titles of the columns that seem to have time limits, if no column was taken for those
+ */
+public record LoggedJobs(List<Row> jobs, @Nullable Instant start, int steps, Map<String, String> titles, List<String> unreadLimits,
+    List<Doubt> doubts) {
+
+  /**
+   * One job. Its GPUs or run time are 0 if the log has none.
+   *
+   * @param id empty if the log has none; the runs of a requeued job share theirs
+   * @param submission the time from the start of the run until the job was submitted and eligible
+   */
+  public record Row(int line, String id, Duration submission, String team, int gpus, Duration runTime, @Nullable Duration timeLimit) {}
+
+  /**
+   * A warning about a cell.
+   *
+   * @param kind equal for warnings that are printed as one
+   * @param isGuess whether the log is played in a way that is known to differ from what happened
+   */
+  public record Doubt(String kind, boolean isGuess, int line, String column, String what, String advice) {}
+}
