@@ -8,6 +8,7 @@ tests:
       - {series: 'leader_election_master_status{namespace="berth-system", job="berth-scheduler", pod="b"}', values: 0+0x60}
       - {series: 'berth_apiserver_up{namespace="berth-system", job="berth-scheduler", pod="a"}', values: 1+0x10 0+0x50}
       - {series: 'berth_eviction_braked_workloads{namespace="berth-system", job="berth-scheduler"}', values: 0+0x10 1+0x50}
+      - {series: 'berth_eviction_stopped_winners{namespace="berth-system", job="berth-scheduler"}', values: _x11 1+0x50}
       - {series: 'berth_evictions_total{namespace="berth-system", job="berth-scheduler", cause="reclaim"}', values: 0+1x10 20+10x50}
       - {series: 'berth_webhook_watch_up{namespace="berth-system", job="berth-webhook", kind="pods"}', values: 1+0x10 0+0x50}
       - series: berth_webhook_certificate_expiry_timestamp_seconds{namespace="berth-system", job="berth-webhook"}
@@ -29,6 +30,7 @@ tests:
           - {labels: '{alertname="BerthNoLeader"}', value: 1}
           - {labels: '{alertname="BerthApiServerLost"}', value: 1}
           - {labels: '{alertname="BerthEvictionLoop"}', value: 1}
+          - {labels: '{alertname="BerthEvictionsInVain"}', value: 1}
           - {labels: '{alertname="BerthManyEvictions"}', value: 1}
           - {labels: '{alertname="BerthWebhookDown"}', value: 1}
           - {labels: '{alertname="BerthCertificateExpiring"}', value: 1}

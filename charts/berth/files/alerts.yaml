@@ -22,6 +22,13 @@ groups:
         annotations:
           summary: Reclaims or plans of $RELEASE-scheduler kept evicting a workload without a lasting gain, and were stopped.
           description: The event EvictionsStopped and /waiting name the workload.
+      - alert: BerthEvictionsInVain
+        expr: max(berth_eviction_stopped_winners{$SCHEDULER}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: $RELEASE-scheduler has stopped evicting for a workload, because its evictions were in vain or refused.
+          description: The events EvictedInVain and FailedEviction, and the condition of the waiting pod, name the cause.
       - alert: BerthManyEvictions
         expr: sum by (cause) (increase(berth_evictions_total{$SCHEDULER}[5m])) > $EVICTIONS
         for: 30m

@@ -6,7 +6,8 @@ import java.util.Set;
 
 /**
  * Callbacks for plugins whose resources are released later than the preempted pods that used them. All calls come on the scheduler's
- * thread. A gang that such a plugin rejects after its victims are gone waits up to 30 s before it evicts others.
+ * thread. Implement {@link #unreleased} and {@link #departedPods}, so that no pod is evicted in place of a resource that is coming free.
+ * Without them, a gang that the plugin rejects after its victims are gone waits only 30 s before it evicts others.
  *
  * <p>Source: pkg/scheduler/framework/interface.go (VictimExtensions), v1.38.0-rc.0.
  *
@@ -26,14 +27,20 @@ public interface VictimExtensions extends Plugin {
    */
   default void forgetVictims(PodInfo preemptor, String nodeName, List<PodInfo> victims) {}
 
-  /** Returns what the victim has yet to release, such as {@code claim team/gpu}. Reclaims and plans wait until this is empty. */
+  /**
+   * Returns what a victim, or any pod that has left its node, has yet to release, such as {@code claim team/gpu}. A winner waits until this
+   * is empty for its victims, without a time limit. The resources of other pods count as coming free for four minutes.
+   *
+   * <p>Called when a pod ends, and after changes of watched objects until it is empty, so it must be quick. To free the resources in a
+   * search, such a pod is passed to the plugin's {@code removedInTrial} and {@code removePod}.
+   */
   default List<String> unreleased(PodInfo victim) {
     return List.of();
   }
 
   /**
    * Returns stand-ins for the pods that have left these nodes and whose resources are not released yet, each with its UID and node.
-   * Called once before the first cycle, with the nodes to which an earlier scheduler has nominated pods.
+   * Called once before the first cycle, with all nodes.
    */
   default List<PodInfo> departedPods(Set<String> nodeNames) {
     return List.of();

@@ -7,6 +7,7 @@ import io.berth.framework.NodeToStatus;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -39,11 +40,13 @@ final class DryRun {
    *
    * @param candidates those that violate no budget first
    * @param best the first of those that cost least
+   * @param cost that of the best
    * @param others the other nodes that were tried
    * @param reasons why they are none
    * @param error the first that happened, or success
    */
-  record Found(List<Candidate> candidates, @Nullable Candidate best, List<NodeInfo> others, List<Status> reasons, Status error) {
+  record Found(List<Candidate> candidates, @Nullable Candidate best, @Nullable PreemptionCost cost, List<NodeInfo> others,
+      List<Status> reasons, Status error) {
     /** Why the other nodes are none, by name. */
     Map<String, Status> rejected() {
       Map<String, Status> rejected = new LinkedHashMap<>();
@@ -52,6 +55,15 @@ final class DryRun {
       }
       return Collections.unmodifiableMap(rejected);
     }
+  }
+
+  private boolean hasHangingVictim(Candidate candidate) {
+    for (PodInfo victim : candidate.victims()) {
+      if (victim.terminating() && !handle.room().isLeaving(victim)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   Found candidates(CycleState state, Attempt attempt, NodeToStatus statuses) {
@@ -72,6 +84,9 @@ final class DryRun {
       NodeInfo node = potential.get(at);
       at = at + 1 == count ? 0 : at + 1;
       NodeTrial.Result result = earlier == null ? null : earlier.find(node);
+      if (result instanceof NodeTrial.Result.Fits cached && hasHangingVictim(cached.candidate())) {
+        result = null; // no event tells the cache that a pod has begun to hang
+      }
       if (result == null && !attempt.mayHaveVictims(node)) {
         result = noVictims;
       } else if (result == null) {
@@ -94,6 +109,7 @@ final class DryRun {
       }
     }
     found.addAll(violating);
-    return new Found(Collections.unmodifiableList(found), best == null ? null : best.candidate(), others, reasons, error);
+    return new Found(Collections.unmodifiableList(found), best == null ? null : best.candidate(), best == null ? null : best.cost(),
+        others, reasons, error);
   }
 }

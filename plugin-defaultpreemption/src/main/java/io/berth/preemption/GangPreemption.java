@@ -25,6 +25,8 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.disruption.internal.Prefixes;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
@@ -87,10 +89,11 @@ final class GangPreemption {
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
     if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsVictimsOfAnother(it) || awaitsRelease(it, group))) {
-      return result(Code.SUCCESS, "ongoing preemption on nominated nodes", Set.of());
+      return result(Code.SUCCESS, "ongoing preemption on nominated nodes" + unreleased(earlier), Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
     if (members.stream().anyMatch(PodInfo::neverPreempts)) {
+      members.forEach(UnreleasedPods.of(handle)::retryAtRelease);
       return result(Code.UNSCHEDULABLE, "not eligible due to preemptionPolicy=Never.", Set.of());
     }
     VictimRules ranks = handle.room().victimRules(EvictionCause.PREEMPTION, members.get(0), ownRules);
@@ -125,6 +128,11 @@ final class GangPreemption {
     return reservation.placements().stream().map(RoomRequest.Placement::node).distinct()
         .flatMap(node -> Stream.ofNullable(snapshot.node(node))).flatMap(node -> node.pods().stream())
         .anyMatch(pod -> handle.room().isVictim(pod) && handle.room().isLeaving(pod));
+  }
+
+  private static String unreleased(List<Reservation> reservations) {
+    List<String> resources = reservations.stream().flatMap(each -> each.awaited().stream()).filter(name -> !name.startsWith("pod ")).toList();
+    return resources.isEmpty() ? "" : ", waiting for the release of " + UnreleasedPods.inWords(resources);
   }
 
   private static PostFilterResult result(Code code, String message, Set<String> waitsFor) {
@@ -172,7 +180,7 @@ final class GangPreemption {
 
     private PodGroupFit placeWithout(List<Unit> units) {
       return handle.planning().trial(trial -> {
-        pods(units).forEach(trial::remove);
+        StartCheck.vacate(handle, trial, pods(units));
         List<Unit> victims = units.stream().filter(unit -> !isLeaving(unit)).toList();
         if (!group.root().putsCoreFirst()) {
           return group.searchRanked(trial, members, new VictimRanking(victims, overBudget, attempt)::order);
@@ -257,6 +265,9 @@ final class GangPreemption {
       Predicate<PodInfo> keepsDevices = keepsDevices();
       Map<String, PodInfo> allowed = new LinkedHashMap<>();
       List<PodInfo> going = new ArrayList<>();
+      if (handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION)) {
+        going.addAll(UnreleasedPods.of(handle).all());
+      }
       boolean evicting = RoomTracker.of(handle).hasVictims();
       for (NodeInfo node : snapshot.nodes()) {
         if (evicting || lowestRanks.mayHaveTerminatingPod(node, attempt.rules)) {
@@ -400,7 +411,7 @@ final class GangPreemption {
         // As in the search, the members' earlier nominations do not count.
         arriving.stream().map(PodInfo::nodeName).distinct().flatMap(node -> handle.nominator().nominatedPodsForNode(node).stream())
             .filter(pod -> memberUids.contains(pod.uid())).forEach(trial::remove);
-        gone.forEach(trial::remove);
+        StartCheck.vacate(handle, trial, gone);
         return arriving.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       });
     }

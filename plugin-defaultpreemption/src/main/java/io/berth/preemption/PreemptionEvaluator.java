@@ -14,6 +14,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
@@ -41,6 +42,7 @@ public final class PreemptionEvaluator {
   private final @Nullable PreemptionExtensions ownRules;
   private final PreemptorCheck preemptors;
   private final DryRun dryRun;
+  private final ComingRelease comingRelease;
   private final LowestRanks lowestRanks;
   private final PreemptionExecutor executor;
 
@@ -67,6 +69,7 @@ public final class PreemptionEvaluator {
     ownRules = builder.ownRules;
     preemptors = new PreemptorCheck(handle);
     dryRun = new DryRun(handle, builder.args, DisruptionBudgets.of(handle));
+    comingRelease = new ComingRelease(handle);
     lowestRanks = new LowestRanks(handle);
     executor = new PreemptionExecutor(handle, plugin);
   }
@@ -118,10 +121,18 @@ public final class PreemptionEvaluator {
     VictimRules rules = ownRules == null ? handle.room().victimRules(cause, latest) : handle.room().victimRules(cause, latest, ownRules);
     var attempt = new Attempt(handle, latest, rules, possibleVictims, order, handle.snapshot(), lowestRanks);
     if (preemptors.eligible(attempt, statuses) instanceof PreemptionEligibility.NotEligible not) {
+      if (latest.neverPreempts()) {
+        comingRelease.await(state, attempt, statuses, cost -> false);
+      }
       Set<String> waitsFor = not.plugin() == null ? rules.refusedBy() : Set.of(not.plugin());
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);
     }
     DryRun.Found found = dryRun.candidates(state, attempt, statuses);
+    PreemptionCost cheapest = found.cost();
+    List<String> awaited = comingRelease.await(state, attempt, statuses, cost -> cheapest == null || cost.isBelow(cheapest));
+    if (!awaited.isEmpty()) {
+      return PostFilterResult.unschedulable("waiting for ended pods to release " + UnreleasedPods.inWords(awaited) + ".");
+    }
     Candidate best = found.best();
     if (!observer.equals(PreemptionObserver.NONE)) {
       PluginExceptions.run("", "a PreemptionObserver", () -> observer.considered(latest, found.candidates(), found.rejected(), best));

@@ -93,6 +93,7 @@ public final class DynamicResources
   private final DeviceManager manager;
   private final DevicePreemption preemption;
   private final PodClaims podClaims;
+  private final DepartedPods departed;
   private final TrialClaims trial;
   private final ClaimHints hints;
   private final ClaimPreFilter preFilter;
@@ -122,6 +123,7 @@ public final class DynamicResources
     var options = new ClaimPreFilter.Options(args.effectiveFilterTimeout(gates), gates.enabled(FeatureGates.DRA_PRIORITIZED_LIST), binding);
     var writers = new ClaimPreBind.Writers(new ClaimBinder(writes, claims, handle.timers(), conditions), manager.reservations());
     podClaims = new PodClaims(claims);
+    departed = new DepartedPods(handle, manager);
     trial = new TrialClaims(manager, extendedResources);
     manager.linkOf(handle.profileName()).follow(trial);
     HeldRoom.of(handle).readDevicesWith(trial::devicesOf);
@@ -371,6 +373,17 @@ public final class DynamicResources
     trial.reset();
   }
 
+  @Override
+  public List<PodInfo> departedPods(Set<String> nodeNames) {
+    return departed.on(nodeNames);
+  }
+
+  @Override
+  public List<String> unreleased(PodInfo victim) {
+    List<String> settling = preemption.lifecycle().map(lifecycle -> lifecycle.unreleased(victim)).orElse(List.of());
+    return settling.isEmpty() ? departed.unreleasedBy(victim) : settling;
+  }
+
   // The remaining callbacks do nothing unless the gate DRAPreemption is on.
 
   @Override
@@ -391,16 +404,6 @@ public final class DynamicResources
   @Override
   public void assumeVictim(PodInfo victim) {
     preemption.lifecycle().ifPresent(lifecycle -> lifecycle.assumeVictim(victim));
-  }
-
-  @Override
-  public List<PodInfo> departedPods(Set<String> nodeNames) {
-    return preemption.lifecycle().map(lifecycle -> lifecycle.departedPods(nodeNames)).orElse(List.of());
-  }
-
-  @Override
-  public List<String> unreleased(PodInfo victim) {
-    return preemption.lifecycle().map(lifecycle -> lifecycle.unreleased(victim)).orElse(List.of());
   }
 
   @Override

@@ -229,7 +229,7 @@ public final class Opsche
       return;
     }
     NodeInfo node = handle.snapshot().node(name);
-    boolean awaitsVictims = node != null && node.pods().stream().anyMatch(other -> other.terminating() || handle.room().isVictim(other));
+    boolean awaitsVictims = node != null && node.pods().stream().anyMatch(handle.room()::isLeaving);
     if (!awaitsVictims && handle.runner().runNominationExtensionsPodEligibleToPreempt(pod, name).equals(PreemptionEligibility.ELIGIBLE)) {
       handle.planning().withdraw(pod, name, List.of());
     }

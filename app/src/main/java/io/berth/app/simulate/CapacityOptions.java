@@ -19,7 +19,8 @@ final class CapacityOptions {
   private static final List<String> QUESTIONS = List.of("--headroom", "--nodes-needed", "--lose-zone", "--drain");
   /** The options that describe or show a single run. */
   private static final List<String> EXCLUDED = List.of(
-      "--explain", "--script", "--job-log", "--until", "--speed", "--timeline", "--html", "--opsche", "--replay", "--trace-format");
+      "--explain", "--script", "--job-log", "--until", "--speed", "--timeline", "--html", "--opsche", "--replay", "--trace-format",
+      "--claim-release-delay");
 
   @Option(names = "--headroom", paramLabel = "NAME|FILE", description = "How many more replicas of this workload or pod fit?")
   private @Nullable String headroom;

@@ -70,6 +70,12 @@ public final class SimulationOptions {
       description = "When the simulation ends, such as 90s, 2h or a timestamp (default: when nothing changes any more).")
   @Nullable String until;
 
+  @Option(
+      names = "--claim-release-delay",
+      paramLabel = "TIME",
+      description = "Release each ResourceClaim this long after its pod has ended, as a slow controller would (default: 0s).")
+  @Nullable String claimReleaseDelay;
+
   @Option(names = "--script", paramLabel = "FILE", description = "A list of timed steps that change the cluster during the run.")
   @Nullable Path script;
 
@@ -144,7 +150,8 @@ public final class SimulationOptions {
     trace.check(spec);
     OptionChecks.refuseUnless(replay != null, "--replay", spec, List.of("--replay-mode"));
     OptionChecks.refuseUnless(replay == null, "manifests or a trace", spec, List.of("--opsche"));
-    OptionChecks.refuseUnless(replay == null && !trace.isGiven(), "manifests or a dump", spec, List.of("--apply", "--job-log"));
+    OptionChecks.refuseUnless(replay == null && !trace.isGiven(), "manifests or a dump", spec,
+        List.of("--apply", "--job-log", "--claim-release-delay"));
     OptionChecks.refuseUnless(jobLog != null, "--job-log", spec, List.of("--job-log-columns"));
     OptionChecks.refuseUnless(!apply.isEmpty(), "--apply", spec, List.of("--namespace"));
     if (inputs.contains("-") && apply.contains("-")) {
@@ -185,6 +192,11 @@ public final class SimulationOptions {
     }
     return TimeText.parse(until, start)
         .orElseThrow(() -> invalid("--until " + until + " is no time of this run; " + TimeText.ADVICE + "."));
+  }
+
+  Duration claimReleaseDelay() {
+    return claimReleaseDelay == null ? Duration.ZERO : TimeText.parse(claimReleaseDelay, Instant.MAX)
+        .orElseThrow(() -> invalid("--claim-release-delay " + claimReleaseDelay + " is not a duration; give one such as 3s or 30m."));
   }
 
   Pace pace(Console console) {

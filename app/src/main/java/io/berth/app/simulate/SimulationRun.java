@@ -108,6 +108,7 @@ public final class SimulationRun {
     } else {
       setup.untilText = options.until;
     }
+    setup.claimReleaseDelay = options.claimReleaseDelay();
     setup.explain = options.explain;
     setup.allRejections = !options.output.isTable();
     setup.listener = output;

@@ -62,6 +62,7 @@ public final class DisruptionChecks {
     var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[1]), Path.of(args[3]));
     Path config = berth.script().resolveSibling("examples/config/gpu-cluster.yaml");
     try {
+      HarmChecks.run(new BerthProcess.Command(berth.script(), Path.of(args[0]), berth.folder()), checks);
       DisruptionLog real = playOnCluster(berth, Path.of(args[0]), checks);
       compare(real, simulate(real, config, berth.folder()), checks);
     } catch (RuntimeException e) {

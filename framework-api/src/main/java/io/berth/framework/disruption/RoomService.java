@@ -42,11 +42,12 @@ import org.jspecify.annotations.Nullable;
  *   <tr><th>node and devices are held against</th><td colspan="2">equal and lower priorities</td>
  *     <td colspan="2">all but system-critical pods</td></tr>
  *   <tr><th>topology domains are held</th><td colspan="2">no</td><td colspan="2">yes</td></tr>
- *   <tr><th>limits and the brake apply</th><td colspan="2">no</td><td colspan="2">yes</td></tr>
+ *   <tr><th>limits and the brake for victims apply</th><td colspan="2">no</td><td colspan="2">yes</td></tr>
  * </table>
  *
  * <p>A preemptor's room is also held against the priorities of its victims, if those are higher than its own.
  * For every cause, a group whose eviction has begun is evicted whole, and the queue plugins hold the winners' room in their queues.
+ * The wait for claims has no time limit, and a workload whose evictions were in vain may evict nothing more for a while.
  * All state is in memory; a scheduler that starts {@linkplain RoomRequest#isResumed resumes} the requests that nominations show.
  * Call the service on the scheduler's thread; only Berth implements it.
  */

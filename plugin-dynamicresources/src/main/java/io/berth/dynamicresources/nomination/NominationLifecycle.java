@@ -18,10 +18,9 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -29,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -225,7 +223,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
 
   @Override
   public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
-    List<String> settling = victimClaims.settling(nominatedNodeName);
+    List<String> settling = victimClaims.settling(nominatedNodeName).stream().filter(uid -> !isKeptByHangingPod(uid)).toList();
     if (settling.isEmpty() || !holds.needsDevices(pod, nominatedNodeName, devices.release())) {
       return PreemptionEligibility.ELIGIBLE;
     }
@@ -240,26 +238,10 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     return victimClaims.settlingOf(victim.nodeName(), victim.uid()).stream().map(uid -> "claim " + claimName(uid)).toList();
   }
 
-  @Override
-  public List<PodInfo> departedPods(Set<String> nodeNames) {
-    Map<String, PodBuilder> byUid = new TreeMap<>();
-    for (ClaimInfo claim : devices.claims().list()) {
-      ClaimAllocation booked = devices.claims().booked(claim.uid());
-      for (ResourceClaimConsumerReference consumer : claim.reservedFor()) {
-        if (booked != null && ClaimInfo.isPod(consumer) && devices.release().known(claim, consumer) == null) {
-          nodeNames.stream().filter(node -> booked.isLocal(node, devices.pools())).findFirst()
-              .ifPresent(node -> byUid.computeIfAbsent(consumer.getUid(), uid -> standIn(claim, consumer, node)).editSpec()
-                  .addNewResourceClaim().withName(claim.uid()).withResourceClaimName(claim.name()).endResourceClaim().endSpec());
-        }
-      }
-    }
-    return byUid.values().stream().map(pod -> PodInfo.of(pod.build(), handle.effectiveRequests())).toList();
-  }
-
-  private static PodBuilder standIn(ClaimInfo claim, ResourceClaimConsumerReference consumer, String node) {
-    return new PodBuilder()
-        .withNewMetadata().withNamespace(claim.namespace()).withName(consumer.getName()).withUid(consumer.getUid()).endMetadata()
-        .withNewSpec().withNodeName(node).endSpec();
+  private boolean isKeptByHangingPod(String claimUid) {
+    ClaimInfo claim = devices.claims().byUid(claimUid);
+    return claim != null && claim.reservedFor().stream().flatMap(consumer -> Stream.ofNullable(devices.release().known(claim, consumer)))
+        .anyMatch(RoomTracker.of(handle)::hangs);
   }
 
   private String claimName(String uid) {

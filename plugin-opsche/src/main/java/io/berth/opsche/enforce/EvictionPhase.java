@@ -8,6 +8,8 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.LeavingPods;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.OpscheArgs;
@@ -58,7 +60,9 @@ final class EvictionPhase implements RoomListener {
     if (awaited.isEmpty()) {
       finished.run();
     } else if (left.isNegative() || left.isZero()) {
+      List<RoomRequest.Placement> winners = reservation.placements();
       run.end(PlanState.TIMED_OUT, "the evictions took too long; still waiting for " + RunReporter.some(awaited));
+      new Takeover(RoomTracker.of(handle)).keepWaiting(winners);
     } else {
       run.after(Collections.min(List.of(args.evictionPollInterval(), left)), () -> poll(reservation, finished));
     }

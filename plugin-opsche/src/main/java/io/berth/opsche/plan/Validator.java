@@ -3,9 +3,13 @@ package io.berth.opsche.plan;
 import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.UnreleasedPods;
+import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
@@ -20,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -101,6 +106,10 @@ public final class Validator {
             Collectors.mapping(Validator::atDestination, Collectors.toList())));
     for (List<PodInfo> job : victims.isEmpty() ? List.<List<PodInfo>>of() : jobs.values()) {
       String objection = RemedyOrder.of(handle).beforePlans().objectionTo(job, arriving, victims);
+      if (objection == null && needsOnlyRelease(job)) {
+        ProtectionEnds.of(handle).reportProtection(UnreleasedPods.of(handle).firstDeadline());
+        objection = "ended pods are about to release what it needs";
+      }
       if (objection != null) {
         List<Cut> cuts =
             job.stream().flatMap(pod -> fresh.nodes().stream().map(node -> new Cut(pod.uid(), node.name(), List.of()))).toList();
@@ -108,6 +117,20 @@ public final class Validator {
       }
     }
     return Optional.empty();
+  }
+
+  private boolean needsOnlyRelease(List<PodInfo> job) {
+    List<PodInfo> ended = UnreleasedPods.of(handle).all();
+    List<String> nodes = ended.stream().map(PodInfo::nodeName).distinct().toList();
+    List<PodInfo> pending = job.stream().map(pod -> pod.withNodeName("")).toList();
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(pending.get(0)) ? null : handle.podGroups().of(pending.get(0));
+    Predicate<List<PodInfo>> fitsWithout = gone -> handle.planning().trial(trial -> {
+      StartCheck.vacate(handle, trial, gone);
+      return gang == null
+          ? trial.fits(pending.get(0), nodes).values().stream().anyMatch(Status::isSuccess)
+          : gang.search(trial, pending, node -> 0).status().isSuccess();
+    });
+    return !ended.isEmpty() && fitsWithout.test(ended) && !fitsWithout.test(List.of());
   }
 
   private static PodInfo atDestination(Step step) {

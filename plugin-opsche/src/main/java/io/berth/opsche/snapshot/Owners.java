@@ -33,6 +33,7 @@ final class Owners {
 
   /** The mark of an owner or template that the berth command has derived from pods, because the input lacks it. */
   private static final String INFERRED = AnnotationKeys.INFERRED;
+  private static final String REPLICA_FAILURE = "ReplicaFailure";
   private static final int DEFAULT_BACKOFF_LIMIT = 6;
 
   /** The replacement of one version of a pod under one version of its owner, and the reasons against planning it. */
@@ -97,6 +98,9 @@ final class Owners {
     if (owner != null && !replaces(owner, pod)) {
       return new Prediction(pod, owner, pod.withNodeName(""), List.of(Pin.NOT_REPLACED));
     }
+    if (hasReplicaFailure(owner)) {
+      return new Prediction(pod, owner, pod.withNodeName(""), List.of(Pin.REPLICA_FAILURE));
+    }
     List<Pin> pins = new ArrayList<>(owner != null && Pods.forbidsDisruption(owner.getMetadata()) ? List.of(Pin.NO_DISRUPTION) : List.of());
     PodTemplateSpec given = template(owner, pod);
     if (owner == null || given == null || given.getSpec() == null || given.getSpec().getContainers().isEmpty()
@@ -109,6 +113,28 @@ final class Owners {
     Optional.ofNullable(template.pin()).ifPresent(pins::add);
     Pods.volumePins(replacement).stream().filter(Pin.VOLUME_CLAIM::equals).forEach(pins::add);
     return new Prediction(pod, owner, replacement, List.copyOf(pins));
+  }
+
+  private static boolean hasReplicaFailure(@Nullable HasMetadata owner) {
+    if (owner instanceof ReplicaSet set && set.getStatus() != null) {
+      return set.getStatus().getConditions().stream().anyMatch(it -> REPLICA_FAILURE.equals(it.getType()) && "True".equals(it.getStatus()));
+    }
+    return owner instanceof ReplicationController controller && controller.getStatus() != null && controller.getStatus().getConditions()
+        .stream().anyMatch(it -> REPLICA_FAILURE.equals(it.getType()) && "True".equals(it.getStatus()));
+  }
+
+  /** Returns the number of pods that the pod's controller wants, or the largest number if that is unknown. */
+  int replicasOf(PodInfo pod) {
+    HasMetadata owner = of(pod);
+    Integer replicas = null;
+    if (owner instanceof ReplicaSet set && set.getSpec() != null) {
+      replicas = set.getSpec().getReplicas();
+    } else if (owner instanceof StatefulSet set && set.getSpec() != null) {
+      replicas = set.getSpec().getReplicas();
+    } else if (owner instanceof ReplicationController controller && controller.getSpec() != null) {
+      replicas = controller.getSpec().getReplicas();
+    }
+    return Objects.requireNonNullElse(replicas, Integer.MAX_VALUE);
   }
 
   private static boolean replaces(HasMetadata owner, PodInfo pod) {

@@ -61,6 +61,7 @@ public final class SnapshotReader {
   private final DeviceReader devices;
   private final PodFacts.Cache facts = new PodFacts.Cache();
   private final Owners owners;
+  private final MissingReplacements missingReplacements;
   private final SearchFailures failures;
   private final Map<String, Storage> storageByProfile;
 
@@ -91,6 +92,7 @@ public final class SnapshotReader {
     failures = SearchFailures.of(handle);
     devices = new DeviceReader(handle);
     storageByProfile = Storage.byProfile(handle);
+    missingReplacements = MissingReplacements.of(handle);
     owners = new Owners(handle, facts, lifted.contains(Pin.JOB));
   }
 
@@ -143,6 +145,7 @@ public final class SnapshotReader {
     Set<ResourceName> requested = new TreeSet<>();
     infos.forEach(node -> requested.addAll(node.requested().names()));
     waiting.forEach(pod -> requested.addAll(pod.resources().incoming().names()));
+    missingReplacements.refresh(infos, owners);
     var reading = new Reading(infos, now);
     List<List<SnapshotPod>> pods = reading.elastic.settle(infos.stream().map(reading::podsOf).toList());
     pods.stream().flatMap(List::stream)
@@ -249,6 +252,9 @@ public final class SnapshotReader {
       Owners.Prediction next = owners.predict(pod);
       List<Pin> pins = new ArrayList<>(volumes.refine(next.pins(), next.replacement()));
       handle.room().refusalsToMove(pod, node).forEach(refusal -> pins.add(Pin.ofRefusal(refusal.reason())));
+      if (missingReplacements.concern(pod)) {
+        pins.add(Pin.REPLACEMENT_MISSING);
+      }
       Optional.ofNullable(blocked.get(pod.uid())).ifPresent(pins::add);
       if (pins.removeIf(ElasticGroups.NEEDED::equals)) {
         elastic.noteNeeded(pod);
@@ -329,7 +335,7 @@ public final class SnapshotReader {
 
   /** Planning for such a pod would evict a second set of victims. */
   private boolean awaitsVictims(PodInfo nominated, NodeInfo node) {
-    return node.pods().stream().anyMatch(PodInfo::terminating)
+    return node.pods().stream().anyMatch(handle.room()::isLeaving)
         || handle.runner().runNominationExtensionsPodEligibleToPreempt(nominated, node.name()) instanceof PreemptionEligibility.NotEligible;
   }
 

@@ -128,12 +128,14 @@ class PlannedClaimsScenarioTest {
   }
 
   @Test
-  void aTimeOutReturnsTheHeldDevices() {
+  void theWinnerKeepsItsDevicesAfterThePlansTimeOut() {
     start(true);
     controller.stop();
 
     assertThat(w.after(61).firstEnd()).contains("still waiting for claim default/small-0");
-    assertThat(DeviceHolds.of(w.holdsNothing().handle).all()).isEmpty();
+    assertThat(DeviceHolds.of(w.after(600).handle).all()).hasSize(1);
+    controller.start();
+    assertThat(DeviceHolds.of(w.after(30).holdsNothing().handle).all()).isEmpty();
   }
 
   @Test

@@ -294,12 +294,28 @@ public final class FairShare
 
   @Override
   public VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
-    return cause == EvictionCause.RECLAIM || cause == EvictionCause.PLAN_MOVE ? VictimEligibility.ALL : victimsOf(preemptor);
+    if (cause == EvictionCause.RECLAIM) {
+      return (unused, victim, node) -> protectionOfOrphan(victim);
+    }
+    return cause == EvictionCause.PLAN_MOVE ? VictimEligibility.ALL : victimsOf(preemptor);
+  }
+
+  private PreemptionEligibility protectionOfOrphan(PodInfo pod) {
+    Instant end = queues.orphanProtectedUntil(pod);
+    if (end == null) {
+      return PreemptionEligibility.ELIGIBLE;
+    }
+    shared.ticker.requestAt(end);
+    ProtectionEnds.of(handle).reportProtection(end);
+    return new PreemptionEligibility.NotEligible("queues were deleted or lost their parent less than ten minutes ago", NAME);
   }
 
   /** A move restarts the pod, so a queue without {@code consolidationMinRuntime} protects it as from preemption. */
   @Override
   public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
+    if (protectionOfOrphan(pod) instanceof PreemptionEligibility.NotEligible orphan) {
+      return List.of(orphan);
+    }
     QueuePod counted = queues.counted(pod);
     Instant end = counted == null ? null : protectedUntil(new RunningJobs(queues, handle), counted, pod,
         queue -> Optional.ofNullable(queue.consolidationMinRuntime()).orElse(queue.preemptMinRuntime()));

@@ -119,7 +119,7 @@ final class Engine {
     PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);
     DeferredResizes resizes = new DeferredResizes(queue, changes, profilesThatEvaluateResizes(), new Interruption(), meter);
     parts.nominator().onLoss(new NominationLosses(profiles, parts.cache(), parts.pods(), reactions, parts.room()));
-    kindHandlers = new KindHandlers(queue, meter);
+    kindHandlers = new KindHandlers(queue, meter, parts.room().unreleased());
     nodeHandler =
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
     podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, resizes, parts.stores(), meter);
@@ -242,7 +242,9 @@ final class Engine {
     parts.holds().startReporting();
     if (!tookOver && isRunning()) {
       tookOver = true;
-      new Takeover(parts.room(), (profile, nodes) -> profiles.get(profile).nominations().departedPods(nodes)).resume(parts.pods().all());
+      var takeover = new Takeover(parts.room());
+      profiles.forEach((name, profile) -> takeover.findDeparted(name, profile.nominations()::departedPods));
+      takeover.resume(parts.pods().all());
       parts.room().held().turnGiver().ifPresent(HeldRoom.TurnGiver::takeOver);
     }
   }

@@ -258,6 +258,17 @@ public final class WhatIf {
     return with(copy -> copy.jobLogColumns = Map.copyOf(titles));
   }
 
+  /**
+   * Returns a copy in which a ResourceClaim is released this long after its pod has ended, as by a slow or stopped controller. Only
+   * {@link #run} and {@link #explain} can be asked of it.
+   */
+  public WhatIf withClaimReleaseDelay(Duration delay) {
+    if (delay.isNegative()) {
+      throw new IllegalArgumentException("the delay " + delay + " is negative");
+    }
+    return with(copy -> copy.claimReleaseDelay = delay);
+  }
+
   /** Returns a copy whose runs end after this virtual time. Only {@link #run} and {@link #explain} can be asked of it. */
   public WhatIf until(Duration end) {
     if (end.isNegative()) {
@@ -396,6 +407,9 @@ public final class WhatIf {
   }
 
   private void requireUntimed() {
+    if (!setup.claimReleaseDelay.isZero()) {
+      throw new IllegalStateException("only run and explain delay the release of claims; ask before withClaimReleaseDelay");
+    }
     if (setup.script != null || setup.jobLog != null || setup.until != null) {
       throw new IllegalStateException(
           "only run and explain follow a script or job log, or end at a given time; ask before withJobLog, withScript and until");

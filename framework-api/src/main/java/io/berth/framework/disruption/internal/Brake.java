@@ -11,6 +11,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -46,12 +47,24 @@ final class Brake implements RoomListener {
 
   private static final class Attempt {
     final Instant opened;
-    final Map<String, PodInfo> victimsByWorkload = new LinkedHashMap<>();
+    final Map<String, Victim> victimsByWorkload = new LinkedHashMap<>();
     Instant boundAt = Instant.MAX;
     @Nullable Instant failedAt;
 
     Attempt(Instant opened) {
       this.opened = opened;
+    }
+  }
+
+  /** As much of an evicted pod as an event needs. */
+  private record Victim(String namespace, String name, String uid, String schedulerName) {
+    static Victim of(PodInfo pod) {
+      return new Victim(pod.namespace(), pod.name(), pod.uid(), pod.schedulerName());
+    }
+
+    PodInfo standIn(Handle handle) {
+      return PodInfo.of(new PodBuilder().withNewMetadata().withNamespace(namespace).withName(name).withUid(uid).endMetadata()
+          .withNewSpec().withSchedulerName(schedulerName).endSpec().build(), handle.effectiveRequests());
     }
   }
 
@@ -93,7 +106,7 @@ final class Brake implements RoomListener {
     Instant now = room.handle().timers().now();
     Attempt attempt = open.get(reservation);
     String workload = RoomService.workloadOf(victim.pod());
-    if (attempt != null && attempt.victimsByWorkload.putIfAbsent(workload, victim.pod()) == null) {
+    if (attempt != null && attempt.victimsByWorkload.putIfAbsent(workload, Victim.of(victim.pod())) == null) {
       Deque<Attempt> attempts = workloads.computeIfAbsent(workload, key -> new Workload()).attempts;
       attempts.add(attempt);
       while (attempts.element().opened.plus(MEMORY).isBefore(attempt.opened)) {
@@ -129,7 +142,7 @@ final class Brake implements RoomListener {
       attempt.victimsByWorkload.forEach((name, victim) -> {
         Workload workload = workloads.get(name);
         if (workload != null && roundsInVain(workload, now) >= ROUNDS && !braked.containsKey(name)) {
-          apply(name, workload, victim);
+          apply(name, workload, victim.standIn(room.handle()));
         }
       });
     }

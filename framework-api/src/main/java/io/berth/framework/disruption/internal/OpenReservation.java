@@ -1,9 +1,8 @@
 package io.berth.framework.disruption.internal;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.cluster.EventNote;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
@@ -14,6 +13,7 @@ import io.berth.framework.model.ResizeEvaluation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class OpenReservation implements Reservation {
   /** How long a victim may take to begin terminating or overrun its grace period, and how long free room waits for a reclaim's winner. */
   static final Duration PATIENCE = Duration.ofSeconds(30);
-  /** How long a reclaim waits for the claims of victims that are gone. */
-  private static final Duration CLAIM_PATIENCE = Duration.ofMinutes(4);
   /** How long after losing their room the winners of an all-or-nothing request search again. */
   private static final Duration GANG_RETRY = Duration.ofSeconds(5);
 
@@ -56,9 +54,10 @@ final class OpenReservation implements Reservation {
   private @Nullable State end;
   private String reason = "";
   private boolean reviewPosted;
-  private @Nullable Instant victimsGoneAt;
-  private @Nullable Instant freeAt;
+  private boolean hasEvicted;
+  private boolean reportedInVain;
   private final Alarm alarm;
+  private final WinnerWait wait;
 
   /** The room of one winner. */
   static final class Slot implements RoomHold {
@@ -72,6 +71,9 @@ final class OpenReservation implements Reservation {
     boolean attempted;
     /** The winner as the watch last showed it: a pending pod can be resized or relabelled. */
     PodInfo current;
+
+    int failedBindings;
+    String bindingFailure = "";
 
     Slot(OpenReservation reservation, RoomRequest.Placement placement) {
       this.reservation = reservation;
@@ -126,6 +128,7 @@ final class OpenReservation implements Reservation {
     this.listener = listener;
     this.handle = handle;
     this.alarm = new Alarm(handle, this::review);
+    this.wait = new WinnerWait(room, this, handle, alarm);
     this.number = number;
     this.since = handle.timers().now();
     request.placements().forEach(placement -> slots.put(placement.pod().uid(), new Slot(this, placement)));
@@ -199,8 +202,50 @@ final class OpenReservation implements Reservation {
     return isOpen() && (owner == Owner.PLUGIN || slots.values().stream().anyMatch(this::isWaiting));
   }
 
-  private boolean isWaiting(Slot slot) {
+  boolean isWaiting(Slot slot) {
     return slot.isResize() || !room.isPlaced(slot.pod());
+  }
+
+  List<PodInfo> waitingWinners() {
+    return slots.values().stream().filter(slot -> isWaiting(slot) && !slot.placement.standIn()).map(slot -> slot.current).toList();
+  }
+
+  /** Returns whether the request has cost a pod, or continues one that may have. */
+  boolean hasEvicted() {
+    return hasEvicted || (request.isResumed() && !leaving.isEmpty());
+  }
+
+  boolean hasFailedBinding() {
+    return slots.values().stream().anyMatch(slot -> slot.failedBindings > 0);
+  }
+
+  /** Tells the brake, once, that the evictions do not help the waiting winners, although other victims might. */
+  void reportInVain(String cause) {
+    if (hasEvicted() && !reportedInVain) {
+      waitingWinners().forEach(winner -> room.winnerBrake.inVain(winner, since, cause, false));
+    }
+    reportedInVain = true;
+  }
+
+  /** Returns whether a victim is found to hang for the first time. */
+  boolean reportHangingVictim() {
+    Optional<PodInfo> hanging = reportedInVain ? Optional.empty()
+        : leaving.values().stream().filter(this::evicts).flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
+            .filter(room::hangs).findFirst();
+    hanging.ifPresent(pod -> reportInVain("a victim hangs in Terminating on node " + pod.nodeName()));
+    return hanging.isPresent();
+  }
+
+  /** Tells the brake of the winners that leave after failed bindings. The members of a gang share the failure. */
+  private void reportFailedBindings(Slot leavingSlot) {
+    Collection<Slot> job = request.isAllOrNothing() ? slots.values() : List.of(leavingSlot);
+    Slot worst = Collections.max(job, Comparator.comparingInt(slot -> slot.failedBindings));
+    if (hasEvicted() && worst.failedBindings > 0) {
+      boolean certain = worst.failedBindings > 1;
+      Stream.concat(Stream.of(worst), job.stream())
+          .forEach(slot -> room.winnerBrake.inVain(slot.current, since, worst.bindingFailure, certain));
+      job.forEach(slot -> slot.failedBindings = 0);
+    }
   }
 
   @Override
@@ -227,11 +272,17 @@ final class OpenReservation implements Reservation {
   @Override
   public List<String> awaited() {
     List<String> pods = present().map(pod -> "pod " + pod.key()).toList();
-    return !pods.isEmpty() ? pods : leaving.values().stream().flatMap(pod -> handle.runner().unreleased(pod).stream()).distinct().toList();
+    return !pods.isEmpty() ? pods : leaving.values().stream().filter(this::awaitsReleaseBy)
+        .flatMap(pod -> handle.runner().unreleased(pod).stream()).distinct().toList();
+  }
+
+  private boolean awaitsReleaseBy(PodInfo pod) {
+    PodInfo latest = RoomTracker.latest(handle, pod);
+    return latest == null ? hasEvicted() || evicts(pod) || !room.unreleased().isOverdue(pod) : !room.hangs(latest);
   }
 
   /** Returns the leaving pods that still have their node. Only a plan, which has its own time limit, waits for one that is overdue. */
-  private Stream<PodInfo> present() {
+  Stream<PodInfo> present() {
     Instant now = handle.timers().now();
     return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
         .filter(pod -> room.isVictim(pod) && (owner == Owner.PLUGIN || LeavingPods.overdueAt(pod).isAfter(now)));
@@ -310,6 +361,9 @@ final class OpenReservation implements Reservation {
   @Override
   public void abandon(String why) {
     if (isOpen()) {
+      if (owner == Owner.PLUGIN) {
+        reportHangingVictim();
+      }
       reason = why;
       end = State.ABANDONED;
       slots().forEach(slot -> remove(slot, ""));
@@ -318,6 +372,11 @@ final class OpenReservation implements Reservation {
   }
 
   private void remove(Slot slot, String boundTo) {
+    if (boundTo.isEmpty()) {
+      reportFailedBindings(slot);
+    } else if (slot.isResize()) {
+      room.winnerBrake.started(slot.current);
+    }
     slots.remove(slot.pod().uid());
     room.held().remove(slot);
     if (boundTo.isEmpty() || !run.isOver()) {
@@ -353,6 +412,7 @@ final class OpenReservation implements Reservation {
       own.reservation.release(pod, "pod " + pod.key() + " was evicted itself");
     }
     if (!(outcome instanceof Eviction.AlreadyGone)) {
+      hasEvicted = true;
       notify(each -> each.evicted(this, victim));
     }
     if (expires() && !(outcome instanceof Eviction.InMemory)) {
@@ -380,13 +440,31 @@ final class OpenReservation implements Reservation {
         handle.runner().runNominationExtensionsVictimsSpared(winner.pod(), winner.node(), pods);
       }
     }
-    if (owner != Owner.POD) {
-      failures.entrySet().stream().filter(failure -> !failure.getValue().isEmpty()).findFirst()
-          .ifPresent(failure -> abandon("pod " + failure.getKey().pod().key() + " could not be evicted: " + failure.getValue()));
-    }
+    failures.entrySet().stream().filter(failure -> !failure.getValue().isEmpty()).findFirst()
+        .ifPresent(failure -> evictionFailed(failure.getKey().pod(), failure.getValue()));
     pods.forEach(pod -> leaving.remove(pod.uid()));
     leavingByNode = null;
     failures.forEach((victim, failure) -> notify(each -> each.spared(this, victim, !failure.isEmpty())));
+  }
+
+  /** A preemptor in PostFilter keeps its room, and {@link Preemptors} has its backoff. */
+  private void evictionFailed(PodInfo victim, String answer) {
+    String cause = "a pod on node " + victim.nodeName() + " could not be evicted: " + answer;
+    waitingWinners().stream().limit(1).filter(winner -> !followsUpstream()).forEach(
+        winner -> handle.eventRecorder().event(winner, null, EventNote.warning("FailedEviction", "Evicting", cause, winner.schedulerName())));
+    if (owner == Owner.POD) {
+      return;
+    }
+    if (leaving.values().stream().anyMatch(pod -> evicts(pod) && room.victims.hasLeft(pod)) && hasEvicted) {
+      reportInVain(cause);
+    } else if (expires()) {
+      room.winnerBrake.refused(waitingWinners(), cause);
+    }
+    abandon("pod " + victim.key() + " could not be evicted: " + answer);
+  }
+
+  boolean followsUpstream() {
+    return owner == Owner.POD && room.followsUpstream(request.placements().get(0).pod());
   }
 
   /** Reviews in a task of its own, because changes are reported while the queue or the cache is changing. */
@@ -405,8 +483,8 @@ final class OpenReservation implements Reservation {
       }
     }
     endIfEmpty();
-    if (isOpen() && expires() && !handle.planning().isClosed()) {
-      reviewDeadline(handle.timers().now());
+    if (isOpen() && run.isOver() && owner != Owner.PLUGIN && !followsUpstream() && !handle.planning().isClosed()) {
+      wait.review(handle.timers().now());
     }
   }
 
@@ -431,34 +509,6 @@ final class OpenReservation implements Reservation {
   /** Returns whether a preemptor's failed cycle has ended its claim on the room. A resize has no nomination that could show it. */
   private boolean hasLostRoom(Slot slot) {
     return slot.isResize() ? state() == State.FREE : !slot.placement.node().equals(handle.nominator().nominatedNode(slot.pod().uid()));
-  }
-
-  /** A winner must also wait for the victims of other reservations on its node, because their winners are counted beside it. */
-  private void reviewDeadline(Instant now) {
-    if (!run.isOver()) {
-      return;
-    }
-    alarm.cancel();
-    Optional<Instant> overdue = present().map(LeavingPods::overdueAt).min(Comparator.naturalOrder());
-    if (overdue.isPresent()) {
-      alarm.ringBy(overdue.get());
-      return;
-    }
-    victimsGoneAt = requireNonNullElse(victimsGoneAt, now);
-    boolean waits = slots.values().stream().flatMap(slot -> room.slotsOn(slot.placement.node()).stream())
-        .map(slot -> slot.reservation).distinct().anyMatch(other -> !other.run.isOver() || other.present().findAny().isPresent())
-        || (!awaited().isEmpty() && now.isBefore(victimsGoneAt.plus(CLAIM_PATIENCE)));
-    if (!waits && freeAt == null && slots.size() > 1 && !ownVictims.isEmpty()) { // a gang would serve its whole backoff beside free room
-      handle.activator().activate(slots().stream().filter(this::isWaiting).map(Slot::pod).toList());
-    }
-    freeAt = waits ? null : requireNonNullElse(freeAt, now);
-    if (freeAt == null || !needsRoom()) {
-      alarm.ringBy(needsRoom() ? now.plus(PATIENCE) : Instant.MAX);
-    } else if (now.isBefore(freeAt.plus(PATIENCE))) {
-      alarm.ringBy(freeAt.plus(PATIENCE));
-    } else {
-      slots().stream().filter(this::isWaiting).forEach(slot -> release(slot.pod(), "pod " + slot.pod().key() + " did not take its room"));
-    }
   }
 
   @Override

@@ -84,6 +84,9 @@ final class PluginRules implements VictimRules {
 
   @Override
   public PreemptionEligibility mayPreempt() {
+    if (!room.isManaged(preemptor) && room.winnerBrake.mayPreempt(preemptor) instanceof PreemptionEligibility.NotEligible stopped) {
+      return stopped;
+    }
     for (PreemptionExtensions plugin : plugins) {
       PreemptionEligibility answer =
           PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.mayPreempt(preemptor, cause), this::failed);
@@ -125,6 +128,10 @@ final class PluginRules implements VictimRules {
     }
     if (!probed.isEmpty() && probeGroupAndRank(victim) instanceof PreemptionEligibility.NotEligible not) {
       return not;
+    }
+    if (room.hangs(victim) && !room.followsUpstream(preemptor)) {
+      String name = victim.namespace().equals(preemptor.namespace()) ? "pod " + victim.name() : "a pod of another namespace";
+      return PreemptionEligibility.notEligible(name + " hangs in Terminating");
     }
     OpenReservation.Slot arriving = room.slotOf(victim);
     if (arriving != null && arriving.reservation.isExclusive() && !arriving.isResize() && !preemptor.isSystemCritical()) {

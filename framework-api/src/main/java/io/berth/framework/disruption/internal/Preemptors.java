@@ -20,7 +20,8 @@ public final class Preemptors {
   private static final int REMEMBERED_FAILURES = 1000;
   private static final Duration ECHO_WAIT = Duration.ofMillis(100);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+  private static final Duration UPSTREAM_PAUSE = Duration.ofSeconds(10);
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(4);
 
   private final Map<String, Preemption> running = new HashMap<>();
   private final Set<String> awaitingWakeUp = new HashSet<>();
@@ -35,6 +36,7 @@ public final class Preemptors {
     final PodInfo preemptor;
     final EvictionRun run;
     final long start;
+    final Duration longestPause;
     boolean heldBack;
 
     Preemption(Handle handle, OpenReservation reservation) {
@@ -42,6 +44,7 @@ public final class Preemptors {
       this.plugin = reservation.request().plugin();
       this.preemptor = reservation.request().placements().get(0).pod();
       this.run = reservation.run;
+      this.longestPause = reservation.followsUpstream() ? UPSTREAM_PAUSE : LONGEST_PAUSE;
       this.start = handle.timers().nanoTime();
     }
 
@@ -94,7 +97,7 @@ public final class Preemptors {
     // An earlier victim that was only late to show in the watch was no failure.
     int inARow = earlier != null && earlier.last.isVain() ? earlier.count + 1 : 1;
     failures.put(uid, new Failures(preemption, inARow));
-    Duration pause = Collections.max(List.of(pause(inARow), preemption.run.retryAfter()));
+    Duration pause = Collections.max(List.of(pause(inARow, preemption.longestPause), preemption.run.retryAfter()));
     if (pause.isZero()) {
       leave(preemption);
     } else {
@@ -103,8 +106,8 @@ public final class Preemptors {
   }
 
   /** There is no pause after the first failure, and then a growing one, to spare a cluster that refuses. */
-  private static Duration pause(int inARow) {
-    return inARow == 1 ? Duration.ZERO : Collections.min(List.of(FIRST_PAUSE.multipliedBy(1L << Math.min(inARow - 2, 4)), LONGEST_PAUSE));
+  private static Duration pause(int inARow, Duration longest) {
+    return inARow == 1 ? Duration.ZERO : Collections.min(List.of(FIRST_PAUSE.multipliedBy(1L << Math.min(inARow - 2, 8)), longest));
   }
 
   /** Wakes the preemptor, unless the end of a terminating victim will. */

@@ -3,6 +3,7 @@ package io.berth.framework.disruption.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.CycleState;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.NominationLoss;
@@ -24,6 +25,7 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -62,6 +64,8 @@ public final class RoomTracker implements RoomService {
   private final HeldRoom held = new HeldRoom(this);
   final LeavingPods victims = new LeavingPods(this::handle);
   final Brake brake = new Brake(this);
+  final WinnerBrake winnerBrake = new WinnerBrake(this);
+  private final UnreleasedPods unreleased = new UnreleasedPods(this);
   private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
   private @Nullable Consumer<RoomRequest> rehearsed;
   private long nextNumber;
@@ -124,6 +128,35 @@ public final class RoomTracker implements RoomService {
     return held;
   }
 
+  /** Returns the record of the pods that are gone and still have resources. */
+  public UnreleasedPods unreleased() {
+    return unreleased;
+  }
+
+  /**
+   * Returns whether the pod preempts exactly as in kube-scheduler: without the brake, and with any terminating pod as a victim. That is so
+   * for a pod outside of a gang, unless {@code DRAPreemption} is on or its profile has queues, backfill or plans.
+   */
+  public boolean followsUpstream(PodInfo pod) {
+    Handle handle = handle();
+    return !handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION) && !Refusals.of(handle).isEnabledFor(pod)
+        && handle.podGroups().of(pod) == null;
+  }
+
+  /** Returns whether the brake keeps the pod from evicting. An equal pod of another workload may evict, so the two share no answer. */
+  public boolean isStopped(PodInfo pod) {
+    return winnerBrake.stops(pod);
+  }
+
+  /** Returns whether a terminating pod has overrun its grace period by 30 s, and so counts as staying. */
+  public boolean hangs(PodInfo pod) {
+    return pod.terminating() && !isLeaving(pod);
+  }
+
+  Handle profileOf(String schedulerName) {
+    return profiles.apply(schedulerName);
+  }
+
   List<PreemptionExtensions> pluginsOf(PodInfo pod) {
     return profiles.apply(pod.schedulerName()).runner().preemptionExtensions();
   }
@@ -162,6 +195,11 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public Opening open(RoomRequest request, RoomListener listener) {
+    List<PodInfo> winners = request.placements().stream().filter(each -> !each.standIn()).map(RoomRequest.Placement::pod).toList();
+    if (!request.victims().isEmpty() && !winners.isEmpty() && winners.stream().allMatch(this::isStopped)
+        && winnerBrake.mayPreempt(winners.get(0)) instanceof PreemptionEligibility.NotEligible stopped) {
+      return new Opening.Refused(Status.unschedulable(stopped.reason()), null);
+    }
     return request.victims().stream().flatMap(victim -> protection(victim, request).stream()).findFirst()
         .<Opening>map(why -> new Opening.Refused(Status.unschedulable(why), null))
         .orElseGet(() -> open(request, listener, Owner.of(request)));
@@ -203,7 +241,7 @@ public final class RoomTracker implements RoomService {
     Snapshot snapshot = handle.planning().currentSnapshot();
     if (owner == Owner.SERVICE) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
-          .flatMap(node -> node.pods().stream()).filter(pod -> pod.terminating() || isVictim(pod)).forEach(reservation::alsoAwait);
+          .flatMap(node -> node.pods().stream()).filter(this::isLeaving).forEach(reservation::alsoAwait);
     }
     request.awaited().forEach(reservation::alsoAwait);
     reservation.slots().forEach(slot -> supersede(slot.pod()));
@@ -280,7 +318,7 @@ public final class RoomTracker implements RoomService {
         beforeEvictions.run();
         reservation.run.nextWave();
       });
-    } else if (reservation.owner != Owner.POD) {
+    } else if (!reservation.followsUpstream()) {
       reservation.reviewLater();
     }
   }
@@ -460,11 +498,34 @@ public final class RoomTracker implements RoomService {
 
   /** Reports that the watch has shown a change or the deletion of a pod. */
   public void podChanged(PodInfo pod) {
+    if (!pod.nodeName().isEmpty() && latest(handle(), pod) == null) {
+      unreleased.add(pod, profileOf(pod.schedulerName()), isVictim(pod));
+    }
     victims.podChanged(pod);
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null) {
       slot.current = slot.placement.standIn() ? slot.current : requireNonNullElse(latest(handle(), pod), slot.current);
       slot.reservation.reviewLater();
+    }
+  }
+
+  /** Reports that the scheduler has bound a pod. */
+  public void bound(PodInfo pod) {
+    winnerBrake.started(pod);
+  }
+
+  /** Reports that Permit, PreBind or Bind has failed for a pod, other than by the loss of its node or the failure of a sibling. */
+  public void bindingFailed(PodInfo pod, String message) {
+    if (isVictim(pod) || isGoing(handle(), pod)) {
+      return;
+    }
+    String cause = "pod " + pod.name() + " could not be bound: " + message;
+    OpenReservation.Slot slot = slotOf(pod);
+    if (slot == null) {
+      winnerBrake.failedAgain(pod, cause);
+    } else if (!slot.reservation.followsUpstream()) {
+      slot.failedBindings++;
+      slot.bindingFailure = cause;
     }
   }
 

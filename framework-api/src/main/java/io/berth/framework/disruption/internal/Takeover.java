@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,7 +52,7 @@ public final class Takeover {
 
   private final RoomTracker room;
   private final Handle handle;
-  private final BiFunction<String, Set<String>, List<PodInfo>> departedPods;
+  private final Map<String, List<PodInfo>> departedByProfile = new HashMap<>();
 
   /** A nominated pod, with the pods that terminate on its node and the stand-ins of those that have left resources there. */
   private record Nominee(PodInfo pod, NodeInfo node, List<PodInfo> terminating, List<PodInfo> departed) {
@@ -65,30 +65,56 @@ public final class Takeover {
     }
   }
 
-  /**
-   * Creates the step.
-   *
-   * @param departedPods returns {@link io.berth.framework.VictimExtensions#departedPods} for a profile's name and a set of nodes
-   */
-  public Takeover(RoomTracker room, BiFunction<String, Set<String>, List<PodInfo>> departedPods) {
+  public Takeover(RoomTracker room) {
     this.room = room;
     this.handle = room.handle();
-    this.departedPods = departedPods;
+  }
+
+  /**
+   * Records the pods that have left resources behind. Call it for each profile before {@link #resume}.
+   *
+   * @param departedPods returns {@link io.berth.framework.VictimExtensions#departedPods} of the profile for a set of nodes
+   */
+  public void findDeparted(String profile, Function<Set<String>, List<PodInfo>> departedPods) {
+    Set<String> nodes = handle.planning().currentSnapshot().nodes().stream().map(NodeInfo::name).collect(Collectors.toCollection(TreeSet::new));
+    List<PodInfo> departed = departedPods.apply(nodes);
+    departedByProfile.put(profile, departed);
+    departed.forEach(
+        pod -> room.unreleased().add(pod, room.profileOf(profile), !handle.nominator().nominatedPodsForNode(pod.nodeName()).isEmpty()));
   }
 
   /** Opens a request for each nominated pod or gang among all pods of the cluster, the highest priority first. */
   public void resume(Collection<PodInfo> pods) {
-    if (handle.nominator().isEmpty()) {
-      return;
+    if (!handle.nominator().isEmpty()) {
+      byGang(nominees(pods), Nominee::pod).forEach(this::resumeJob);
     }
-    byGang(nominees(pods)).forEach(this::resumeJob);
   }
 
-  private Collection<List<Nominee>> byGang(List<Nominee> nominees) {
-    Map<Object, List<Nominee>> jobs = new LinkedHashMap<>();
-    for (Nominee nominee : nominees) {
-      PodGroupState gang = handle.podGroups().of(nominee.pod);
-      jobs.computeIfAbsent(gang == null || gang.hasMinimum() ? nominee.pod.uid() : gang, key -> new ArrayList<>()).add(nominee);
+  /**
+   * Keeps the room of those winners of an ended plan that only wait for a release. Otherwise the next plan would move further pods for them.
+   * The plan itself cannot wait, because it closes nodes and keeps other plans from running.
+   */
+  public void keepWaiting(List<RoomRequest.Placement> winners) {
+    List<PodInfo> gone = room.unreleased().includingOverdue();
+    List<PodInfo> pending = winners.stream().filter(each -> !RoomTracker.isGoing(handle, each.pod()) && !room.isPlaced(each.pod()))
+        .map(each -> each.pod().withNodeName(each.node())).toList();
+    for (List<PodInfo> job : byGang(pending, pod -> pod)) {
+      if (!StartCheck.wouldStart(handle, job, List.of()).isSuccess() && StartCheck.wouldStart(handle, job, gone).isSuccess()) {
+        RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().allOrNothing(job.size() > 1);
+        job.forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
+        List<PodInfo> near = gone.stream().filter(left -> job.stream().anyMatch(pod -> pod.nodeName().equals(left.nodeName()))).toList();
+        (StartCheck.wouldStart(handle, job, near).isSuccess() ? near : gone).forEach(request::await);
+        room.open(request.build(), RoomTracker.NO_LISTENER, Owner.SERVICE);
+      }
+    }
+  }
+
+  private <T> Collection<List<T>> byGang(List<T> winners, Function<T, PodInfo> podOf) {
+    Map<Object, List<T>> jobs = new LinkedHashMap<>();
+    for (T winner : winners) {
+      PodInfo pod = podOf.apply(winner);
+      PodGroupState gang = handle.podGroups().of(pod);
+      jobs.computeIfAbsent(gang == null || gang.hasMinimum() ? pod.uid() : gang, key -> new ArrayList<>()).add(winner);
     }
     return jobs.values();
   }
@@ -111,7 +137,9 @@ public final class Takeover {
     rest.forEach(nominee -> request.place(nominee.pod, nominee.node.name()));
     victims.forEach(victim -> request.evict(victim, ""));
     boolean evictedByService = !victims.isEmpty() && (preempted.isEmpty() || rest.size() > 1);
-    boolean kept = fits && (evictedByService || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
+    boolean awaitsRelease = rest.size() > 1 && rest.stream().anyMatch(nominee -> !nominee.departed.isEmpty());
+    boolean kept =
+        fits && (evictedByService || awaitsRelease || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
     (kept ? awaited : leaving).stream().distinct().forEach(request::await);
     room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Owner.SERVICE : Owner.POD);
   }
@@ -145,12 +173,10 @@ public final class Takeover {
   private List<Nominee> nominees(Collection<PodInfo> pods) {
     List<PodInfo> nominated = pods.stream().filter(this::isNominee)
         .sorted(Comparator.comparingInt(PodInfo::priority).reversed().thenComparing(PodInfo::key)).toList();
-    Set<String> nodes = nominated.stream().map(PodInfo::nominatedNodeName).collect(Collectors.toCollection(TreeSet::new));
-    Map<String, List<PodInfo>> departedByProfile = new HashMap<>();
     var snapshot = handle.planning().currentSnapshot();
     return nominated.stream().flatMap(pod -> Stream.ofNullable(snapshot.node(pod.nominatedNodeName())).map(node -> new Nominee(pod, node,
         node.pods().stream().filter(other -> Evictor.isEvicted(other) || room.isLeaving(other)).toList(),
-        departedByProfile.computeIfAbsent(pod.schedulerName(), profile -> departedPods.apply(profile, nodes)).stream()
+        departedByProfile.getOrDefault(pod.schedulerName(), List.of()).stream()
             .filter(other -> other.nodeName().equals(node.name())).toList())))
         .toList();
   }

@@ -15,7 +15,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +35,12 @@ final class ClaimCleanup {
   private final Session session;
   private final Mirror<Pod> pods;
   private final Map<String, Boolean> gone = new LinkedHashMap<>();
+  private final Duration releaseDelay;
+  /** When each reservation of a pod that is gone may be released, by the UIDs of claim and pod. */
+  private final Map<List<String>, Instant> releaseTimes = new HashMap<>();
 
-  ClaimCleanup(Session session, Mirror<Pod> pods) {
+  ClaimCleanup(Session session, Mirror<Pod> pods, Duration releaseDelay) {
+    this.releaseDelay = releaseDelay;
     this.session = session;
     this.pods = pods;
   }
@@ -49,8 +58,14 @@ final class ClaimCleanup {
   Next reconcile(ResourceClaim claim) {
     CompletionStage<List<ResourceClaimConsumerReference>> remaining = null;
     List<ResourceClaimConsumerReference> kept = new ArrayList<>();
+    List<Duration> delays = new ArrayList<>();
     for (ResourceClaimConsumerReference consumer : PodClaims.reservedFor(claim)) {
       Boolean keep = keep(claim, consumer);
+      Duration delay = Boolean.TRUE.equals(keep) ? Duration.ZERO : remainingDelay(claim, consumer);
+      if (!delay.isZero()) {
+        delays.add(delay);
+        keep = true;
+      }
       if (keep == null) {
         CompletionStage<List<ResourceClaimConsumerReference>> before =
             remaining == null ? CompletableFuture.completedStage(kept) : remaining;
@@ -65,9 +80,18 @@ final class ClaimCleanup {
       return new Next.Answered(remaining.thenComposeAsync(list -> release(claim, list), session.executor()));
     }
     if (isSettled(claim, kept)) {
-      return Next.DONE;
+      return delays.isEmpty() ? Next.DONE : new Next.After(Collections.min(delays));
     }
     return new Next.Answered(release(claim, kept));
+  }
+
+  private Duration remainingDelay(ResourceClaim claim, ResourceClaimConsumerReference consumer) {
+    if (releaseDelay.isZero()) {
+      return Duration.ZERO;
+    }
+    Instant now = session.timers().now();
+    Instant due = releaseTimes.computeIfAbsent(Arrays.asList(claim.getMetadata().getUid(), consumer.getUid()), key -> now.plus(releaseDelay));
+    return due.isAfter(now) ? Duration.between(now, due) : Duration.ZERO;
   }
 
   /** Whether the consumer still needs the claim; {@code null} when that is not known here. */

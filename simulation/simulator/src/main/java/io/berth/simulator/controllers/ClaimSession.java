@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,13 +36,17 @@ final class ClaimSession {
   private record Item(boolean pod, ObjectKey key) {}
 
   ClaimSession(Session session) {
+    this(session, Duration.ZERO);
+  }
+
+  ClaimSession(Session session, Duration releaseDelay) {
     this.queue = session.queue(this::reconcile);
     this.pods = session.mirror(ResourceKind.PODS, this::podChanged);
     this.claims = new KnownClaims(session, this::claimChanged);
     Mirror<ResourceClaimTemplate> templates =
         session.mirror(ResourceKind.RESOURCE_CLAIM_TEMPLATES, (key, before, after) -> templateChanged(key, after));
     this.making = new ClaimMaking(session, claims, templates);
-    this.cleanup = new ClaimCleanup(session, pods);
+    this.cleanup = new ClaimCleanup(session, pods, releaseDelay);
   }
 
   private Next reconcile(Item item) {

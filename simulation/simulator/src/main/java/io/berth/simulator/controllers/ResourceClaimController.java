@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
  * <p>Source: pkg/controller/resourceclaim/controller.go, v1.38.0-rc.0.
  */
 public final class ResourceClaimController extends Restartable<ClaimSession> {
+  private final Duration releaseDelay;
   /**
    * Makes the controller; it does nothing until it is started.
    *
@@ -34,7 +35,12 @@ public final class ResourceClaimController extends Restartable<ClaimSession> {
    * @param delay from when something has changed to when it is looked at
    */
   public ResourceClaimController(Cluster cluster, Timers timers, Executor executor, Duration delay) {
+    this(cluster, timers, executor, delay, Duration.ZERO);
+  }
+
+  private ResourceClaimController(Cluster cluster, Timers timers, Executor executor, Duration delay, Duration releaseDelay) {
     super(cluster, timers, executor, delay);
+    this.releaseDelay = releaseDelay;
   }
 
   /** A controller on simulated time, without delay. */
@@ -44,15 +50,20 @@ public final class ResourceClaimController extends Restartable<ClaimSession> {
 
   /** Returns this controller, the collector of claims whose pods are gone, and one that makes devices ready after a second. */
   public static List<Controller> allForDevices(VirtualTime time, InMemoryCluster cluster) {
+    return allForDevices(time, cluster, Duration.ZERO);
+  }
+
+  /** Returns the same controllers, except that a claim stays reserved for this long after its pod has ended. */
+  public static List<Controller> allForDevices(VirtualTime time, InMemoryCluster cluster, Duration releaseDelay) {
     List<ResourceKind<?>> owned = List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS);
     return List.of(
-        on(time, cluster),
+        new ResourceClaimController(cluster, time, time.executor(), Duration.ZERO, releaseDelay),
         new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned, true),
         DeviceReadiness.on(time, cluster, Duration.ofSeconds(1)));
   }
 
   @Override
   protected ClaimSession begin(Session next) {
-    return new ClaimSession(next);
+    return new ClaimSession(next, releaseDelay);
   }
 }

@@ -26,11 +26,14 @@ final class WorkloadFields {
       "metadata", object("labels", labels(), "annotations", Field.unlessEmpty(object(AnnotationKeys.INFERRED, Field.text()))),
       "spec", RecordedFields.POD_SPEC);
 
+  private static final Field REPLICA_FAILURE = Field.unlessEmpty(object("conditions",
+      Field.unlessEmpty(Field.list(object("type", oneOf("ReplicaFailure"), "status", oneOf("True", "False", "Unknown"))))));
   static final Field REPLICATION_CONTROLLER =
       object("metadata", metadata("replicationcontroller"), "spec",
-          object("replicas", amount(), "selector", labels(), "template", TEMPLATE));
+          object("replicas", amount(), "selector", labels(), "template", TEMPLATE), "status", REPLICA_FAILURE);
   static final Field REPLICA_SET =
-      object("metadata", metadata("replicaset"), "spec", object("replicas", amount(), "selector", SELECTOR, "template", TEMPLATE));
+      object("metadata", metadata("replicaset"), "spec", object("replicas", amount(), "selector", SELECTOR, "template", TEMPLATE),
+          "status", REPLICA_FAILURE);
   static final Field STATEFUL_SET = object(
       "metadata", metadata("statefulset"),
       "spec", object(

@@ -166,6 +166,7 @@ public final class Session {
   }
 
   private Optional<Report> play(SimulationInput input, Script script, @Nullable JobLogRun log, @Nullable Duration until, World world) {
+    world.delayClaimRelease(setup.claimReleaseDelay);
     setup.listener.begins(world);
     if (until == null) {
       world.awaitTimedRefusals();

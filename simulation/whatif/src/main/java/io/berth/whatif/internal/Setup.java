@@ -58,6 +58,7 @@ public final class Setup implements Cloneable {
   public @Nullable Duration until;
   /** The end as the user wrote it, in place of {@link #until}, if it may be a date of the job log. */
   public @Nullable String untilText;
+  public Duration claimReleaseDelay = Duration.ZERO;
   public List<String> explain = List.of();
 
   /** True to find the rejections of all pending pods, false for only as many as a table shows. */

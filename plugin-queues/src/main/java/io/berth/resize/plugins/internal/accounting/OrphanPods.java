@@ -1,19 +1,35 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.metrics.Gauge;
 import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Reports the placed pods whose queue does not exist or has no root: in a gauge, and by an event of each pod. */
+/**
+ * The placed pods whose queue does not exist or has no root. They are reported in a gauge, and by an event of each pod. If the queue has had
+ * a root, they are protected for ten minutes: a department that is renamed, for example, is missing for a moment.
+ */
 final class OrphanPods {
+  private static final Duration GRACE = Duration.ofMinutes(10);
+
+  private final Timers timers;
+  /** The queues that had a root when they were last looked at. */
+  private final Set<String> rooted = new HashSet<>();
+  private final Map<String, Instant> graceEnds = new HashMap<>();
   private final SchedulerQueues queues;
   private final Gauge gauge;
   private final FindingReporter events;
@@ -22,12 +38,31 @@ final class OrphanPods {
 
   OrphanPods(Handle handle, SchedulerQueues queues) {
     this.queues = queues;
+    timers = handle.timers();
     gauge = handle.metrics().gauge("berth_orphan_pods", "Placed pods whose queue does not exist or has no root.", "queue_name");
     events = FindingReporter.withoutLog(handle, this::findings); // the queue's own finding is logged
   }
 
+  /** Returns the end of the protection of the queue's pods, or {@code null} if they are no orphans or it has ended. */
+  @Nullable Instant protectedUntil(String queue) {
+    observe(queue);
+    Instant end = graceEnds.get(queue);
+    return end != null && timers.now().isBefore(end) ? end : null;
+  }
+
+  private void observe(String queue) {
+    if (queues.accounting().tree().defect(queue) == null) {
+      rooted.add(queue);
+      graceEnds.remove(queue);
+    } else if (rooted.remove(queue)) {
+      graceEnds.values().removeIf(timers.now()::isAfter);
+      graceEnds.put(queue, timers.now().plus(GRACE));
+    }
+  }
+
   /** Must be called after a change of the queue, its ancestors or its usage. */
   void update(String queue) {
+    observe(queue);
     List<String> pods = queues.accounting().tree().defect(queue) == null
         ? List.of()
         : Stream.of(true, false).flatMap(preemptible -> queues.placed().in(queue, preemptible)).map(QueuePod::key).toList();
@@ -46,7 +81,9 @@ final class OrphanPods {
     if (pod == null || member == null || member.queue().isEmpty() || queues.accounting().tree().defect(member.queue()) == null) {
       return List.of();
     }
-    String fate = member.preemptible() ? "the pod is the first victim of any reclaim" : "the pod runs outside of every share";
+    Instant end = protectedUntil(member.queue());
+    String from = end == null ? "" : " from " + end.truncatedTo(ChronoUnit.SECONDS);
+    String fate = member.preemptible() ? "the pod is the first victim of any reclaim" + from : "the pod runs outside of every share";
     return List.of(new Finding(
         ObjectRef.of(ResourceKind.PODS, queues.info(pod).pod()), "Orphan",
         fate + ": " + queues.accounting().tree().defect(member.queue())));

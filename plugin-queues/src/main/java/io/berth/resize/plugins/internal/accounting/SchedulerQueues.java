@@ -14,8 +14,8 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.LossEstimates;
 import io.berth.framework.disruption.internal.RoomHold;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
@@ -76,7 +76,7 @@ public final class SchedulerQueues implements QueueListener {
   private final Map<String, Boolean> hasLeader = new HashMap<>();
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final LostPods lost;
-  private final EndedPods ended;
+  private final UnreleasedPods ended;
   private final OrphanPods orphans;
   private final OwnerWatches owners;
   private final PodWarnings podWarnings;
@@ -98,7 +98,7 @@ public final class SchedulerQueues implements QueueListener {
     planned.onChange(queue -> version++);
     queues = handle.informer(KaiQueue.KIND);
     lost = new LostPods(handle, this);
-    ended = new EndedPods(handle);
+    ended = UnreleasedPods.of(handle);
     orphans = new OrphanPods(handle, this);
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
@@ -146,8 +146,14 @@ public final class SchedulerQueues implements QueueListener {
     return placed;
   }
 
-  public EndedPods ended() {
+  public UnreleasedPods ended() {
     return ended;
+  }
+
+  /** Returns until when a placed pod is protected because its queue has just lost its root or was deleted, or {@code null}. */
+  public @Nullable Instant orphanProtectedUntil(PodInfo pod) {
+    QueuePod counted = counted(pod);
+    return counted == null ? null : orphans.protectedUntil(accounting.membership(counted).queue());
   }
 
   public LostPods lost() {
@@ -328,7 +334,7 @@ public final class SchedulerQueues implements QueueListener {
 
   /**
    * Runs a trial that is only about nodes: the accounting does not follow its steps, and bounds are not checked. The devices of
-   * {@linkplain EndedPods ended pods} are free in it.
+   * {@linkplain UnreleasedPods ended pods} are free in it.
    */
   public <T> T nodeTrial(Function<Trial, T> steps) {
     return trialWithout(ended.all(), steps);
@@ -401,9 +407,6 @@ public final class SchedulerQueues implements QueueListener {
       accounting.putPod(after.key());
     } else if (before != null) {
       accounting.removePod(before.key());
-      if (!handle.planning().isInTrial() && RoomTracker.latest(handle, before.pod()) == null) {
-        ended.podGone(before.pod());
-      }
     }
   }
 

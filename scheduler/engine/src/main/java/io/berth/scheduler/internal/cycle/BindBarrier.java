@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ final class BindBarrier {
 
   private final CycleContext context;
   private final IndexedGroup group;
-  private final BooleanSupplier hasMinimum;
+  private final Supplier<IndexedGroup> current;
   private final Runnable onEnd;
   private final Set<String> core = new HashSet<>();
   private final Set<String> awaited = new HashSet<>();
@@ -37,13 +37,13 @@ final class BindBarrier {
   /**
    * Creates a closed barrier.
    *
-   * @param hasMinimum whether the group has its minimum with the reserved members
+   * @param current returns the group as it is now, with the reserved members
    * @param onEnd runs once: at the release, or after a failure when the last member is unreserved
    */
-  BindBarrier(CycleContext context, IndexedGroup group, BooleanSupplier hasMinimum, Runnable onEnd) {
+  BindBarrier(CycleContext context, IndexedGroup group, Supplier<IndexedGroup> current, Runnable onEnd) {
     this.context = context;
     this.group = group;
-    this.hasMinimum = hasMinimum;
+    this.current = current;
     this.onEnd = onEnd;
   }
 
@@ -64,6 +64,12 @@ final class BindBarrier {
   /** Returns the failure that all members share, or {@code null}. */
   @Nullable CycleFailure failure() {
     return failure;
+  }
+
+  /** Returns the pending members if no member is bound or being bound. Their nodes then need not be kept for them. */
+  List<PodInfo> unboundGang() {
+    IndexedGroup gang = current.get();
+    return gang.root().count(gang::placedIn) == 0 ? gang.pending() : List.of();
   }
 
   /** Reports a member that is ready to bind. */
@@ -90,7 +96,7 @@ final class BindBarrier {
 
   private void release() {
     List<BindingCycle> waiting = members.values().stream().filter(BindingCycle::isAtBarrier).toList();
-    if (!hasMinimum.getAsBoolean()) {
+    if (!current.get().hasMinimum()) {
       abort(notBound("its minimum has grown, or a member is gone"));
     } else if (!waiting.stream().allMatch(cycle -> !core.contains(cycle.uid()) || cycle.endPreBind())) {
       abort(notBound("a member was cancelled"));

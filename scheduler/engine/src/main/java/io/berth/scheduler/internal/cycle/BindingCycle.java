@@ -221,6 +221,7 @@ final class BindingCycle implements BindingCall.Progress {
     }
     end();
     cycles.bound(pod.uid());
+    context.room().bound(pod);
     cycles.statuses.forget(pod.uid());
     String profile = attempt.profile().name();
     String note = "Successfully assigned " + pod.key() + " to " + pod.nodeName();
@@ -248,6 +249,9 @@ final class BindingCycle implements BindingCall.Progress {
     if (cycles.isClosed()) {
       return; // what is reserved is left to the scheduler that comes next, which may be binding the pod by now
     }
+    if (lostNode == null && (barrier == null || barrier.failure() == null) && context.health().problem() == null) {
+      context.room().bindingFailed(pod, failure.message());
+    }
     boolean forgotten = cycles.unreserveAndForget(attempt, pod);
     if (forgotten && !failure.unschedulable()) {
       // The pod itself is done with and goes to backoff whatever happens.
@@ -262,6 +266,17 @@ final class BindingCycle implements BindingCall.Progress {
     }
     if (barrier != null) {
       barrier.failed(pod, own);
+    }
+    if (siblingsBind) {
+      requireNonNull(barrier).unboundGang().forEach(this::clearNomination);
+    }
+  }
+
+  /** A request for room keeps its nominations until it ends. */
+  private void clearNomination(PodInfo member) {
+    if (context.room().pinnedNode(member.uid()) == null && context.queue().nominator().nominatedNode(member.uid()) != null) {
+      context.queue().nominator().addNominatedPod(member, NominatingInfo.CLEAR);
+      cycles.statuses.nominated(member, "");
     }
   }
 

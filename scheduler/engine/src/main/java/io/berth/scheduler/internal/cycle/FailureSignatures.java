@@ -59,7 +59,7 @@ final class FailureSignatures {
    */
   @Nullable Object of(ProfileRunner profile, CycleState state, PodInfo pod, Rejection before) {
     if (pod.resizeDeferred() || !pod.nominatedNodeName().isEmpty() || context.queue().nominator().nominatedNode(pod.uid()) != null
-        || context.room().reservationOf(pod) != null) {
+        || context.room().reservationOf(pod) != null || context.room().isStopped(pod)) {
       return null;
     }
     List<@Nullable Object> parts = new ArrayList<>(List.of(profile.name(), pod.priority(), before));

@@ -429,6 +429,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
         bindings.begin(attempt, pod, permit.waits(), barrier);
       } else {
         CycleFailure failure = CycleFailure.onNode(permit.status()).withBackoff();
+        context.room().bindingFailed(pod, permit.status().message());
         bindings.unreserveAndForget(attempt, pod);
         bindings.failures.failed(attempt, failure, NominatingInfo.CLEAR);
         barrier.failed(pod, failure);
@@ -465,7 +466,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   private BindBarrier newBarrier(IndexedGroup group) {
-    return new BindBarrier(context, group, () -> parts.index.current(group).hasMinimum(), () -> {
+    return new BindBarrier(context, group, () -> parts.index.current(group), () -> {
       barriers.remove(group.id());
       List<PodInfo> held = parts.index.current(group).pending().stream().filter(this::isGated).toList();
       context.thread().execute(() -> context.queue().activate(held));

@@ -265,7 +265,8 @@ public final class Rehearsal {
     request.victims().forEach(victim -> gone.put(victim.pod().uid(), victim.pod()));
     request.awaited().forEach(pod -> gone.put(pod.uid(), pod));
     request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
-        .flatMap(node -> node.pods().stream()).filter(PodInfo::terminating).forEach(pod -> gone.put(pod.uid(), pod));
+        .flatMap(node -> node.pods().stream()).filter(pod -> pod.terminating() && !room.hangs(pod))
+        .forEach(pod -> gone.put(pod.uid(), pod));
     List<PodInfo> present = gone.values().stream().filter(pod -> !room.isVictim(pod)).toList();
     present.forEach(trial::remove);
     return present;

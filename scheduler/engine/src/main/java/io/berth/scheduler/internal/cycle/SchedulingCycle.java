@@ -312,6 +312,7 @@ public final class SchedulingCycle {
     }
     PermitOutcome permit = profile.runPermitPlugins(attempt.state(), assumed, nodeName);
     if (!permit.status().isSuccess() && !permit.status().isWait()) {
+      context.room().bindingFailed(assumed, permit.status().message());
       takeBack(attempt, assumed, permit.status());
       return;
     }

@@ -1,5 +1,6 @@
 package io.berth.scheduler.internal.events;
 
+import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
@@ -14,9 +15,11 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 public final class KindHandlers {
   private final SchedulingQueue queue;
   private final EventMeter meter;
+  private final UnreleasedPods unreleased;
 
   /** Tells this queue. */
-  public KindHandlers(SchedulingQueue queue, EventMeter meter) {
+  public KindHandlers(SchedulingQueue queue, EventMeter meter, UnreleasedPods unreleased) {
+    this.unreleased = unreleased;
     this.queue = queue;
     this.meter = meter;
   }
@@ -54,6 +57,7 @@ public final class KindHandlers {
     public void updated(T oldObject, T newObject) {
       long start = meter.start();
       store.put(newObject);
+      unreleased.objectChanged();
       queue.moveAllToActiveOrBackoffQueue(update, oldObject, newObject, null);
       if (holdsDevices(oldObject) && !holdsDevices(newObject)) {
         queue.roomReleased();
@@ -65,6 +69,7 @@ public final class KindHandlers {
     public void deleted(T last, boolean finalStateUnknown) {
       long start = meter.start();
       store.remove(last, finalStateUnknown);
+      unreleased.objectChanged();
       queue.moveAllToActiveOrBackoffQueue(delete, last, null, null);
       meter.handled(delete, start);
     }

@@ -4,6 +4,7 @@ import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Kubelets;
+import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.simulator.Controller;
@@ -14,6 +15,8 @@ import io.berth.whatif.internal.input.SimulationInput;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +30,8 @@ final class Controllers implements SimulationFeature {
   private final Assembly assembly;
   private final Loops loops;
   private final EvictionLoops evictionLoops;
-  private final List<Controller> ofDevices;
+  private List<Controller> ofDevices;
+  private boolean delaysRelease;
 
   /** Absent in replays of traces and recordings, which create their pods themselves. */
   private @Nullable ControlPlane plane;
@@ -47,6 +51,21 @@ final class Controllers implements SimulationFeature {
   /** Lets deleted pods end after their grace period, also if no input is loaded. Call it before the start. */
   void runDepartures() {
     endsDeletedPods = true;
+  }
+
+  void delayClaimRelease(Duration delay) {
+    if (!delay.isZero()) {
+      delaysRelease = true;
+      ofDevices = ResourceClaimController.allForDevices(assembly.time(), assembly.cluster(), delay);
+    }
+  }
+
+  private boolean isReleaseDue(ResourceClaim claim) {
+    return claim.getStatus() != null && claim.getStatus().getReservedFor().stream().filter(user -> "pods".equals(user.getResource()))
+        .anyMatch(user -> {
+          Pod pod = assembly.cluster().get(ResourceKind.PODS, claim.getMetadata().getNamespace(), user.getName());
+          return pod == null || !pod.getMetadata().getUid().equals(user.getUid()) || PodStates.isFinished(pod);
+        });
   }
 
   /** Lets claims be created, released and deleted, and devices become ready a second after their allocation. */
@@ -120,6 +139,8 @@ final class Controllers implements SimulationFeature {
   public boolean isAwaited() {
     long since = loops.isActive() ? loops.lastChange() : Long.MAX_VALUE;
     return (kubelets != null && kubelets.areStoppingExcept(evictionLoops::contains))
-        || (plane != null && (plane.isWaitingSince(since) || (awaitsRunTimes && plane.hasRunTimesSince(since))));
+        || (plane != null && (plane.isWaitingSince(since) || (awaitsRunTimes && plane.hasRunTimesSince(since))))
+        || (delaysRelease && !loops.isActive() && ofDevices.get(0).isRunning()
+            && assembly.cluster().list(ResourceKind.RESOURCE_CLAIMS).stream().anyMatch(this::isReleaseDue));
   }
 }

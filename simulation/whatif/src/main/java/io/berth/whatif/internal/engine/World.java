@@ -334,6 +334,11 @@ public final class World implements AutoCloseable {
     plans.replacements().leaveOut(uids);
   }
 
+  /** Keeps each claim reserved for this long after its pod has ended. Call it before {@link #runDevices}. */
+  public void delayClaimRelease(Duration delay) {
+    controllers.delayClaimRelease(delay);
+  }
+
   /** Starts the controllers of claims and devices. Call it before the start. */
   public void runDevices() {
     controllers.runDevices();

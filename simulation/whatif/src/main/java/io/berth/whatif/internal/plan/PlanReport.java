@@ -115,6 +115,17 @@ public record PlanReport(
 
   /** Returns one sentence that answers the question. */
   String headline() {
+    if (isRefusedByAdmission()) {
+      return "The plan would lose a pod: " + byHand.reason() + ".";
+    }
+    return gain();
+  }
+
+  private boolean isRefusedByAdmission() {
+    return byHand.reason().startsWith(Rehearsal.REFUSED);
+  }
+
+  private String gain() {
     String moves = " with " + count(plan().moves().size(), "move");
     if (goal.choosesNodes()) {
       return emptied().size() + " of " + count(snapshot.nodes().size(), "node") + " can be removed" + moves + ".";
@@ -145,6 +156,9 @@ public record PlanReport(
     List<String> notes = new ArrayList<>(doubts);
     if (lacksPods) {
       notes.add(LACKS_PODS);
+    }
+    if (isRefusedByAdmission()) {
+      notes.add("Once the workload can create pods, " + gain());
     }
     if (!emptied().isEmpty()) {
       notes.add("Empty afterwards: " + emptied().stream().map(SnapshotNode::name).collect(Collectors.joining(", ")));
@@ -190,6 +204,9 @@ public record PlanReport(
   }
 
   private String wayOut() {
+    if (isRefusedByAdmission()) {
+      return "Correct the workload's template, or the rule that refuses it, and plan again.";
+    }
     if (plan().moves().stream().anyMatch(move -> Pods.workload(move.pod().info()) == null)) {
       return "You must create the moved pods that have no controller again yourself.";
     }

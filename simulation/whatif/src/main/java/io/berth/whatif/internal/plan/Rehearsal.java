@@ -42,6 +42,9 @@ import java.util.stream.Stream;
  * result is judged by the number of pods with a node that each controller has.
  */
 final class Rehearsal {
+  /** The beginning of the reason of a plan that would lose a pod, whoever carries it out. */
+  static final String REFUSED = "admission refuses the replacement of pod ";
+
   /** The verdict, and the node that each of the plan's pods or its replacement got; empty if none. */
   record Outcome(ByHand byHand, Map<SnapshotPod, String> nodes) {}
 
@@ -145,9 +148,15 @@ final class Rehearsal {
     });
     return pods.stream()
         .filter(pod -> lacking.getOrDefault(owner(pod), 0) > 0 && (waiting.contains(owner(pod)) || !needsNoReplacement.test(pod)))
-        .map(pod -> !waiting.contains(owner(pod)) ? "no controller replaces pod " + pod
+        .map(pod -> !waiting.contains(owner(pod)) ? whyNotReplaced(pod)
             : (pod.isPending() ? "pod " : "the replacement of pod ") + pod + " stays pending")
         .findFirst();
+  }
+
+  private String whyNotReplaced(SnapshotPod pod) {
+    String workload = Workloads.subject(Workloads.root(pod.info().pod(), cluster));
+    return simulation.controlPlane().shortfalls().stream().filter(each -> each.isRefusal() && each.workload().equals(workload)).findFirst()
+        .map(refusal -> REFUSED + pod + " (" + refusal.sentence() + ")").orElse("no controller replaces pod " + pod);
   }
 
   /** A rollout that the plan sets going again takes replicas from the old ReplicaSet. */

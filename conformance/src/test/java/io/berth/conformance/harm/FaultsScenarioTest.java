@@ -1,0 +1,191 @@
+package io.berth.conformance.harm;
+
+import static io.berth.conformance.harm.FullCluster.condition;
+import static io.berth.conformance.harm.FullCluster.events;
+import static io.berth.conformance.harm.FullCluster.hasStarted;
+import static io.berth.conformance.harm.FullCluster.victims;
+import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+import static io.berth.testkit.Fixtures.podGroup;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.conformance.GpuCluster;
+import io.berth.conformance.harm.FullCluster.Remedy;
+import io.berth.framework.FeatureGates;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.scenario.Scenario;
+import io.berth.scenario.Stage;
+import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.WriteInterceptor.WriteDecision;
+import io.berth.simulator.faults.WriteFault;
+import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.PodResourceClaim;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** One waiting job never empties the cluster, whichever remedy it uses and whatever fails. */
+final class FaultsScenarioTest {
+  private static final String ANSWER = "denied by the webhook";
+
+  private int refusedDeletions;
+
+  private enum Fault {
+    NO_RELEASE,
+    NO_RELEASE_WITH_RESTARTS,
+    REFUSED_PRE_BIND,
+    REFUSED_BIND,
+    REFUSED_DELETION,
+    HUNG_VICTIM,
+    NO_REPLACEMENT
+  }
+
+  /** A resize has no binding and needs no devices, and only a plan counts on replacements. */
+  static Stream<Arguments> remediesAndFaults() {
+    return Stream.of(Remedy.values()).flatMap(remedy -> Stream.of(Fault.values())
+        .filter(fault -> remedy != Remedy.RESIZE || fault == Fault.REFUSED_DELETION || fault == Fault.HUNG_VICTIM)
+        .filter(fault -> remedy == Remedy.PLAN || fault != Fault.NO_REPLACEMENT).map(fault -> Arguments.of(remedy, fault)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("remediesAndFaults")
+  void aWinnerCostsAtMostTwiceItsVictimsInAnHourAndStartsAfterTheFault(Remedy remedy, Fault fault) {
+    // After a refused binding, claims stay allocated and would keep the victims' replacements out.
+    var cluster = new FullCluster(remedy, fault != Fault.REFUSED_BIND);
+    Scenario scenario = cluster.scenario.when("the fault begins", stage -> begin(fault, cluster, stage)).when("the winner asks", cluster::ask);
+    for (int quarter = 0; quarter < 4; quarter++) {
+      if (fault == Fault.NO_RELEASE_WITH_RESTARTS && quarter > 0) {
+        scenario.when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler());
+      }
+      scenario.after(ofMinutes(15));
+    }
+    scenario.then(stage -> checkAfterAnHour(remedy, fault, stage))
+        .when("the fault ends", stage -> end(cluster, stage)).after(ofMinutes(fault.name().startsWith("NO_") ? 1 : 40))
+        .then(stage -> assertThat(hasStarted(stage, "winner-0")).as(condition(stage, "winner-0")).isTrue()).run();
+  }
+
+  private void checkAfterAnHour(Remedy remedy, Fault fault, Stage stage) {
+    long needed = remedy.victims;
+    assertThat(hasStarted(stage, "winner-0")).isEqualTo(fault == Fault.NO_REPLACEMENT);
+    switch (fault) {
+      case NO_RELEASE, NO_RELEASE_WITH_RESTARTS -> {
+        assertThat(victims(stage)).isEqualTo(needed);
+        assertThat(stage.cluster().pod("winner-0").getStatus().getNominatedNodeName()).isNotEmpty();
+        assertThat(condition(stage, "winner-0")).contains("default/low");
+        assertThat(events(stage, "ReleaseOverdue")).isNotEmpty().allMatch(note -> note.contains("claim default/low"));
+      }
+      case REFUSED_PRE_BIND, REFUSED_BIND -> {
+        assertThat(victims(stage)).isBetween(needed, 2 * needed);
+        assertThat(condition(stage, "winner-0")).contains(ANSWER);
+        assertThat(events(stage, "EvictedInVain")).isNotEmpty().allMatch(note -> note.contains(ANSWER));
+      }
+      case REFUSED_DELETION -> {
+        assertThat(refusedDeletions).isBetween(1, 75 * remedy.victims);
+        assertThat(events(stage, "FailedEviction")).isNotEmpty().allMatch(note -> note.contains(ANSWER));
+      }
+      case HUNG_VICTIM -> assertThat(victims(stage)).isEqualTo(remedy == Remedy.RESIZE ? needed : 2 * needed);
+      case NO_REPLACEMENT -> assertThat(victims(stage)).isEqualTo(needed);
+    }
+  }
+
+  private void begin(Fault fault, FullCluster cluster, Stage stage) {
+    WriteFault refusal = WriteFault.of(new WriteDecision.Fail(ANSWER));
+    switch (fault) {
+      case NO_RELEASE, NO_RELEASE_WITH_RESTARTS -> stage.stopClaimController();
+      case REFUSED_PRE_BIND -> stage.faults().arm(refusal.ofKind(ResourceKind.RESOURCE_CLAIMS).when(it -> it.name().startsWith("winner")));
+      case REFUSED_BIND -> refuseBindings(stage, "winner");
+      case REFUSED_DELETION ->
+          stage.faults().arm(refusal.on(Verb.DELETE, Verb.EVICT).ofKind(ResourceKind.PODS).when(it -> ++refusedDeletions > 0));
+      case HUNG_VICTIM -> stage.world().time().schedule(ofSeconds(8), stage.world().kubelets()::stop);
+      case NO_REPLACEMENT -> cluster.replaceVictims(false);
+    }
+  }
+
+  private static void refuseBindings(Stage stage, String prefix) {
+    stage.faults().arm(WriteFault.of(new WriteDecision.Fail(ANSWER)).on(Verb.BIND).when(it -> it.name().startsWith(prefix)));
+  }
+
+  private static void end(FullCluster cluster, Stage stage) {
+    stage.faults().clear();
+    stage.stopClaimController().startClaimController();
+    stage.world().kubelets().start();
+    cluster.replaceVictims(true);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"POD_PREEMPTION", "GANG_PREEMPTION", "POD_PREEMPTION_IN_QUEUE", "AT_LIMIT", "RECLAIM", "GANG_RECLAIM"})
+  void aWinnerThatLosesItsNodeDuringTheWaitChoosesAgain(Remedy remedy) {
+    var cluster = new FullCluster(remedy);
+    cluster.scenario.when("the controller stops", Stage::stopClaimController).when("the winner asks", cluster::ask);
+    for (int i = 0; i < 2; i++) {
+      cluster.scenario.after(ofMinutes(10))
+          .when("its node is deleted", stage -> stage.removeNode(stage.cluster().pod("winner-0").getStatus().getNominatedNodeName()));
+    }
+    cluster.scenario.after(ofMinutes(10)).when("the controller is back", Stage::startClaimController).after(ofMinutes(1)).then(stage -> {
+      assertThat(hasStarted(stage, "winner-0")).isTrue();
+      assertThat(events(stage, "EvictedInVain")).isEmpty();
+    }).run();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"POD_PREEMPTION", "POD_PREEMPTION_IN_QUEUE", "AT_LIMIT", "RECLAIM"})
+  void theBrakeStopsNewPodsOfTheWorkloadButNoEqualPodOfAnother(Remedy remedy) {
+    var before = new AtomicLong();
+    new FullCluster(remedy).scenario.when("bindings are refused", stage -> refuseBindings(stage, "winner-0"))
+        .arrives(ofJob("first", "winner-0")).after(ofMinutes(10)).when("the pod is deleted", stage -> stage.delete("winner-0"))
+        .after(ofMinutes(3)).then(stage -> before.set(victims(stage))).arrives(ofJob("first", "winner-1")).after(ofMinutes(3)).then(stage -> {
+          assertThat(victims(stage)).isEqualTo(before.get());
+          assertThat(condition(stage, "winner-1")).contains("in vain", ANSWER);
+        })
+        .arrives(ofJob("second", "winner-2")).after(ofMinutes(3)).then(stage -> assertThat(hasStarted(stage, "winner-2")).isTrue()).run();
+  }
+
+  private static PodFixture ofJob(String job, String name) {
+    return FullCluster.urgent(name, "8").podResourceClaims(new PodResourceClaim("gpu", null, "gpu")).ownerReference("batch/v1", "Job", job);
+  }
+
+  @Test
+  void thePauseDoublesUpToFourHours() {
+    var cluster = new FullCluster(Remedy.RECLAIM, false);
+    cluster.scenario.when("bindings are refused", stage -> refuseBindings(stage, "winner")).when("the winner asks", cluster::ask)
+        .after(Duration.ofHours(9))
+        .then(stage -> assertThat(events(stage, "EvictedInVain")).map(note -> note.replaceFirst(".* for (\\d+) minutes.*", "$1"))
+            .containsExactly("30", "60", "120", "240", "240"))
+        .run();
+  }
+
+  @Test
+  void aPodWithAnotherImageIsNotStopped() {
+    new FullCluster(Remedy.RECLAIM).scenario.when("bindings are refused", stage -> refuseBindings(stage, "winner-0"))
+        .arrives(ofJob("job", "winner-0")).after(ofMinutes(5)).then(stage -> assertThat(events(stage, "EvictedInVain")).hasSize(1))
+        .arrives(ofJob("job", "winner-1").container("mended")).after(ofMinutes(3))
+        .then(stage -> assertThat(hasStarted(stage, "winner-1")).isTrue()).run();
+  }
+
+  @Test
+  void thePodsOfADeletedQueueAreReclaimedOnlyAfterTenMinutes() {
+    var cluster = new FullCluster(Remedy.RECLAIM, false);
+    cluster.scenario.when("the borrower's queue is deleted", stage -> stage.cluster().delete(GpuCluster.queue("b", 0)))
+        .when("the winner asks", cluster::ask).after(ofSeconds(590)).then(stage -> {
+          assertThat(victims(stage)).isZero();
+          assertThat(condition(stage, "winner-0")).contains("less than ten minutes ago");
+        }).after(ofSeconds(40)).then(stage -> assertThat(hasStarted(stage, "winner-0")).isTrue()).run();
+  }
+
+  @Test
+  void aGangOfWhichNoMemberCanBeBoundKeepsNoNomination() {
+    Scenario.withNodes(node("n1").cpu("8"), node("n2").cpu("8")).strict().gate(FeatureGates.GENERIC_WORKLOAD, true)
+        .withPodGroups(podGroup("gang", 2)).when("bindings are refused", stage -> refuseBindings(stage, "member"))
+        .arrives(pod("member-0").cpu("8").podGroupName("gang"), pod("member-1").cpu("8").podGroupName("gang")).after(ofSeconds(20))
+        .then(stage -> assertThat(stage.world().nominations()).isEmpty())
+        .then(stage -> assertThat(condition(stage, "member-0")).contains(ANSWER)).run();
+  }
+}

@@ -1,0 +1,151 @@
+package io.berth.framework.disruption.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.VictimExtensions;
+import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.Followers;
+import io.berth.framework.model.PodInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one record of the pods that are gone, but have not released all that they had. A device plugin's GPUs are free with their pod, for
+ * example, but those of a claim only when a controller has deallocated it. The {@link VictimExtensions} feed the record: {@code unreleased}
+ * when a pod ends, and {@code departedPods} when a scheduler starts.
+ *
+ * <p>For four minutes, searches count these resources as <em>coming free</em>, and evict no pod in their place. A winner that has evicted
+ * waits for them {@linkplain WinnerWait without a limit}.
+ */
+public final class UnreleasedPods {
+  private static final Duration COMING_FREE = Duration.ofMinutes(4);
+
+  private final RoomTracker room;
+  private final Map<String, Entry> byUid = new LinkedHashMap<>();
+  private final Map<String, PodInfo> comingFree = new LinkedHashMap<>();
+  private final Map<String, PodInfo> waiting = new LinkedHashMap<>();
+  private final List<Runnable> listeners = new ArrayList<>();
+  private @Nullable Alarm alarm;
+
+  /** A pod, the profile whose plugins know its resources, and the time until which they count as coming free. */
+  private record Entry(PodInfo pod, Handle profile, Instant until, boolean wasVictim) {}
+
+  UnreleasedPods(RoomTracker room) {
+    this.room = room;
+  }
+
+  /** Returns the record of the handle's scheduler. */
+  public static UnreleasedPods of(Handle handle) {
+    return RoomTracker.of(handle).unreleased();
+  }
+
+  /** Returns the pods whose resources count as coming free. {@link StartCheck#vacate} frees them in a trial. */
+  public List<PodInfo> all() {
+    return List.copyOf(comingFree.values());
+  }
+
+  /** Returns those of them that have left the nodes which these pods name. */
+  public List<PodInfo> onNodesOf(List<PodInfo> placed) {
+    Set<String> nodes = placed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+    return comingFree.values().stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
+  }
+
+  /** Returns those of them that have not left for a request. */
+  public List<PodInfo> exceptVictims() {
+    return comingFree.values().stream().filter(pod -> !requireNonNull(byUid.get(pod.uid())).wasVictim).toList();
+  }
+
+  /** Returns all pods of the record, however long ago they have left. */
+  List<PodInfo> includingOverdue() {
+    return byUid.values().stream().map(Entry::pod).toList();
+  }
+
+  boolean isOverdue(PodInfo pod) {
+    return byUid.containsKey(pod.uid()) && !comingFree.containsKey(pod.uid());
+  }
+
+  /** Returns when the first of the pods ceases to count as coming free. */
+  public Instant firstDeadline() {
+    return comingFree.keySet().stream().findFirst().map(byUid::get).map(Entry::until).orElse(Instant.MAX);
+  }
+
+  /** Adds a callback for the moment at which pods have released everything, or cease to count as coming free. */
+  public void onRelease(Runnable callback) {
+    listeners.add(callback);
+  }
+
+  /** Has a pending pod retried at the next such moment. It skips its backoff, so that the queue's order decides who gets the room. */
+  public void retryAtRelease(PodInfo pod) {
+    if (!comingFree.isEmpty()) {
+      waiting.put(pod.uid(), pod);
+    }
+  }
+
+  /** Records a pod that has left its node, if the profile's plugins still have resources for it. */
+  void add(PodInfo pod, Handle profile, boolean wasVictim) {
+    if (!byUid.containsKey(pod.uid()) && !profile.runner().unreleased(pod).isEmpty()) {
+      Instant now = profile.timers().now();
+      byUid.put(pod.uid(), new Entry(pod, profile, now.plus(COMING_FREE), wasVictim));
+      comingFree.put(pod.uid(), pod);
+      reviewBy(now.plus(OpenReservation.PATIENCE));
+    }
+  }
+
+  /** Reports the change of any watched object. A release that no watch shows is noticed within 30 s. */
+  public void objectChanged() {
+    if (!byUid.isEmpty()) {
+      reviewBy(room.handle().timers().now());
+    }
+  }
+
+  private void reviewBy(Instant time) {
+    if (alarm == null) {
+      alarm = new Alarm(room.handle(), this::review);
+    }
+    alarm.ringBy(time);
+  }
+
+  private void review() {
+    Handle handle = room.handle();
+    if (handle.planning().isClosed()) {
+      return;
+    }
+    Instant now = handle.timers().now();
+    boolean changed = false;
+    for (Entry entry : List.copyOf(byUid.values())) {
+      boolean released = entry.profile.runner().unreleased(entry.pod).isEmpty();
+      if (released) {
+        byUid.remove(entry.pod.uid());
+      }
+      boolean ceases = (released || !now.isBefore(entry.until)) && comingFree.remove(entry.pod.uid()) != null;
+      if (released || ceases) {
+        changed = true;
+        room.slotsOn(entry.pod.nodeName()).forEach(slot -> slot.reservation.reviewLater());
+      }
+    }
+    if (changed) {
+      List<PodInfo> pods = Followers.of(handle).orTheirLeaders(waiting.values());
+      waiting.clear();
+      handle.activator().activate(pods);
+      listeners.forEach(Runnable::run);
+    }
+    if (!comingFree.isEmpty()) {
+      reviewBy(Collections.min(List.of(firstDeadline(), now.plus(OpenReservation.PATIENCE))));
+    }
+  }
+
+  /** Returns up to three of the names that {@link VictimExtensions#unreleased} gives, for a message. */
+  public static String inWords(List<String> resources) {
+    int named = Math.min(resources.size(), 3);
+    return String.join(", ", resources.subList(0, named)) + (named < resources.size() ? " and " + (resources.size() - named) + " more" : "");
+  }
+}

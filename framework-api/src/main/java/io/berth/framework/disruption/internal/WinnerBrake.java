@@ -1,0 +1,234 @@
+package io.berth.framework.disruption.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.ProtectionEnds;
+import io.berth.framework.internal.RemedyOrder;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The winner's side of the {@link Brake}: stops a workload whose evictions were in vain from evicting more. It may still take free room.
+ *
+ * <p>The pause is 30 minutes after the first such round, and doubles with each further one, up to four hours. The first pause is waived
+ * unless a binding has failed twice, because another choice may well succeed. So a workload evicts at most twice in an hour. For example, a
+ * pod whose volume is refused evicts at minutes 0, 31 and 92, and one whose victims all hang at minutes 0, 2 and 63.
+ *
+ * <p>Only a known cause counts, so a winner that loses its room to a higher priority or with its node is not stopped. The record is dropped
+ * when the winner or its successor is bound, and does not apply to pods that their owner has {@linkplain #shapeOf edited}.
+ */
+final class WinnerBrake {
+  private static final Logger LOG = LoggerFactory.getLogger(Brake.class);
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(30);
+  private static final int DOUBLINGS = 3;
+  /** After a refused eviction, which has cost nothing, the pause only spares the API server. */
+  private static final Duration FIRST_BACKOFF = Duration.ofSeconds(15);
+  private static final int BACKOFF_DOUBLINGS = 5;
+  /** How long a record is kept after its pause. */
+  private static final Duration MEMORY = Duration.ofHours(4);
+  private static final int REMEMBERED = 10_000;
+  /** A CronJob names each Job after its scheduled minute since 1970. */
+  private static final Pattern JOB_OF_CRON_JOB = Pattern.compile("(Job/.+)-(2[89]|3\\d)\\d{6}");
+
+  private final RoomTracker room;
+  private final Map<String, Failures> byWorkload = RoomTracker.boundedMap(REMEMBERED);
+
+  /** The record of one workload. */
+  private static final class Failures {
+    final Set<Integer> shapes = new HashSet<>();
+    /** The key of the pod that has failed last. */
+    String pod = "";
+    String cause = "";
+    int rounds;
+    int refusals;
+    Instant lastRound = Instant.MIN;
+    Instant until = Instant.MIN;
+    boolean waived;
+  }
+
+  WinnerBrake(RoomTracker room) {
+    this.room = room;
+  }
+
+  /** Returns whether the pod may evict, and records a refusal for its message. */
+  PreemptionEligibility mayPreempt(PodInfo pod) {
+    Failures failures = inForce(pod);
+    if (failures == null) {
+      return PreemptionEligibility.ELIGIBLE;
+    }
+    String reason = "until " + failures.until.truncatedTo(ChronoUnit.SECONDS) + ", because " + failures.cause;
+    Refusals.of(room.handle()).record(pod, Remedy.EVICTION, Refusal.of(RefusalKind.EVICTIONS_DELAYED, "brake",
+        "No pod is evicted for the job " + reason + ". It can still take free room.").endingAt(failures.until));
+    ProtectionEnds.of(room.handle()).reportProtection(failures.until);
+    boolean hasSentence = Refusals.of(room.handle()).isEnabledFor(pod);
+    return PreemptionEligibility.notEligible("not eligible " + (hasSentence ? "while the brake stops the job" : reason) + ".");
+  }
+
+  boolean stops(PodInfo pod) {
+    return inForce(pod) != null;
+  }
+
+  private @Nullable Failures inForce(PodInfo pod) {
+    Failures failures = find(pod);
+    return failures != null && now().isBefore(failures.until) ? failures : null;
+  }
+
+  private @Nullable Failures find(PodInfo pod) {
+    Failures failures = byWorkload.isEmpty() ? null : byWorkload.get(workloadOf(pod));
+    return failures != null && failures.shapes.contains(shapeOf(pod)) ? failures : null;
+  }
+
+  /**
+   * Counts a request whose evictions have not helped this winner. Requests that were open at the same time are one round.
+   *
+   * @param certain whether other victims would not help either
+   */
+  void inVain(PodInfo winner, Instant opened, String cause, boolean certain) {
+    Failures failures = recordOf(winner);
+    if (!opened.isBefore(failures.lastRound) && !failures.lastRound.equals(now())) {
+      failures.rounds++;
+      failures.lastRound = now();
+      failures.pod = winner.key();
+      failures.waived = true;
+    }
+    if (failures.waived && (certain || failures.rounds > 1)) {
+      stop(winner, failures, cause);
+    }
+  }
+
+  /** Reports a failed binding of a pod whose request has ended. That confirms the first failure. */
+  void failedAgain(PodInfo pod, String cause) {
+    Failures failures = find(pod);
+    if (failures != null && failures.waived && now().isBefore(failures.lastRound.plus(FIRST_PAUSE))) {
+      stop(pod, failures, cause);
+    }
+  }
+
+  /** Counts a request of which the cluster has refused all evictions. The winner may try other victims once before it backs off. */
+  void refused(List<PodInfo> winners, String cause) {
+    Set<Failures> counted = new HashSet<>();
+    for (PodInfo winner : winners) {
+      Failures failures = recordOf(winner);
+      if (!now().isBefore(failures.until) && counted.add(failures) && failures.refusals++ > 0) {
+        failures.pod = winner.key();
+        pause(workloadOf(winner), failures, FIRST_BACKOFF.multipliedBy(1L << Math.min(failures.refusals - 2, BACKOFF_DOUBLINGS)), cause);
+      }
+    }
+  }
+
+  private Failures recordOf(PodInfo winner) {
+    Failures failures = byWorkload.compute(workloadOf(winner),
+        (name, known) -> known == null || known.until.plus(MEMORY).isBefore(now()) ? new Failures() : known);
+    failures.shapes.add(shapeOf(winner));
+    failures.until = Collections.max(List.of(failures.until, now()));
+    return failures;
+  }
+
+  private void stop(PodInfo winner, Failures failures, String cause) {
+    String workload = workloadOf(winner);
+    Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(failures.rounds - 1, DOUBLINGS));
+    failures.waived = false;
+    pause(workload, failures, pause, "its last evictions were in vain: " + cause);
+    String message = "no pod is evicted for " + workload + " for " + pause.toMinutes() + " minutes, because " + failures.cause;
+    LOG.warn("{}", message);
+    room.handle().eventRecorder().event(winner, null, EventNote.warning("EvictedInVain", "Evicting", message, winner.schedulerName()));
+  }
+
+  private void pause(String workload, Failures failures, Duration pause, String cause) {
+    failures.cause = cause;
+    failures.until = now().plus(pause);
+    measure();
+    new Alarm(room.handle(), () -> resume(workload)).ringBy(failures.until);
+  }
+
+  /** Drops the record of a workload that has shown that it can start. While the failed pod waits, its siblings prove nothing. */
+  void started(PodInfo pod) {
+    Failures failures = find(pod);
+    if (failures == null) {
+      return;
+    }
+    // The members of a gang are bound side by side, and another one may yet fail.
+    boolean isSuccessor = room.handle().pod(failures.pod) == null && room.handle().podGroups().of(pod) == null;
+    if (failures.pod.equals(pod.key()) || isSuccessor) {
+      String workload = workloadOf(pod);
+      byWorkload.remove(workload);
+      if (now().isBefore(failures.until)) {
+        room.handle().schedulingExecutor().execute(() -> resume(workload));
+      }
+    }
+  }
+
+  /** Lets the workload's pods start over with the first remedy. */
+  private void resume(String workload) {
+    Handle handle = room.handle();
+    if (handle.planning().isClosed()) {
+      return;
+    }
+    measure();
+    List<PodInfo> pods = handle.podWaits().stream().map(PodWait::pod)
+        .filter(pod -> workloadOf(pod).equals(workload) && !stops(pod) && !room.isManaged(pod)).toList();
+    for (PodInfo pod : pods) {
+      Refusals.of(handle).withdraw(pod, Remedy.EVICTION);
+      RemedyOrder.of(handle).beforePlans().startOver(pod);
+    }
+    handle.activator().activate(pods);
+  }
+
+  private void measure() {
+    room.handle().metrics().gauge("berth_eviction_stopped_winners", "Workloads for which no pod is evicted after futile or refused evictions.")
+        .set(byWorkload.values().stream().filter(failures -> now().isBefore(failures.until)).count());
+  }
+
+  private String workloadOf(PodInfo pod) {
+    PodGroupState gang = OwnerReferences.controllerOf(pod.pod()) == null ? room.handle().podGroups().of(pod) : null;
+    String name = gang == null ? RoomService.workloadOf(pod) : "PodGroup/" + pod.namespace() + "/" + gang.root().name();
+    Matcher scheduled = JOB_OF_CRON_JOB.matcher(name);
+    return scheduled.matches() ? "Cron" + scheduled.group(1) : name;
+  }
+
+  /** Returns a hash of what a user edits to mend a pod: images, node selector and claims. A controller may give each pod its own claims. */
+  private static int shapeOf(PodInfo pod) {
+    PodSpec spec = pod.pod().getSpec();
+    Set<String> parts = new TreeSet<>();
+    spec.getContainers().forEach(container -> parts.add("image " + container.getImage()));
+    requireNonNullElse(spec.getNodeSelector(), Map.<String, String>of()).forEach((key, value) -> parts.add(key + "=" + value));
+    if (OwnerReferences.controllerOf(pod.pod()) == null || OwnerReferences.hasControllerOfKind(pod.pod(), "Job")) {
+      Stream.ofNullable(spec.getVolumes()).flatMap(List::stream).flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
+          .forEach(claim -> parts.add("volume " + claim.getClaimName()));
+      Stream.ofNullable(spec.getResourceClaims()).flatMap(List::stream)
+          .forEach(claim -> parts.add("template " + claim.getResourceClaimTemplateName()));
+    }
+    return parts.toString().hashCode();
+  }
+
+  private Instant now() {
+    return room.handle().timers().now();
+  }
+}

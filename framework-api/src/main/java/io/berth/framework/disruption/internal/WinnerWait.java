@@ -1,0 +1,139 @@
+package io.berth.framework.disruption.internal;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.PodInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The wait of a request's winners after its evictions. It has three steps:
+ *
+ * <ol>
+ *   <li>The victims terminate. One that overruns its grace period by 30 s <em>hangs</em>, and is no longer waited for.
+ *   <li>Their resources are released. This has no time limit, since other victims would need the same controller (KEP-5690, "Claims that are
+ *       never deallocated"). Every 30 s, a trial checks that the release would still let the winners start.
+ *   <li>The room is free. The service gives it up if the winners have not taken it after 30 s.
+ * </ol>
+ *
+ * <p>For example, a gang evicts two pods while the claim controller is down. It keeps its nodes for hours, and a warning names the claims.
+ * If one of the nodes is deleted meanwhile, the trial fails, and the gang may search again.
+ */
+final class WinnerWait {
+  private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
+  private static final Duration PATIENCE = OpenReservation.PATIENCE;
+
+  private final RoomTracker room;
+  private final OpenReservation reservation;
+  private final Handle handle;
+  private final Alarm alarm;
+  private @Nullable Instant nextCheck;
+  private @Nullable Instant freeAt;
+  private boolean warned;
+
+  WinnerWait(RoomTracker room, OpenReservation reservation, Handle handle, Alarm alarm) {
+    this.room = room;
+    this.reservation = reservation;
+    this.handle = handle;
+    this.alarm = alarm;
+  }
+
+  void review(Instant now) {
+    alarm.cancel();
+    if (reservation.reportHangingVictim() && reservation.owner == Owner.POD) {
+      handle.activator().activate(reservation.waitingWinners());
+    }
+    Optional<Instant> overdue = reservation.present().map(LeavingPods::overdueAt).min(Comparator.naturalOrder());
+    if (overdue.isPresent()) {
+      alarm.ringBy(overdue.get());
+    } else if (reservation.expires() && neighbourHasVictims()) {
+      freeAt = null;
+      alarm.ringBy(reservation.needsRoom() ? now.plus(PATIENCE) : Instant.MAX);
+    } else if (!reservation.hasFailedBinding() && !reservation.awaited().isEmpty()) {
+      freeAt = null;
+      awaitRelease(now);
+    } else if (reservation.expires()) {
+      awaitBinding(now);
+    }
+  }
+
+  /** The winners of other requests on the same nodes are counted there already, so their victims must leave too. */
+  private boolean neighbourHasVictims() {
+    return reservation.placements().stream().flatMap(placement -> room.slotsOn(placement.node()).stream()).map(slot -> slot.reservation)
+        .distinct().anyMatch(other -> !other.run.isOver() || other.present().findAny().isPresent());
+  }
+
+  private void awaitRelease(Instant now) {
+    if (!reservation.needsRoom()) {
+      return;
+    }
+    if (nextCheck == null) {
+      nextCheck = now.plus(PATIENCE);
+    } else if (!now.isBefore(nextCheck)) {
+      nextCheck = now.plus(PATIENCE);
+      Status verdict = reservation.expires() ? wouldStartAfterRelease() : Status.SUCCESS;
+      if (verdict.isRejected()) {
+        reservation.abandon("the room is lost: " + verdict.message());
+        return;
+      }
+      reportLateRelease();
+    }
+    alarm.ringBy(nextCheck);
+  }
+
+  private Status wouldStartAfterRelease() {
+    List<PodInfo> job = reservation.slots().stream().filter(reservation::isWaiting)
+        .map(slot -> slot.current.withNodeName(slot.placement.node())).toList();
+    Stream<PodInfo> own = reservation.leaving().stream().filter(pod -> RoomTracker.latest(handle, pod) == null);
+    List<PodInfo> gone = Stream.concat(own, room.unreleased().includingOverdue().stream()).toList();
+    return StartCheck.wouldStartAfterLeaving(handle, job, gone, pod -> {});
+  }
+
+  private void reportLateRelease() {
+    String resources = UnreleasedPods.inWords(reservation.awaited());
+    String sentence = "The job has won room, but pods that are gone have not released " + resources
+        + "; no other pod is evicted for it meanwhile. Ask an administrator to check the controller that releases them.";
+    List<PodInfo> winners = reservation.waitingWinners();
+    winners.forEach(pod -> Refusals.of(handle).record(pod, Remedy.EVICTION, Refusal.of(RefusalKind.ROOM_COMING_FREE, "release", sentence)));
+    if (!warned) {
+      warned = true;
+      PodInfo first = winners.get(0);
+      LOG.warn("pod {} waits for the release of {}; check the controller that releases them", first.key(), resources);
+      handle.eventRecorder().event(first, null, EventNote.warning("ReleaseOverdue", "Scheduling", sentence, first.schedulerName()));
+    }
+  }
+
+  private void awaitBinding(Instant now) {
+    if (freeAt == null) {
+      freeAt = now;
+      if (reservation.placements().size() > 1 && !reservation.leaving().isEmpty()) { // a gang would serve its whole backoff beside free room
+        handle.activator().activate(reservation.waitingWinners());
+      }
+    }
+    if (!reservation.needsRoom()) {
+      return;
+    }
+    if (now.isBefore(freeAt.plus(PATIENCE))) {
+      alarm.ringBy(freeAt.plus(PATIENCE));
+      return;
+    }
+    if (reservation.hasEvicted() && !reservation.hasFailedBinding() && wouldStartAfterRelease().isSuccess()) {
+      reservation.reportInVain("it did not take the room");
+    }
+    reservation.waitingWinners().forEach(pod -> reservation.release(pod, "pod " + pod.key() + " did not take its room"));
+  }
+}

@@ -1,0 +1,92 @@
+package io.berth.preemption;
+
+import io.berth.framework.Code;
+import io.berth.framework.CycleState;
+import io.berth.framework.Handle;
+import io.berth.framework.NodeToStatus;
+import io.berth.framework.PreFilterExtensions;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.VictimExtensions;
+import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a single pod from evicting in place of what ended pods are about to release. The dry run is repeated on their nodes as if they had
+ * released everything. If the pod then needs no victims, or cheaper ones, it waits, and the release wakes it.
+ *
+ * <p>For example, a pod waits for the CPUs and the GPU of another, which ends. The CPUs are free at once, and the GPU's claim a moment later.
+ * In between, the pod would evict a neighbour for that neighbour's GPU.
+ */
+final class ComingRelease {
+  private final Handle handle;
+  private final RoomTracker room;
+  private final DisruptionBudgets budgets;
+
+  ComingRelease(Handle handle) {
+    this.handle = handle;
+    this.room = RoomTracker.of(handle);
+    this.budgets = DisruptionBudgets.of(handle);
+  }
+
+  /**
+   * Returns the resources that the pod should wait for, and has it woken by their release. Empty if waiting gains nothing.
+   *
+   * @param isBetter whether victims of this cost are worth the wait
+   */
+  List<String> await(CycleState state, Attempt attempt, NodeToStatus statuses, Predicate<PreemptionCost> isBetter) {
+    PodInfo pod = attempt.preemptor;
+    List<PodInfo> ended = pod.resizeDeferred() || room.followsUpstream(pod) ? List.of() : room.unreleased().exceptVictims();
+    for (List<PodInfo> onNode : ended.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList())).values()) {
+      NodeInfo node = handle.snapshot().node(onNode.get(0).nodeName());
+      if (node != null && statuses.get(node.name()).code() == Code.UNSCHEDULABLE && helps(onNode, node, state, attempt, isBetter)) {
+        room.unreleased().retryAtRelease(pod);
+        return onNode.stream().flatMap(left -> handle.runner().unreleased(left).stream()).distinct().toList();
+      }
+    }
+    return List.of();
+  }
+
+  private boolean helps(List<PodInfo> ended, NodeInfo node, CycleState state, Attempt attempt, Predicate<PreemptionCost> isBetter) {
+    CycleState after = state.copy();
+    if (!release(ended, node, after, attempt.preemptor)) {
+      return false;
+    }
+    if (handle.runner().runFilterPluginsWithNominatedPods(after, attempt.preemptor, node).isSuccess()) {
+      return true;
+    }
+    PreemptionCost later = costOn(node, after, attempt);
+    if (later == null || !isBetter.test(later)) {
+      return false;
+    }
+    PreemptionCost now = costOn(node, state.copy(), attempt); // the node may have been outside of the sample
+    return now == null || later.isBelow(now);
+  }
+
+  private @Nullable PreemptionCost costOn(NodeInfo node, CycleState state, Attempt attempt) {
+    return new NodeTrial(handle.runner(), attempt, budgets, state, node).run() instanceof NodeTrial.Result.Fits fits ? fits.cost() : null;
+  }
+
+  /** Removes the pods for the plugins that still count them, and returns whether any of these plugins judges the preemptor. */
+  private boolean release(List<PodInfo> ended, NodeInfo node, CycleState state, PodInfo preemptor) {
+    boolean released = false;
+    for (VictimExtensions plugin : handle.runner().victimExtensions()) {
+      if (plugin instanceof PreFilterPlugin filter && !state.skipFilterPlugins().contains(plugin.name())) {
+        for (PodInfo pod : ended) {
+          released |= PluginExceptions.get(plugin.name(), "removePod", () -> {
+            PreFilterExtensions extensions = plugin.unreleased(pod).isEmpty() ? null : filter.preFilterExtensions();
+            return extensions != null && extensions.removePod(state, preemptor, pod, node).isSuccess();
+          }, failure -> false);
+        }
+      }
+    }
+    return released;
+  }
+}
