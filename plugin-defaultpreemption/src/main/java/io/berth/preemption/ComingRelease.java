@@ -44,7 +44,8 @@ final class ComingRelease {
   List<String> await(CycleState state, Attempt attempt, NodeToStatus statuses, Predicate<PreemptionCost> isBetter) {
     PodInfo pod = attempt.preemptor;
     List<PodInfo> ended = pod.resizeDeferred() || room.followsUpstream(pod) ? List.of() : room.unreleased().exceptVictims();
-    for (List<PodInfo> onNode : ended.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList())).values()) {
+    for (List<PodInfo> onNode : ended.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()))
+        .values()) {
       NodeInfo node = handle.snapshot().node(onNode.get(0).nodeName());
       if (node != null && statuses.get(node.name()).code() == Code.UNSCHEDULABLE && helps(onNode, node, state, attempt, isBetter)) {
         room.unreleased().retryAtRelease(pod);

@@ -131,7 +131,8 @@ final class GangPreemption {
   }
 
   private static String unreleased(List<Reservation> reservations) {
-    List<String> resources = reservations.stream().flatMap(each -> each.awaited().stream()).filter(name -> !name.startsWith("pod ")).toList();
+    List<String> resources =
+        reservations.stream().flatMap(each -> each.awaited().stream()).filter(name -> !name.startsWith("pod ")).toList();
     return resources.isEmpty() ? "" : ", waiting for the release of " + UnreleasedPods.inWords(resources);
   }
 

@@ -22,7 +22,7 @@ final class OptionGroups {
           "--extended-resource-toleration"),
       new Group("Questions", "--explain", "--headroom", "--nodes-needed", "--lose-zone", "--drain"),
       new Group("Scheduler", "--config", "--scheduler-name", "--skip-unknown-plugins", "--feature-gates", "--opsche", "--seed"),
-      new Group("Time and job logs", "--until", "--script", "--speed", "--job-log", "--job-log-columns"),
+      new Group("Time and job logs", "--until", "--script", "--speed", "--claim-release-delay", "--job-log", "--job-log-columns"),
       new Group("Traces and recordings", "--trace-format", "--gpus", "--nodes", "--inter-arrival", "--priorities", "--replay",
           "--replay-mode"),
       new Group("Output", "--output", "--timeline", "--html", "--fail-on"));

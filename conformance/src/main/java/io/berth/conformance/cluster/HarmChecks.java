@@ -105,7 +105,8 @@ public final class HarmChecks {
         Checks.expect(scheduler.get("/metrics").contains("berth_eviction_stopped_winners 1"), "the metric does not show the brake");
       });
       Process controller = berth.startControllers(berth.kubeconfig(), "resourceclaim-controller");
-      checks.check("with the controller back, the first gang starts", () -> Checks.await(TIMEOUT, "the gang", () -> bound(STUCK, "gang") == 2));
+      checks.check("with the controller back, the first gang starts",
+          () -> Checks.await(TIMEOUT, "the gang", () -> bound(STUCK, "gang") == 2));
       controller.destroyForcibly().waitFor();
       world.client().resourceList(POLICY).delete();
       world.client().pods().inNamespace(REFUSED).withLabel("role", "low").delete();

@@ -60,7 +60,8 @@ final class FaultsScenarioTest {
   void aWinnerCostsAtMostTwiceItsVictimsInAnHourAndStartsAfterTheFault(Remedy remedy, Fault fault) {
     // After a refused binding, claims stay allocated and would keep the victims' replacements out.
     var cluster = new FullCluster(remedy, fault != Fault.REFUSED_BIND);
-    Scenario scenario = cluster.scenario.when("the fault begins", stage -> begin(fault, cluster, stage)).when("the winner asks", cluster::ask);
+    Scenario scenario =
+        cluster.scenario.when("the fault begins", stage -> begin(fault, cluster, stage)).when("the winner asks", cluster::ask);
     for (int quarter = 0; quarter < 4; quarter++) {
       if (fault == Fault.NO_RELEASE_WITH_RESTARTS && quarter > 0) {
         scenario.when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler());
@@ -91,7 +92,8 @@ final class FaultsScenarioTest {
         assertThat(refusedDeletions).isBetween(1, 75 * remedy.victims);
         assertThat(events(stage, "FailedEviction")).isNotEmpty().allMatch(note -> note.contains(ANSWER));
       }
-      case HUNG_VICTIM -> assertThat(victims(stage)).isEqualTo(remedy == Remedy.RESIZE ? needed : 2 * needed);
+      case HUNG_VICTIM ->
+          assertThat(victims(stage)).isEqualTo(remedy == Remedy.RESIZE || remedy == Remedy.POD_PREEMPTION ? needed : 2 * needed);
       case NO_REPLACEMENT -> assertThat(victims(stage)).isEqualTo(needed);
     }
   }
@@ -141,7 +143,8 @@ final class FaultsScenarioTest {
     var before = new AtomicLong();
     new FullCluster(remedy).scenario.when("bindings are refused", stage -> refuseBindings(stage, "winner-0"))
         .arrives(ofJob("first", "winner-0")).after(ofMinutes(10)).when("the pod is deleted", stage -> stage.delete("winner-0"))
-        .after(ofMinutes(3)).then(stage -> before.set(victims(stage))).arrives(ofJob("first", "winner-1")).after(ofMinutes(3)).then(stage -> {
+        .after(ofMinutes(3)).then(stage -> before.set(victims(stage))).arrives(ofJob("first", "winner-1")).after(ofMinutes(3))
+        .then(stage -> {
           assertThat(victims(stage)).isEqualTo(before.get());
           assertThat(condition(stage, "winner-1")).contains("in vain", ANSWER);
         })

@@ -145,7 +145,8 @@ final class FullCluster {
           .endResources().endContainer().endSpec());
     } else if (remedy.isForGang()) {
       Stream.of(winner(0), winner(1))
-          .forEach(pod -> stage.create(remedy == Remedy.GANG_PREEMPTION ? pod.podGroupName("gang") : pod.annotation("pod-group-name", "gang")));
+          .forEach(
+              pod -> stage.create(remedy == Remedy.GANG_PREEMPTION ? pod.podGroupName("gang") : pod.annotation("pod-group-name", "gang")));
     } else {
       stage.create(winner(0));
     }

@@ -23,7 +23,8 @@ final class NeedlessEvictionsTest {
 
   @Test
   void theClaimOfAnEndedPodIsNoLongerAwaitedAfterFourMinutes() {
-    assertThat(Story.play("ended-pod-costs-a-bystander", "--until=345s", "--claim-release-delay=1h").victims()).containsExactly("bystander");
+    assertThat(Story.play("ended-pod-costs-a-bystander", "--until=345s", "--claim-release-delay=1h").victims())
+        .containsExactly("bystander");
   }
 
   @Test
@@ -34,7 +35,8 @@ final class NeedlessEvictionsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 3})
   void releasedDevicesGoToTheHigherPriority(int seconds) {
-    Story story = Story.play("released-device-goes-to-lower-priority", Story.VOLCANO, "--until=20m", "--claim-release-delay=" + seconds + "s");
+    Story story =
+        Story.play("released-device-goes-to-lower-priority", Story.VOLCANO, "--until=20m", "--claim-release-delay=" + seconds + "s");
 
     assertThat(story.victims()).isEmpty();
     assertThat(story.starts()).containsEntry("urgent", 100 + seconds);
@@ -71,7 +73,8 @@ final class NeedlessEvictionsTest {
 
   @Test
   void aPlanByHandOpensWithTheRefusalOfAdmission() {
-    assertThat(Story.berth("plan", Story.FOLDER + "plans-drain-a-workload/cluster.yaml", "--fewest-nodes").lines().findFirst().orElseThrow())
+    assertThat(
+        Story.berth("plan", Story.FOLDER + "plans-drain-a-workload/cluster.yaml", "--fewest-nodes").lines().findFirst().orElseThrow())
         .startsWith("The plan would lose a pod: admission refuses").contains("quota");
   }
 

@@ -29,7 +29,14 @@ import java.util.Set;
 
 /** A user's plugin for a resource that outlasts its pod: each node has one lease, which is released some time after its holder has ended. */
 final class NodeLeases
-    implements PreFilterPlugin, PreFilterExtensions, FilterPlugin, ReservePlugin, VictimExtensions, TrialExtensions, EnqueueExtensions {
+    implements
+      PreFilterPlugin,
+      PreFilterExtensions,
+      FilterPlugin,
+      ReservePlugin,
+      VictimExtensions,
+      TrialExtensions,
+      EnqueueExtensions {
   static final String NAME = "NodeLeases";
   static final String LABEL = "needs-lease";
   private static final StateKey.Immutable<Boolean> HOLDER_REMOVED = StateKey.ofImmutable(NAME);

@@ -223,7 +223,8 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
 
   @Override
   public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
-    List<String> settling = victimClaims.settling(nominatedNodeName).stream().filter(uid -> !isKeptByHangingPod(uid)).toList();
+    List<String> settling = victimClaims.settling(nominatedNodeName).stream()
+        .filter(uid -> !(isKeptByHangingPod(uid) && RoomTracker.of(handle).avoidsHangingPods(pod))).toList();
     if (settling.isEmpty() || !holds.needsDevices(pod, nominatedNodeName, devices.release())) {
       return PreemptionEligibility.ELIGIBLE;
     }

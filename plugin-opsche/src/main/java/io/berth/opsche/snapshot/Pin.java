@@ -49,8 +49,10 @@ public record Pin(String name, String description) {
   public static final Pin OPERATOR_MANAGED =
       new Pin("operator-managed", "has a controller of an unknown kind, and neither a disruption budget nor safe-to-evict=true");
   public static final Pin SESSION = new Pin("sessions", "is a notebook or another session, whose state a move would destroy");
-  static final Pin REPLICA_FAILURE = new Pin(NOT_REPLACED.name, "has a controller that cannot create pods (see its condition ReplicaFailure)");
-  static final Pin REPLACEMENT_MISSING = new Pin(NOT_REPLACED.name, "has a controller that has not replaced a pod which an earlier plan moved");
+  static final Pin REPLICA_FAILURE =
+      new Pin(NOT_REPLACED.name, "has a controller that cannot create pods (see its condition ReplicaFailure)");
+  static final Pin REPLACEMENT_MISSING =
+      new Pin(NOT_REPLACED.name, "has a controller that has not replaced a pod which an earlier plan moved");
   static final Pin RAY_HEAD = new Pin(OPERATOR_MANAGED.name, "is the head of a Ray cluster, whose jobs would not survive a move");
   static final Pin LEADER_OR_WORKER = new Pin(OPERATOR_MANAGED.name, "is in a LeaderWorkerSet, whose whole group would restart");
   static final Pin KUEUE = new Pin(OPERATOR_MANAGED.name, "is managed by Kueue, so its replacement would have to queue for quota");

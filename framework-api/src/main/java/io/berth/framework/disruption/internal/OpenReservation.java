@@ -229,7 +229,7 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether a victim is found to hang for the first time. */
   boolean reportHangingVictim() {
-    Optional<PodInfo> hanging = reportedInVain ? Optional.empty()
+    Optional<PodInfo> hanging = reportedInVain || !room.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
         : leaving.values().stream().filter(this::evicts).flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
             .filter(room::hangs).findFirst();
     hanging.ifPresent(pod -> reportInVain("a victim hangs in Terminating on node " + pod.nodeName()));
@@ -451,7 +451,8 @@ final class OpenReservation implements Reservation {
   private void evictionFailed(PodInfo victim, String answer) {
     String cause = "a pod on node " + victim.nodeName() + " could not be evicted: " + answer;
     waitingWinners().stream().limit(1).filter(winner -> !followsUpstream()).forEach(
-        winner -> handle.eventRecorder().event(winner, null, EventNote.warning("FailedEviction", "Evicting", cause, winner.schedulerName())));
+        winner -> handle.eventRecorder().event(winner, null,
+            EventNote.warning("FailedEviction", "Evicting", cause, winner.schedulerName())));
     if (owner == Owner.POD) {
       return;
     }

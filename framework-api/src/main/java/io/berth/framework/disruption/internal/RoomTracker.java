@@ -133,14 +133,14 @@ public final class RoomTracker implements RoomService {
     return unreleased;
   }
 
-  /**
-   * Returns whether the pod preempts exactly as in kube-scheduler: without the brake, and with any terminating pod as a victim. That is so
-   * for a pod outside of a gang, unless {@code DRAPreemption} is on or its profile has queues, backfill or plans.
-   */
+  /** Returns whether the pod preempts exactly as in kube-scheduler with its default gates, and so without the brake. */
   public boolean followsUpstream(PodInfo pod) {
-    Handle handle = handle();
-    return !handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION) && !Refusals.of(handle).isEnabledFor(pod)
-        && handle.podGroups().of(pod) == null;
+    return !handle().featureGates().enabled(FeatureGates.DRA_PREEMPTION) && !avoidsHangingPods(pod);
+  }
+
+  /** Returns whether the pod is in a gang, or its profile has queues, backfill or plans. Any other waits for a hanging pod, as upstream. */
+  public boolean avoidsHangingPods(PodInfo pod) {
+    return Refusals.of(handle()).isEnabledFor(pod) || handle().podGroups().of(pod) != null;
   }
 
   /** Returns whether the brake keeps the pod from evicting. An equal pod of another workload may evict, so the two share no answer. */

@@ -76,7 +76,8 @@ public final class Takeover {
    * @param departedPods returns {@link io.berth.framework.VictimExtensions#departedPods} of the profile for a set of nodes
    */
   public void findDeparted(String profile, Function<Set<String>, List<PodInfo>> departedPods) {
-    Set<String> nodes = handle.planning().currentSnapshot().nodes().stream().map(NodeInfo::name).collect(Collectors.toCollection(TreeSet::new));
+    Set<String> nodes =
+        handle.planning().currentSnapshot().nodes().stream().map(NodeInfo::name).collect(Collectors.toCollection(TreeSet::new));
     List<PodInfo> departed = departedPods.apply(nodes);
     departedByProfile.put(profile, departed);
     departed.forEach(

@@ -146,6 +146,7 @@ public final class UnreleasedPods {
   /** Returns up to three of the names that {@link VictimExtensions#unreleased} gives, for a message. */
   public static String inWords(List<String> resources) {
     int named = Math.min(resources.size(), 3);
-    return String.join(", ", resources.subList(0, named)) + (named < resources.size() ? " and " + (resources.size() - named) + " more" : "");
+    return String.join(", ", resources.subList(0, named))
+        + (named < resources.size() ? " and " + (resources.size() - named) + " more" : "");
   }
 }

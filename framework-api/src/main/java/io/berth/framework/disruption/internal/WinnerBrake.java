@@ -202,7 +202,8 @@ final class WinnerBrake {
   }
 
   private void measure() {
-    room.handle().metrics().gauge("berth_eviction_stopped_winners", "Workloads for which no pod is evicted after futile or refused evictions.")
+    room.handle().metrics()
+        .gauge("berth_eviction_stopped_winners", "Workloads for which no pod is evicted after futile or refused evictions.")
         .set(byWorkload.values().stream().filter(failures -> now().isBefore(failures.until)).count());
   }
 
