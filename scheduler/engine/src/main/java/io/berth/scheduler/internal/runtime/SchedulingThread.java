@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class SchedulingThread implements Executor {
   private static final int KEPT_FAILURES = 16;
 
+  private static volatile @Nullable TaskMeter meter;
+
   private final Executor executor;
   private final List<Exception> failures = new ArrayList<>();
   private final Set<Throwable> reported = Collections.newSetFromMap(new WeakHashMap<>());
@@ -35,6 +37,19 @@ public final class SchedulingThread implements Executor {
   private Runnable afterTask = () -> {};
   private Consumer<Error> onError = error -> {};
   private Consumer<PluginExceptions.Failure> onException = PluginExceptions.listener();
+
+  /** A measurement of single tasks, for benchmarks. It is called on the scheduler's thread. */
+  public interface TaskMeter {
+    /** Is called with the scheduler's time, which in a simulation is the simulated one. */
+    void taskBegins(long nanoTime);
+
+    void taskEnds();
+  }
+
+  /** Sets the meter of all schedulers in this process, so that a benchmark can measure those that a command creates. */
+  public static void meterAllTasksWith(@Nullable TaskMeter taskMeter) {
+    meter = taskMeter;
+  }
 
   /**
    * Wraps the executor.
@@ -79,6 +94,10 @@ public final class SchedulingThread implements Executor {
     tasksStarted.incrementAndGet();
     taskStart = nanoTime.getAsLong();
     busyThread = Thread.currentThread();
+    TaskMeter measuring = meter;
+    if (measuring != null) {
+      measuring.taskBegins(taskStart);
+    }
     try {
       PluginExceptions.reportingTo(onException, task);
     } catch (Exception e) {
@@ -90,6 +109,9 @@ public final class SchedulingThread implements Executor {
       busyThread = null;
     }
     afterTask.run();
+    if (measuring != null) {
+      measuring.taskEnds();
+    }
   }
 
   /** Reports the exception of a task, and keeps it for the invariants. The plugin's name is empty if it is unknown. */
