@@ -10,8 +10,7 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.GroupLosses;
-import io.berth.framework.disruption.internal.Loss;
-import io.berth.framework.disruption.internal.LossEstimates;
+import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -19,10 +18,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +32,6 @@ final class Attempt {
   final PodInfo preemptor;
   final VictimRules rules;
   private final Handle handle;
-  private final LossEstimates.@Nullable Estimate losses;
-  private final IdentityHashMap<Unit, Loss> lossByUnit = new IdentityHashMap<>(0);
   private final PreemptionEvaluator.PossibleVictims possible;
   private final VictimOrder order;
   private final Snapshot snapshot;
@@ -67,7 +64,6 @@ final class Attempt {
   Attempt(Handle handle, PodInfo preemptor, VictimRules rules, PreemptionEvaluator.PossibleVictims possible, VictimOrder order,
       Snapshot snapshot, LowestRanks lowest) {
     this.handle = handle;
-    this.losses = order.equals(VictimOrder.UPSTREAM) ? LossEstimates.of(handle).forPreemptor(preemptor, rules).orElse(null) : null;
     this.preemptor = preemptor;
     this.rules = rules;
     this.possible = possible;
@@ -80,31 +76,12 @@ final class Attempt {
   /** Returns what the choice of victims depends on beside the node and the preemptor's priority, or {@code null} if that is unknown. */
   @Nullable Object signature() {
     boolean byPriority = order.equals(VictimOrder.UPSTREAM) && possible.equals(PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY);
-    return byPriority && !ranksByLoss() && !preemptor.resizeDeferred() ? rules.signature() : null;
+    return byPriority && !preemptor.resizeDeferred() ? rules.signature() : null;
   }
 
-  /** Returns whether the preemptor's queue ranks victims of equal priority. A user's own order comes before that. */
-  boolean ranksByLoss() {
-    return losses != null;
-  }
-
-  /** See {@link LossEstimates.Estimate#keepsOrder}. */
-  boolean keepsOrder() {
-    return losses != null && losses.keepsOrder();
-  }
-
-  Loss lossOf(List<PodInfo> victims) {
-    return losses == null ? Loss.NONE : losses.of(victims);
-  }
-
-  /** Returns a negative number if the first unit has the higher priority, or else the greater loss. */
-  int compareLosses(Unit a, Unit b) {
-    int byPriority = Integer.compare(rules.rankOf(b.pods.get(0)).priority(), rules.rankOf(a.pods.get(0)).priority());
-    return byPriority != 0 || !ranksByLoss() ? byPriority : lossOfUnit(b).compareTo(lossOfUnit(a));
-  }
-
-  private Loss lossOfUnit(Unit unit) {
-    return lossByUnit.computeIfAbsent(unit, unused -> lossOf(unit.pods));
+  /** Returns the search of the preemptor's queue, if it has one. A user's own order comes before that. */
+  Optional<QueueVictims.Search> searchOfQueue() {
+    return order.equals(VictimOrder.UPSTREAM) ? QueueVictims.of(handle).searchFor(preemptor) : Optional.empty();
   }
 
   /** Returns the victims, and the members of their groups that cannot run without them. */
@@ -129,6 +106,11 @@ final class Attempt {
     List<PodInfo> lower = new ArrayList<>(node.pods());
     lower.removeIf(pod -> rules.rankOf(pod).priority() >= priority);
     return lower;
+  }
+
+  List<PodInfo> allowedVictims(NodeInfo node) {
+    return !mayHaveVictims(node) ? List.of() : possibleVictims(node).stream()
+        .filter(pod -> !pod.uid().equals(preemptor.uid()) && rules.mayEvict(pod, node) instanceof PreemptionEligibility.Eligible).toList();
   }
 
   /** Returns what may be evicted from the node, and adds the reasons of refusals to the set. */
@@ -197,7 +179,7 @@ final class Attempt {
     return requireNonNull(snapshot.node(member.nodeName()));
   }
 
-  private boolean isVictimOnItsNode(PodInfo member) {
+  boolean isVictimOnItsNode(PodInfo member) {
     NodeInfo node = snapshot.node(member.nodeName());
     return node != null
         && !member.uid().equals(preemptor.uid())
@@ -221,10 +203,6 @@ final class Attempt {
 
   /** Among equal ranks, a higher level and then more pods are more important. A user's order sees only the first pods. */
   int compareImportance(Unit a, Unit b) {
-    int byLoss = ranksByLoss() ? compareLosses(a, b) : 0;
-    if (byLoss != 0) {
-      return byLoss;
-    }
     if ((a.isCore() || b.isCore()) && order.equals(VictimOrder.UPSTREAM) && rules.rankOf(a.pods.get(0)).equals(rules.rankOf(b.pods.get(0)))
         && (a.level != b.level || a.pods.size() != b.pods.size())) {
       return a.level != b.level ? b.level - a.level : b.pods.size() - a.pods.size();

@@ -23,7 +23,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.GroupLosses;
-import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.UnreleasedPods;
@@ -43,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -56,18 +57,13 @@ import org.jspecify.annotations.Nullable;
  * pod is evicted unless the whole core then fits, and the room of all members is held as one reservation. A group that puts its core first
  * gets room for the core alone, in the cheapest placement; any other group gets upstream's choice.
  *
- * <p>For a gang of a tenant queue, the choice of nodes must not decide which jobs are lost. Its first search therefore leaves all but the
- * cheapest victims in place, and it then searches nodes again without each victim. For example, two gangs run on two nodes each. An urgent
- * gang that has first taken one node of each finds that either of them is enough.
+ * <p>The victims for a gang of a tenant queue are chosen by the queues, through {@link QueueVictims}.
  *
  * <p>Source: pkg/scheduler/framework/preemption/podgrouppreemption.go, v1.38.0-rc.0.
  */
 final class GangPreemption {
   private static final String PREFIX = "pod group preemption: ";
   private static final Duration RETRY = Duration.ofSeconds(5);
-  /** The most victims without which a gang searches its nodes again. */
-  private static final int MOST_FURTHER_SEARCHES = 8;
-
   /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
   private static final long VIOLATION = 1L << 36;
   private static final long PRIORITY = 1L << 20;
@@ -166,16 +162,20 @@ final class GangPreemption {
     }
 
     PostFilterResult run() {
-      findRemovable();
-      boolean isFutile = attempt.keepsOrder() ? removable.stream().allMatch(this::isLeaving) : removable.isEmpty();
-      PodGroupFit fit = isFutile ? null : placeWithout(removable);
+      Map<String, PodInfo> allowed = allowedVictims();
+      Optional<QueueVictims.Search> ofQueue = attempt.searchOfQueue();
+      if (ofQueue.isPresent()) {
+        return ofQueue.get().forGang(group, members, List.copyOf(allowed.values()), budgets).map(this::open).orElseGet(this::noVictims);
+      }
+      findRemovable(allowed);
+      PodGroupFit fit = removable.isEmpty() ? null : placeWithout(removable);
       if (fit != null && fit.status().isError()) {
         return new PostFilterResult(fit.status(), NominatingInfo.NOOP);
       }
       if (fit == null || !fit.status().isSuccess()) {
         return noVictims();
       }
-      Choice choice = attempt.ranksByLoss() ? keepElasticJobs(chooseByLoss(fit)) : choose(fit, removable);
+      Choice choice = choose(fit, removable);
       return choice == null ? noVictims() : open(choice);
     }
 
@@ -203,68 +203,23 @@ final class GangPreemption {
       return fitsWithout(gone, placed) ? new Choice(placed, gone) : null;
     }
 
-    /** Returns the cheapest choice that places as many members as the search without all possible victims. */
-    private @Nullable Choice chooseByLoss(PodGroupFit withoutAll) {
-      Predicate<PodGroupFit> isAsGood = fit -> fit.status().isSuccess() && fit.placed().size() >= withoutAll.placed().size();
-      List<List<Unit>> cheapest = Prefixes.shortest(tiers(), tiers -> isAsGood.test(placeWithout(lastUnits(tiers))));
-      List<Unit> units = cheapest == null ? removable : lastUnits(cheapest);
-      Choice choice = choose(units.size() == removable.size() ? withoutAll : placeWithout(units), units);
-      if (choice == null) {
-        return choose(withoutAll, removable);
-      }
-      for (Unit spared : unitsOf(choice).filter(unit -> !isLeaving(unit)).limit(MOST_FURTHER_SEARCHES).toList()) {
-        List<Unit> others = unitsOf(choice).filter(unit -> !unit.equals(spared)).toList();
-        PodGroupFit fit = placeWithout(others);
-        choice = isAsGood.test(fit) ? requireNonNullElse(choose(fit, others), choice) : choice;
-      }
-      return choice;
-    }
-
-    /** Each member of an elastic job looks cheap, but too many of them end it. So the search is repeated with only its surplus. */
-    private @Nullable Choice keepElasticJobs(@Nullable Choice first) {
-      Set<String> cores = first == null ? Set.of() : GroupLosses.coresOfEndedElasticGroups(attempt.rules, first.gone);
-      if (first == null || cores.isEmpty()) {
-        return first;
-      }
-      int highest = first.gone.stream().mapToInt(pod -> attempt.rules.rankOf(pod).priority()).max().orElseThrow();
-      removable.removeIf(unit -> !isLeaving(unit) && unit.pods().stream()
-          .anyMatch(pod -> cores.contains(pod.uid()) || overBudget.contains(pod.uid()) || attempt.rules.rankOf(pod).priority() > highest));
-      PodGroupFit fit = placeWithout(removable);
-      Choice second = fit.status().isSuccess() && fit.placed().size() >= first.placed.size() ? chooseByLoss(fit) : null;
-      return second != null && attempt.lossOf(second.gone).compareTo(attempt.lossOf(first.gone)) < 0 ? second : first;
-    }
-
-    /** Returns the removable units in runs of equal priority and loss, the cheapest first. */
-    private List<List<Unit>> tiers() {
-      List<List<Unit>> tiers = new ArrayList<>();
-      int end = removable.size();
-      for (int i = end - 1; i >= 0; i--) {
-        if (i == 0 || isLeaving(removable.get(i)) || attempt.compareLosses(removable.get(i - 1), removable.get(i)) != 0) {
-          tiers.add(removable.subList(i, end));
-          end = i;
-        }
-      }
-      return tiers;
-    }
-
-    private List<Unit> lastUnits(List<List<Unit>> cheapestTiers) {
-      return removable.subList(removable.size() - cheapestTiers.stream().mapToInt(List::size).sum(), removable.size());
-    }
-
-    /** Returns the victims of a choice, and all pods that are leaving anyway. */
-    private Stream<Unit> unitsOf(Choice choice) {
-      Set<String> gone = choice.gone.stream().map(PodInfo::uid).collect(Collectors.toSet());
-      return removable.stream().filter(unit -> isLeaving(unit) || gone.contains(unit.pods().get(0).uid()));
-    }
-
     private PostFilterResult noVictims() {
       return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
     }
 
-    private void findRemovable() {
+    private Map<String, PodInfo> allowedVictims() {
       Set<String> own = group.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
       Predicate<PodInfo> keepsDevices = keepsDevices();
       Map<String, PodInfo> allowed = new LinkedHashMap<>();
+      for (NodeInfo node : snapshot.nodes()) {
+        attempt.allowedVictims(node).stream()
+            .filter(pod -> !pod.terminating() && !handle.room().isVictim(pod) && !own.contains(pod.uid()) && !keepsDevices.test(pod))
+            .forEach(pod -> allowed.put(pod.uid(), pod));
+      }
+      return allowed;
+    }
+
+    private void findRemovable(Map<String, PodInfo> allowed) {
       List<PodInfo> going = new ArrayList<>();
       if (handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION)) {
         going.addAll(UnreleasedPods.of(handle).all());
@@ -274,13 +229,6 @@ final class GangPreemption {
         if (evicting || lowestRanks.mayHaveTerminatingPod(node, attempt.rules)) {
           node.pods().stream().filter(handle.room()::isLeaving).forEach(going::add);
         }
-        if (!attempt.mayHaveVictims(node)) {
-          continue;
-        }
-        attempt.possibleVictims(node).stream()
-            .filter(pod -> !pod.terminating() && !handle.room().isVictim(pod) && !own.contains(pod.uid()) && !keepsDevices.test(pod))
-            .filter(pod -> attempt.rules.mayEvict(pod, node) instanceof PreemptionEligibility.Eligible)
-            .forEach(pod -> allowed.put(pod.uid(), pod));
       }
       // A group with a protected member can lose only its surplus.
       Map<String, Set<String>> mayLose = new HashMap<>();
@@ -293,8 +241,7 @@ final class GangPreemption {
         }).contains(pod.uid());
       });
       removable.addAll(units(victims));
-      Comparator<Unit> byLoss = attempt::compareLosses;
-      removable.sort(byLoss
+      removable.sort(Comparator.comparingInt((Unit unit) -> attempt.rules.rankOf(unit.pods().get(0)).priority()).reversed()
           .thenComparingInt(unit -> -unit.level()).thenComparingInt(unit -> -weight(unit.pods().get(0)))
           .thenComparing(attempt::compareImportance));
       DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
@@ -415,6 +362,11 @@ final class GangPreemption {
         StartCheck.vacate(handle, trial, gone);
         return arriving.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       });
+    }
+
+    private PostFilterResult open(QueueVictims.Found found) {
+      found.awaited().forEach(pod -> leaving.add(pod.uid()));
+      return open(new Choice(found.placed(), concat(found.victims(), found.awaited())));
     }
 
     private PostFilterResult open(Choice choice) {

@@ -32,10 +32,10 @@ final class NodeTrial {
   private final NodeInfo node;
   private final NodeInfo.Edit edit;
   private final List<PodInfo> victims = new ArrayList<>();
-  private final List<Attempt.Unit> spared = new ArrayList<>();
   private Status failure = Status.SUCCESS;
   private boolean lasting = true;
   private boolean ranFilter;
+  private boolean hasPodsElsewhere;
 
   /**
    * Prepares the dry run.
@@ -74,6 +74,7 @@ final class NodeTrial {
 
   private Result run(Set<String> vetoes) {
     List<Attempt.Unit> potential = attempt.units(node, vetoes);
+    hasPodsElsewhere = attempt.sawGroups();
     lasting = !attempt.sawGroups();
     if (potential.isEmpty()) {
       return new Result.Not(because(noVictims(preemptor), vetoes));
@@ -92,6 +93,12 @@ final class NodeTrial {
       potential.sort(attempt::compareImportance);
     }
     return reprieve(potential);
+  }
+
+  /** Returns the preemptor's status without these pods, of which some may be on other nodes. */
+  Status filterWithout(List<PodInfo> pods) {
+    hasPodsElsewhere = true;
+    return remove(new Attempt.Unit(pods, "", 0)) ? filter() : failure;
   }
 
   /** Whether the result was come to without an error, and so is that of another dry run of the same. */
@@ -122,27 +129,6 @@ final class NodeTrial {
         }
       }
     }
-    Result result = reprieveInOrder(potential, protectedPods);
-    return attempt.ranksByLoss() && result instanceof Result.Fits fits && victims.size() > 1
-        ? cheaperOfBoth(fits, potential, protectedPods)
-        : result;
-  }
-
-  /** Several small victims may together lose more than the large one that was spared first. So they get the first chance to stay. */
-  private Result cheaperOfBoth(Result.Fits first, List<Attempt.Unit> potential, Set<PodInfo> protectedPods) {
-    for (Attempt.Unit unit : spared) {
-      if (!remove(unit)) {
-        return new Result.Not(failure);
-      }
-    }
-    potential.sort(Comparator.comparingInt((Attempt.Unit unit) -> attempt.rules.rankOf(unit.pods().get(0)).priority()).reversed()
-        .thenComparing(spared::contains));
-    victims.clear();
-    return reprieveInOrder(potential, protectedPods) instanceof Result.Fits second && second.cost.isBelow(first.cost)
-        && second.cost.loss().compareTo(first.cost.loss()) < 0 ? second : first;
-  }
-
-  private Result reprieveInOrder(List<Attempt.Unit> potential, Set<PodInfo> protectedPods) {
     if (!protectedPods.isEmpty()) {
       potential.sort(Comparator.comparing(unit -> Collections.disjoint(unit.pods(), protectedPods)));
     }
@@ -161,7 +147,7 @@ final class NodeTrial {
     victims.sort(attempt::compareImportance);
     int violations = protectedPods.isEmpty() ? 0 : (int) victims.stream().filter(protectedPods::contains).count();
     var candidate = new Candidate(node.name(), victims, violations);
-    return new Result.Fits(candidate, PreemptionCost.of(candidate, attempt.rules, attempt.lossOf(victims)));
+    return new Result.Fits(candidate, PreemptionCost.of(candidate, attempt.rules));
   }
 
   /** Puts each unit back that leaves the preemptor enough; the others become victims. False when something failed. */
@@ -172,7 +158,6 @@ final class NodeTrial {
         if (!add(unit)) {
           return false;
         } else if (filter().isSuccess()) {
-          spared.add(unit);
           continue;
         } else if (!remove(unit)) {
           return false;
@@ -217,7 +202,7 @@ final class NodeTrial {
   }
 
   private boolean isHere(PodInfo pod) {
-    return !attempt.sawGroups() || node.pod(pod.uid()) != null;
+    return !hasPodsElsewhere || node.pod(pod.uid()) != null;
   }
 
   /** A group's members on other nodes count for spread and affinity too. */

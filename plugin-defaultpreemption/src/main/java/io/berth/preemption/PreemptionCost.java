@@ -2,7 +2,6 @@ package io.berth.preemption;
 
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.Loss;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.util.Objects;
@@ -12,15 +11,13 @@ import java.util.Objects;
  *
  * <p>Source: pkg/scheduler/framework/preemption/preemption.go (pickOneNodeForPreemption), v1.38.0-rc.0.
  *
- * @param loss the same for all candidates, unless the preemptor has a queue
  * @param earliestStart the earliest start among the victims of the highest priority
  */
-record PreemptionCost(int pdbViolations, int highestPriority, Loss loss, int leaders, long sumOfPriorities, int victims,
-    Instant earliestStart) {
+record PreemptionCost(int pdbViolations, int highestPriority, int leaders, long sumOfPriorities, int victims, Instant earliestStart) {
   /** Makes every priority positive, so that many pods of a negative priority cost more than few. */
   private static final long OFFSET = Integer.MAX_VALUE + 1L;
 
-  static PreemptionCost of(Candidate candidate, VictimRules rules, Loss loss) {
+  static PreemptionCost of(Candidate candidate, VictimRules rules) {
     int leaders = 0;
     int highest = Integer.MIN_VALUE;
     long sum = 0;
@@ -35,7 +32,7 @@ record PreemptionCost(int pdbViolations, int highestPriority, Loss loss, int lea
         earliest = start;
       }
     }
-    return new PreemptionCost(candidate.pdbViolations(), highest, loss, leaders, sum, candidate.victims().size(), earliest);
+    return new PreemptionCost(candidate.pdbViolations(), highest, leaders, sum, candidate.victims().size(), earliest);
   }
 
   boolean isBelow(PreemptionCost other) {
@@ -43,8 +40,6 @@ record PreemptionCost(int pdbViolations, int highestPriority, Loss loss, int lea
       return pdbViolations < other.pdbViolations;
     } else if (highestPriority != other.highestPriority) {
       return highestPriority < other.highestPriority;
-    } else if (!loss.equals(other.loss)) {
-      return loss.compareTo(other.loss) < 0;
     } else if (leaders != other.leaders) {
       return leaders < other.leaders;
     } else if (sumOfPriorities != other.sumOfPriorities) {

@@ -20,7 +20,11 @@ import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,7 @@ public final class PreemptionEvaluator {
   private final VictimOrder order;
   private final PreemptionObserver observer;
   private final @Nullable PreemptionExtensions ownRules;
+  private final DisruptionBudgets budgets;
   private final PreemptorCheck preemptors;
   private final DryRun dryRun;
   private final ComingRelease comingRelease;
@@ -67,8 +72,9 @@ public final class PreemptionEvaluator {
     order = builder.order;
     observer = builder.observer;
     ownRules = builder.ownRules;
+    budgets = DisruptionBudgets.of(handle);
     preemptors = new PreemptorCheck(handle);
-    dryRun = new DryRun(handle, builder.args, DisruptionBudgets.of(handle));
+    dryRun = new DryRun(handle, builder.args, budgets);
     comingRelease = new ComingRelease(handle);
     lowestRanks = new LowestRanks(handle);
     executor = new PreemptionExecutor(handle, plugin);
@@ -133,9 +139,15 @@ public final class PreemptionEvaluator {
     if (!awaited.isEmpty()) {
       return PostFilterResult.unschedulable("waiting for ended pods to release " + UnreleasedPods.inWords(awaited) + ".");
     }
-    Candidate best = found.best();
+    var ofQueue = new QueueChoice(handle, attempt, state, statuses, budgets);
+    Optional<Candidate> chosen = found.best() == null ? Optional.empty() : ofQueue.find();
+    if (chosen.isEmpty() && ofQueue.error().isError()) {
+      return new PostFilterResult(ofQueue.error(), NominatingInfo.NOOP);
+    }
+    Candidate best = chosen.orElse(found.best());
     if (!observer.equals(PreemptionObserver.NONE)) {
-      PluginExceptions.run("", "a PreemptionObserver", () -> observer.considered(latest, found.candidates(), found.rejected(), best));
+      List<Candidate> candidates = chosen.map(it -> including(it, found.candidates())).orElse(found.candidates());
+      PluginExceptions.run("", "a PreemptionObserver", () -> observer.considered(latest, candidates, found.rejected(), best));
     }
     if (best != null) {
       return actuate(state, latest, best);
@@ -145,6 +157,14 @@ public final class PreemptionEvaluator {
     }
     String message = NoCandidates.message(latest, handle.snapshot().nodes().size(), found.reasons());
     return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR, rules.refusedBy());
+  }
+
+  /** Returns the candidates with the chosen one in the place of its node's. */
+  private static List<Candidate> including(Candidate chosen, List<Candidate> candidates) {
+    Map<String, Candidate> byNode = new LinkedHashMap<>();
+    candidates.forEach(candidate -> byNode.put(candidate.node(), candidate));
+    byNode.put(chosen.node(), chosen);
+    return byNode.values().stream().sorted(Comparator.comparing(candidate -> candidate.pdbViolations() > 0)).toList();
   }
 
   private PostFilterResult actuate(CycleState state, PodInfo pod, Candidate best) {

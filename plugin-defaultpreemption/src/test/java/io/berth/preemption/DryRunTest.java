@@ -15,11 +15,15 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.testkit.PodFixture;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -70,12 +74,29 @@ class DryRunTest {
   }
 
   @Test
-  void aPluginThatFailsWhileALargeVictimIsWeighedAgainstSmallOnesEndsThePreemptionWithItsError() {
+  void aPluginThatFailsInTheSearchOfAQueueEndsThePreemptionWithItsError() {
     int callsOfFirstChoice = 3 + 3 + 2; // all are removed and put back, and the small ones are removed again
     var bench = new Bench(PreemptionRules.UPSTREAM, new FailsAtCall(callsOfFirstChoice + 1, new AtomicInteger())).nodes(node("n1").cpu("4"))
-        .pods(pod("large").cpu("2").label("loss", "5").on("n1"));
-    Stream.of("small-1", "small-2").forEach(name -> bench.pods(pod(name).cpu("1").label("loss", "3").on("n1")));
-    new LossByLabel(false).ranksVictimsOn(bench);
+        .pods(pod("large").cpu("2").on("n1"));
+    Stream.of("small-1", "small-2").forEach(name -> bench.pods(pod(name).cpu("1").on("n1")));
+    QueueVictims.of(bench.handle).provide(new QueueVictims.Search() {
+      @Override
+      public boolean serves(PodInfo preemptor) {
+        return true;
+      }
+
+      @Override
+      public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns runs, DisruptionBudgets budgets) {
+        return Optional.of(new QueueVictims.Found(List.of(pod.withNodeName("n1")), possible, List.of()))
+            .filter(all -> runs.fits("n1", all.victims()));
+      }
+
+      @Override
+      public Optional<QueueVictims.Found> forGang(PodGroupState gang, List<PodInfo> members, List<PodInfo> possible,
+          DisruptionBudgets budgets) {
+        return Optional.empty();
+      }
+    });
 
     assertThat(bench.cycle(pod("p").priority(10).cpu("2")).status()).isError().hasReasonContaining("lost track of n1");
   }

@@ -7,7 +7,6 @@ import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.Loss;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
@@ -34,23 +33,13 @@ class PreemptionCostTest {
     return pod("victim").priority(priority).startTime(TEN.plus(Duration.ofMinutes(minutesAfterTen)));
   }
 
-  private PreemptionCost cost(Loss loss, PodFixture... victims) {
-    return PreemptionCost.of(new Candidate("n1", Stream.of(victims).map(PodFixture::info).toList(), 0), rules, loss);
-  }
-
   private PreemptionCost cost(PodFixture... victims) {
-    return cost(Loss.NONE, victims);
+    return PreemptionCost.of(new Candidate("n1", Stream.of(victims).map(PodFixture::info).toList(), 0), rules);
   }
 
   private static void assertCheaper(PreemptionCost cheaper, PreemptionCost dearer) {
     assertThat(cheaper.isBelow(dearer)).as("%s is below %s", cheaper, dearer).isTrue();
     assertThat(dearer.isBelow(cheaper)).as("%s is below %s", dearer, cheaper).isFalse();
-  }
-
-  @Test
-  void lessLostWorkCountsBeforeTheNumberOfVictims() {
-    assertCheaper(cost(new Loss(1, 0, Loss.Effect.ENDS_JOB), victim(0, 0), victim(0, 0)),
-        cost(new Loss(2, 0, Loss.Effect.ENDS_JOB), victim(0, 0)));
   }
 
   @Test

@@ -258,15 +258,19 @@ final class BackfillRun implements ThemeRun, WorldObserver {
         && prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod.pod()) <= priority) && !mayGoFirst(pod.pod(), hold);
   }
 
-  /** At equal priority, a turn yields to a gang with running members, and to an earlier job of the same queue and size. */
+  /** At equal priority, a turn yields to a running gang that has lost a member, and to an earlier job of the same queue and size. */
   private boolean mayGoFirst(Pod pod, JobHold hold) {
     if (isForLostMember(hold) || prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod) < priority)) {
       return false;
     }
-    return known().pods().stream().anyMatch(other -> PodStates.hasNode(other) && ThemeRun.areSiblings(others, pod, other))
+    return others.stream().anyMatch(theme -> theme.isOfBrokenGang(pod, member -> !isVictim(member)))
         || membersOf(hold).stream().map(PodInfo::pod).anyMatch(member -> mayBeEarlier(pod, member)
             && NaivePod.of(pod).takes().equals(NaivePod.of(member).takes())
             && others.stream().noneMatch(theme -> theme.separates(pod, member)));
+  }
+
+  private boolean isVictim(Pod pod) {
+    return others.stream().anyMatch(theme -> theme instanceof EvictionChecks evictions && evictions.wasVictim(pod));
   }
 
   private boolean mayBeEarlier(Pod pod, Pod other) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -161,6 +162,13 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   public @Nullable String gangOf(Pod pod) {
     NaiveGang gang = known().of(pod);
     return gang == null ? null : gang.name();
+  }
+
+  @Override
+  public boolean isOfBrokenGang(Pod pod, Predicate<Pod> stays) {
+    NaiveGang gang = known().of(pod);
+    return gang != null && gang.running().stream().anyMatch(member -> PodStates.hasNode(member.pod()))
+        && !gang.hasMinimum(member -> member.runs() && PodStates.hasNode(member.pod()) && stays.test(member.pod()));
   }
 
   /** The general rules ask about one pod at a time. {@link GangRestChecks} asks about members that need each other. */

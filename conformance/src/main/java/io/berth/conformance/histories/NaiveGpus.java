@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** The GPUs of pods and nodes in millionths, counted from scratch. */
 final class NaiveGpus {
   static final long ONE = NaiveCharges.ONE;
+  private static final long MOST_DEVICES_OF_A_CLAIM = 32;
 
   private final Seen seen;
   private final NaiveCharges devices;
@@ -38,6 +39,15 @@ final class NaiveGpus {
   /** Returns the least that so many units of the pod's extended resource cost. */
   long ofResource(Pod pod, long units) {
     return units > 0 && devices.hasWholeGpus(pod) ? units * ONE : 0;
+  }
+
+  /** Returns the most that the pod may be charged: a whole GPU for each device. A claim that is not allocated yet may get any number. */
+  long mostOf(Pod pod) {
+    long claimed = claimsOf(pod).map(key -> requireNonNull(claims.get(key)).getStatus())
+        .mapToLong(status -> status == null || status.getAllocation() == null ? MOST_DEVICES_OF_A_CLAIM
+            : status.getAllocation().getDevices().getResults().size())
+        .sum();
+    return (claimed + NaivePod.of(pod).takes().getOrDefault(NodeSpec.GPU, 0L)) * ONE;
   }
 
   boolean mayHaveGpus(Pod pod) {

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,7 +136,7 @@ final class NaiveQueues {
 
   /** Returns the placed pods of the pod's PodGroup that are not terminating. */
   List<Pod> members(Pod pod) {
-    return placed.values().stream().filter(other -> !other.isMarkedForDeletion() && NaiveReclaim.job(other).equals(NaiveReclaim.job(pod)))
+    return placed.values().stream().filter(other -> !other.isMarkedForDeletion() && job(other).equals(job(pod)))
         .toList();
   }
 
@@ -170,9 +171,29 @@ final class NaiveQueues {
     return NaiveShares.RESOURCES.stream().allMatch(resource -> isWithinQuota(queue, resource));
   }
 
-  /** Returns the same, and false if a pod has devices for which more than the least charge may be right. */
+  /** Returns the same, even if each pod is charged the most that may be right for its devices. */
   boolean isSurelyWithinQuota(String queue) {
-    return isWithinQuota(queue) && gpus.areExactFor(in(queue, false));
+    KaiQueue.Share share = requireNonNull(queues.get(queue)).share("gpu");
+    long most = in(queue, false).stream().mapToLong(pod -> gpus.areExactFor(List.of(pod)) ? takes(pod, "gpu") : gpus.mostOf(pod)).sum();
+    return isWithinQuota(queue) && !exceeds(most, share.quota(), "gpu") && !exceeds(most, share.limit(), "gpu");
+  }
+
+  /** Returns whether the pod's queue has no root, and it or one of its remaining ancestors is above a quota. */
+  boolean isOrphanAboveQuota(Pod pod) {
+    return isOrphan(pod) && remainingPath(pod).stream().anyMatch(queue -> {
+      List<Pod> below = placed.values().stream().filter(other -> remainingPath(other).contains(queue)).toList();
+      return isChargeUncertain(pod) || NaiveShares.RESOURCES.stream()
+          .anyMatch(resource -> exceeds(takes(below, resource), requireNonNull(queues.get(queue)).share(resource).quota(), resource));
+    });
+  }
+
+  private Set<String> remainingPath(Pod pod) {
+    Set<String> path = new HashSet<>();
+    String name = queueOf(pod);
+    while (queues.containsKey(name) && path.add(name)) {
+      name = requireNonNullElse(queues.get(name).parentQueue(), "");
+    }
+    return path;
   }
 
   private boolean isWithinQuota(String queue, String resource) {
@@ -213,6 +234,11 @@ final class NaiveQueues {
       return pods.stream().mapToLong(pod -> gpus.ofResource(pod, reader.takes(pod, resource))).sum() + gpus.of(pods.stream());
     }
     return pods.stream().mapToLong(pod -> reader.takes(pod, resource)).sum();
+  }
+
+  static String job(Pod pod) {
+    String group = groupName(pod);
+    return group == null ? pod.getMetadata().getUid() : pod.getMetadata().getNamespace() + "/" + group;
   }
 
   static @Nullable String groupName(Pod pod) {

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Division and the rules of reclaim in whole numbers, with GPUs in millionths, evaluated from scratch without the plugin's code. */
+/** Division, quotas and limits in whole numbers, with GPUs in millionths, evaluated from scratch without the plugin's code. */
 final class NaiveShares {
   static final List<String> RESOURCES = List.of("cpu", "memory", "gpu");
 
@@ -132,22 +132,16 @@ final class NaiveShares {
     });
   }
 
-  boolean mayTake(Pod asker, Pod victim, List<Pod> taken) {
-    String giver = branch(victim, asker);
-    String taker = branch(asker, victim);
-    if (tree.isProtected(victim) || PodStates.isSystemCritical(victim)) {
-      return false;
-    }
-    if (giver.isEmpty()) {
-      return tree.isOrphan(victim) || reader.isPlaceholder(victim);
-    }
-    boolean withinShare = all(r -> used(giver, r, taken) <= Math.min(limit(giver, r), Math.max(quota(giver, r), share(giver, r))));
-    boolean withinQuota = all(r -> used(giver, r, taken) <= quota(giver, r));
-    return !withinShare || (!withinQuota && all(r -> used(taker, r, List.of()) + takes(asker, r) <= quota(taker, r)));
+  /** Returns whether the victim is a preemptible borrower of what the asker's side owns. Every policy must then give it up. */
+  boolean borrowsFrom(Pod asker, Pod victim) {
+    List<String> givers = path(victim).stream().filter(queue -> !path(asker).contains(queue)).toList();
+    boolean borrows = givers.isEmpty() ? tree.isOrphan(victim) || reader.isPlaceholder(victim)
+        : givers.stream().noneMatch(queue -> all(r -> used(queue, r, List.of()) <= quota(queue, r)));
+    return borrows && !tree.isProtected(victim) && !PodStates.isSystemCritical(victim) && isSurelyOwed(asker, victim);
   }
 
   /** Returns whether the asker's side stays within all its quotas. */
-  boolean isSurelyOwed(Pod asker, Pod victim) {
+  private boolean isSurelyOwed(Pod asker, Pod victim) {
     String taker = path(victim).isEmpty() ? tree.queueOf(asker) : branch(asker, victim);
     return all(r -> used(taker, r, List.of()) + takes(asker, r) <= quota(taker, r));
   }
@@ -157,23 +151,6 @@ final class NaiveShares {
     String taker = path(victim).isEmpty() ? tree.queueOf(asker) : branch(asker, victim);
     return !isSurelyOwed(asker, victim)
         && all(r -> takes(asker, r) == 0 || used(taker, r, List.of()) + takes(asker, r) > quota(taker, r));
-  }
-
-  /** Returns whether the victim's side has at least its share of some resource afterwards. */
-  boolean keepsShare(Pod asker, Pod victim, List<Pod> taken) {
-    String giver = branch(victim, asker);
-    return giver.isEmpty() || !all(r -> used(giver, r, taken) < Math.min(limit(giver, r), Math.max(quota(giver, r), share(giver, r))));
-  }
-
-  /** With {@code leastLostWork}, a side within its quotas is promised its room, so saturations decide only about loans. */
-  boolean isBalanced(Pod asker, List<Pod> taken) {
-    return taken.stream().filter(victim -> !reader.savesWork || !isSurelyOwed(asker, victim)).allMatch(victim -> all(resource -> {
-      String giver = branch(victim, asker);
-      String taker = branch(asker, victim);
-      double saturation = (double) (used(taker, resource, taken) + takes(asker, resource)) / share(taker, resource);
-      boolean compared = takes(asker, resource) + sum(taken, giver, resource) > 0 && share(giver, resource) > 0 && saturation > 1;
-      return !compared || saturation < (double) used(giver, resource, taken) / share(giver, resource);
-    }));
   }
 
   boolean isWithinLimits(Pod asker, List<Pod> taken) {

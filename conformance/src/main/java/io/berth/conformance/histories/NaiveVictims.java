@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queues' rules about the victims of one request, for every cause, evaluated from scratch. The shares that a reclaim must also respect
- * are in {@link NaiveReclaim}.
+ * are in {@link ReclaimChecks}.
  *
  * @param minRuntimes whether minimum run times are enforced, which takes fair share
  * @param wasVictim true of pods that the scheduler may already count as leaving

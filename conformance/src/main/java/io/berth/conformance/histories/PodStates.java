@@ -6,7 +6,9 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** How far a pod has come. */
 public final class PodStates {
@@ -55,5 +57,9 @@ public final class PodStates {
 
   static boolean isSystemCritical(Pod pod) {
     return priority(pod) >= SYSTEM_CRITICAL;
+  }
+
+  static Set<String> uids(List<Pod> pods) {
+    return pods.stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
   }
 }

@@ -178,7 +178,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   private boolean leavesWithItsGroup(PodInfo victim, Candidate candidate) {
     return candidate.victims().stream()
         .anyMatch(other -> other.nodeName().equals(candidate.node())
-            && (NaiveReclaim.job(other.pod()).equals(NaiveReclaim.job(victim.pod()))
+            && (NaiveQueues.job(other.pod()).equals(NaiveQueues.job(victim.pod()))
                 || ThemeRun.areSiblings(others, other.pod(), victim.pod())));
   }
 

@@ -248,7 +248,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     KnownCluster known = requireNonNull(requireNonNull(world).known());
     EvictionChecks evictions = EvictionChecks.among(others);
     var least = new NaiveQueues(Seen.by(known), Stream.concat(known.chosen().stream(), Stream.of(pod)).toList(), requireNonNull(reader));
-    least.remove(NaiveReclaim.uids(known.pods().stream().filter(it -> it.isMarkedForDeletion() || evictions.wasVictim(it)).toList()));
+    least.remove(PodStates.uids(known.pods().stream().filter(it -> it.isMarkedForDeletion() || evictions.wasVictim(it)).toList()));
     List<PodInfo> arriving = evictions.held().stream().flatMap(promise -> promise.waiting().stream()).toList();
     var most =
         new NaiveQueues(Seen.by(known), Stream.of(known.chosen(), known.leaving(), arriving, job).flatMap(Collection::stream).toList(),
@@ -261,7 +261,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
       return false;
     }
     if (other.isEmpty()) {
-      return most.isOrphan(job.get(0).pod()); // a queue without a root only borrows
+      return most.isOrphanAboveQuota(job.get(0).pod());
     }
     return !most.isWithinQuota(other.get(other.size() - 1))
         || (own.stream().allMatch(withinQuota) && !other.stream().allMatch(most::isWithinQuota))

@@ -106,7 +106,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     judged = evictions.held().stream().filter(promise -> promise.room.isFor(reclaim.pod().uid()))
         .flatMap(promise -> promise.room.request().victims().stream()).filter(victim -> victim.cause() == EvictionCause.RECLAIM)
         .map(victim -> victim.pod().uid()).collect(Collectors.toSet());
-    named.addAll(NaiveReclaim.uids(victims));
+    named.addAll(PodStates.uids(victims));
     if (!resumed && isCertain(known)) { // an earlier scheduler has decided, on other facts
       count("reclaims compared with the rules");
       checkRules(known, reclaim, reclaimed);
@@ -115,7 +115,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     open.put(reclaim.pod().uid(), reclaim);
     winners.add(reclaim.pod().uid());
     openedAt.put(reclaim, world.time().now());
-    doubtful.addAll(NaiveReclaim.uids(victims.stream().filter(pod -> !PodStates.hasNode(pod)).toList()));
+    doubtful.addAll(PodStates.uids(victims.stream().filter(pod -> !PodStates.hasNode(pod)).toList()));
     reclaimed.forEach(rest::lost);
     require(fitsAfterwards(known, reclaim, List.of()), "reclaim", reclaim + " in vain");
     if (!calmFrom.isAfter(world.time().now()) && isUpToDate(known)) {
@@ -163,22 +163,27 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     var naive = new NaiveShares(Seen.by(known), reader, charged);
     checkShares(naive);
     require(PodStates.hasNode(asker) || naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
+    for (Pod victim : victims) {
+      List<Pod> job = membersOfJob(victim, running);
+      boolean endsJob = ThemeRun.gangOf(others, victim) == null && !job.isEmpty() && PodStates.uids(victims).containsAll(PodStates.uids(job));
+      Instant latestStart = world.time().now().minus(naive.minRuntime(asker, victim));
+      require(!endsJob || job.stream().anyMatch(pod -> !Instant.parse(pod.getMetadata().getCreationTimestamp()).isAfter(latestStart)),
+          "reclaim", reclaim + ", which ends a job that has not even existed for its minimum run time");
+    }
     if (reader.savesWork && naive.ownsItsGpus(asker)) {
       return; // shares do not decide here, and conformance/judges/promises judges the quotas
     }
     require(naive.mayAsk(asker), "reclaim", reclaim + ", but may not ask");
-    // The search by brute force knows only KAI's flat groups. GangEvictionChecks judges which members leave together.
-    boolean ofGang = victims.stream().anyMatch(victim -> ThemeRun.gangOf(others, victim) != null);
-    boolean allowed =
-        ofGang ? naive.isBalanced(asker, victims) : new NaiveReclaim(naive, running, asker, world.time().now()).allows(victims);
-    require(allowed, "reclaim", reclaim + " from forbidden victims");
     for (Pod victim : victims) {
       if (reader.savesWork && !reader.isPlaceholder(victim) && naive.isSurelyLoan(asker, victim)) {
         count("victims of loans with leastLostWork");
         require(!SharingTheme.isSession(victim), "loan", reclaim + ", which evicts a session for a loan");
-        require(naive.keepsShare(asker, victim, victims), "loan", reclaim + ", which takes a queue below its share for a loan");
       }
     }
+  }
+
+  private static List<Pod> membersOfJob(Pod pod, List<Pod> running) {
+    return running.stream().filter(other -> NaiveQueues.job(other).equals(NaiveQueues.job(pod))).toList();
   }
 
   /** Returns the pods that are placed or among the given ones, and that are not leaving. */
@@ -261,12 +266,12 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
       return;
     }
     Collection<Pod> pods = Seen.in(here).all(ResourceKind.PODS);
-    count("rests compared with all allowed reclaims");
+    count("rests searched for missed reclaims");
     List<Pod> running = pods.stream().filter(PodStates::hasNode).toList();
     var naive = new NaiveShares(Seen.in(here), reader, running);
     checkShares(naive);
     for (Pod pod : pods) {
-      long members = running.stream().filter(other -> NaiveReclaim.job(other).equals(NaiveReclaim.job(pod))).count();
+      long members = membersOfJob(pod, running).size();
       boolean asks = PodStates.waits(here, pod) && !"Never".equals(pod.getSpec().getPreemptionPolicy());
       if (asks && members + 1 >= naive.minMember(pod)) {
         checkQuota(pod, naive, running);
@@ -275,16 +280,16 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   }
 
   /**
-   * No pod within its queue's quota waits while pods that it may reclaim hold enough room. That is also so if it is within the quota only
-   * without the lower priorities of its queue. Beyond the quota, the fair share decides.
+   * No pod within its queue's quota waits while one borrower holds enough room. That is also so if it is within the quota only
+   * without the lower priorities of its queue. The judge of promises tries sets of victims.
    */
   private void checkQuota(Pod pod, NaiveShares naive, List<Pod> running) {
-    if (naive.mayAsk(pod)) {
-      count(naive.isWithinQuota(pod) ? "pods that wait at rest within their quota" : "pods that wait at rest within their share");
+    if (naive.mayAsk(pod) && naive.isWithinQuota(pod)) {
+      count("pods that wait at rest within their quota");
       checkWaiting(pod, naive, running, Set.of());
     }
     NaiveQueues queues = naive.tree();
-    Set<String> lower = NaiveReclaim.uids(running.stream().filter(other -> isSurelyPreempted(other, pod, queues)).toList());
+    Set<String> lower = PodStates.uids(running.stream().filter(other -> isSurelyPreempted(other, pod, queues)).toList());
     if (lower.isEmpty() || queues.objection(pod) != null || !PodStates.isServedBy(world, pod, DefaultPreemption.NAME)) {
       return;
     }
@@ -321,32 +326,33 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     return open.values().stream().anyMatch(reclaim -> requireNonNull(openedAt.get(reclaim)).plus(age).isBefore(world.time().now()));
   }
 
-  /** Above its quota, a pod has no claim to pods that were reclaimed before. */
   private void checkWaiting(Pod pod, NaiveShares naive, List<Pod> running, Set<String> preempted) {
     NaiveWorld seen = fit.see(world);
-    var search = new NaiveReclaim(naive, running, pod, world.time().now().minusSeconds(1));
     for (NaiveNode node : seen.nodes()) {
-      List<Pod> there = running.stream().filter(other -> node.name().equals(other.getSpec().getNodeName())).toList();
-      List<Pod> victims = search.find(there, taken -> {
-        NaiveWorld without = seen;
-        Set<String> gone = new HashSet<>(NaiveReclaim.uids(taken));
-        gone.addAll(preempted);
-        for (String uid : gone) {
-          without = without.without(uid);
+      for (Pod victim : running) {
+        boolean mayGo = node.name().equals(victim.getSpec().getNodeName()) && naive.borrowsFrom(pod, victim)
+            && membersOfJob(victim, running).size() == 1 && naive.minRuntime(pod, victim).isZero() && !mayBeProtected(victim);
+        if (mayGo && makesRoom(List.of(victim), preempted, pod, node, naive) && !makesRoom(List.of(), preempted, pod, node, naive)) {
+          world.violated("reclaim missed", "pod " + pod.getMetadata().getName() + " waits, and could reclaim "
+              + victim.getMetadata().getName() + " on node " + node.name() + (preempted.isEmpty() ? "" : " after a preemption in its queue"));
         }
-        return naive.isWithinLimits(pod, taken) && leavesHeldRoom(pod, gone)
-            && (naive.isWithinQuota(pod) || taken.stream().noneMatch(rest::wasEverPlacedAgain))
-            && (!reader.savesWork || taken.stream().allMatch(victim -> naive.isSurelyOwed(pod, victim) && !rest.mayReplaceAVictim(victim)))
-            && taken.stream().noneMatch(evictions::isBraked) && taken.stream().noneMatch(rest::mayBeProtected)
-            && themed.objection(new NaiveFit.Asked(world, Seen.in(world), gone, true), without, fit.read(pod), node)
-                == null;
-      });
-      if (victims != null) {
-        world.violated("reclaim missed", "pod " + pod.getMetadata().getName() + " waits, and could reclaim "
-            + victims.stream().map(victim -> victim.getMetadata().getName()).toList() + " on node " + node.name()
-            + (preempted.isEmpty() ? "" : " after a preemption in its queue"));
       }
     }
+  }
+
+  private boolean mayBeProtected(Pod victim) {
+    return (reader.savesWork && rest.mayReplaceAVictim(victim)) || evictions.isBraked(victim) || rest.mayBeProtected(victim);
+  }
+
+  private boolean makesRoom(List<Pod> taken, Set<String> preempted, Pod pod, NaiveNode node, NaiveShares naive) {
+    NaiveWorld without = fit.see(world);
+    Set<String> gone = new HashSet<>(PodStates.uids(taken));
+    gone.addAll(preempted);
+    for (String uid : gone) {
+      without = without.without(uid);
+    }
+    return naive.isWithinLimits(pod, taken) && leavesHeldRoom(pod, gone)
+        && themed.objection(new NaiveFit.Asked(world, Seen.in(world), gone, true), without, fit.read(pod), node) == null;
   }
 
   /** Returns whether the pod's queues admit it beside the jobs for which room is held. */

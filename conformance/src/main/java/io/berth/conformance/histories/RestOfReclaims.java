@@ -18,7 +18,6 @@ final class RestOfReclaims implements WorldObserver {
   private final Set<String> losers = new HashSet<>();
   private final Set<String> placedAgain = new HashSet<>();
   private final Set<String> everLosers = new HashSet<>();
-  private final Set<String> everPlacedAgain = new HashSet<>();
   private final Set<String> everEvicted = new HashSet<>();
   private final Set<String> placedSinceChange = new HashSet<>();
   private KnownCluster.@Nullable Told last;
@@ -50,17 +49,13 @@ final class RestOfReclaims implements WorldObserver {
     return everEvicted.contains(workload(pod)) || everLosers.contains(workload(pod));
   }
 
-  boolean wasEverPlacedAgain(Pod pod) {
-    return everPlacedAgain.contains(pod.getMetadata().getUid());
-  }
-
   /** Returns whether the scheduler has had time for a round since the last event. */
   boolean isQuiet() {
     return lastAt.plusSeconds(1).isBefore(world.time().now());
   }
 
   private static String workload(Pod pod) {
-    return Workloads.ownerKind(pod).isEmpty() ? NaiveReclaim.job(pod) : Workloads.identity(pod);
+    return Workloads.ownerKind(pod).isEmpty() ? NaiveQueues.job(pod) : Workloads.identity(pod);
   }
 
   @Override
@@ -69,7 +64,6 @@ final class RestOfReclaims implements WorldObserver {
       placedAgain.add(pod.uid());
     }
     if (everLosers.contains(workload(pod.pod()))) {
-      everPlacedAgain.add(pod.uid());
       placedSinceChange.add(pod.uid());
     }
   }

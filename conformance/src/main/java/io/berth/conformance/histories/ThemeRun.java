@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,11 @@ public interface ThemeRun {
   /** Returns the name of the pod's gang by any of the themes, or {@code null}. */
   static @Nullable String gangOf(List<ThemeRun> themes, Pod pod) {
     return themes.stream().flatMap(theme -> Stream.ofNullable(theme.gangOf(pod))).findFirst().orElse(null);
+  }
+
+  /** Returns whether members of the pod's gang run, but too few of them pass this test for its minimum. */
+  default boolean isOfBrokenGang(Pod pod, Predicate<Pod> stays) {
+    return false;
   }
 
   /** Returns the priority by which the pod preempts and is preempted, if the theme gives it another than its own. */

@@ -108,6 +108,13 @@ public final class ReclaimCheck {
     return new ReclaimCheck(job, policy, more);
   }
 
+  /** Returns a copy whose only victims are these amounts of these queues. The caller lists the ancestors too. */
+  public ReclaimCheck withTaken(List<QueueShare> queues, Function<QueueShare, ShareAmounts> amounts) {
+    Map<QueueShare, ShareAmounts> all = new HashMap<>();
+    queues.forEach(queue -> all.put(queue, amounts.apply(queue)));
+    return new ReclaimCheck(job, policy, all);
+  }
+
   /** Returns the {@link #excess} in words, or {@code null}. */
   public @Nullable String entryRefusal() {
     ShareExcess excess = excess();

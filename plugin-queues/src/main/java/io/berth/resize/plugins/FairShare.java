@@ -327,7 +327,8 @@ public final class FairShare
       RunningJobs jobs, QueuePod counted, PodInfo pod, Function<QueueInfo, @Nullable Duration> setting) {
     String queue = accounting.membership(counted).queue();
     Duration minimum = jobs.minRuntime(queue, setting, shared.args.defaultPreemptMinRuntime());
-    return minimum.isZero() || jobs.of(counted).group().isElastic(pod) ? null : jobs.protectedUntil(jobs.of(counted), minimum);
+    Instant end = minimum.isZero() ? null : jobs.protectedUntil(jobs.startOfJob(counted), minimum);
+    return end == null || jobs.of(counted).isElastic(pod) ? null : end;
   }
 
   @Override

@@ -134,7 +134,7 @@ public final class QueueCapacity
     limits = Limits.of(handle);
     OptionalQueues.of(handle).use(queues, limits);
     PlacementSurvey.enableFor(handle).use(queues, limits.held()::holdOf);
-    queues.addProfile(handle.profileName(), args.rules);
+    queues.addProfile(handle, args.rules);
     if (args.preemptAtLimit) {
       limits.preemption().enableFor(handle);
     }
@@ -444,7 +444,7 @@ public final class QueueCapacity
     if (counted == null || !queues.mayBeGroup(counted, pod.namespace()) || (gang != null && !gang.root().children().isEmpty())) {
       return null;
     }
-    VictimGroup group = new RunningJobs(queues, handle).of(counted).group();
+    VictimGroup group = new RunningJobs(queues, handle).of(counted);
     return group.minimum() > 1 || group.leaders() > 0 ? group : null;
   }
 

@@ -14,6 +14,7 @@ import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.internal.CustomLimits;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.OwnerEvents;
+import io.berth.framework.disruption.internal.RunningSearch;
 import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.internal.ActivatingGate;
@@ -144,7 +145,8 @@ final class Engine {
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
     List<Plugin> plugins = profiles.values().stream().flatMap(runner -> runner.plugins().all().stream()).toList();
-    watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, LoggerFactory.getLogger(Scheduler.class)::warn);
+    watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, RunningSearch.of(handles.get(0)),
+        LoggerFactory.getLogger(Scheduler.class)::warn);
     parts.thread().afterTask(this::beginCycleIfReady);
     parts.thread().onError(parts.health()::taskDied);
   }

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,23 +57,6 @@ public final class GroupLosses {
       of(handle, requireNonNull(rules.groupOf(members.get(0))), members).forEach(pod -> lost.putIfAbsent(pod.uid(), pod));
     }
     return List.copyOf(lost.values());
-  }
-
-  /** Returns one more victim with the pods that must leave with it, apart from the earlier victims. */
-  public static List<PodInfo> leavingWith(Handle handle, VictimGroup group, PodInfo victim, Predicate<PodInfo> isEarlierVictim) {
-    List<PodInfo> victims = Stream.concat(group.members().stream().filter(isEarlierVictim), Stream.of(victim)).toList();
-    return of(handle, group, victims).stream().filter(isEarlierVictim.negate()).toList();
-  }
-
-  /** Returns the UIDs of the members that groups with a surplus need, for those groups of which all members are victims. */
-  public static Set<String> coresOfEndedElasticGroups(VictimRules rules, List<PodInfo> victims) {
-    Set<String> lost = victims.stream().map(PodInfo::uid).collect(Collectors.toSet());
-    Set<String> seen = new HashSet<>();
-    return victims.stream().flatMap(pod -> Stream.ofNullable(rules.groupOf(pod)))
-        .filter(
-            group -> group.surplus() > 0 && seen.add(group.name()) && group.members().stream().map(PodInfo::uid).allMatch(lost::contains))
-        .flatMap(group -> group.members().stream().limit(group.members().size() - group.surplus())).map(PodInfo::uid)
-        .collect(Collectors.toSet());
   }
 
   private static void addDependents(IndexedGroup gang, PodGroupInfo node, Map<PodGroupInfo, List<PodInfo>> running, Set<String> lost) {

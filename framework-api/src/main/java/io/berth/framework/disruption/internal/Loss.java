@@ -1,8 +1,6 @@
 package io.berth.framework.disruption.internal;
 
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 
 /**
  * The harm of evicting some pods, by which tenant queues rank victims after disruption budgets and priority. Lost work decides first. It
@@ -28,7 +26,7 @@ public record Loss(double gpuSeconds, double cpuSeconds, Effect effect) implemen
   }
 
   public Loss plus(Loss other) {
-    return new Loss(gpuSeconds + other.gpuSeconds, cpuSeconds + other.cpuSeconds, Collections.max(List.of(effect, other.effect)));
+    return new Loss(gpuSeconds + other.gpuSeconds, cpuSeconds + other.cpuSeconds, effect.compareTo(other.effect) > 0 ? effect : other.effect);
   }
 
   public Loss dividedBy(double parts) {

@@ -13,17 +13,15 @@ import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.GroupWarnings;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.WeakHashMap;
 
 /** Records events about evictions on the controllers of the pods, where users look once the pods are gone. */
 public final class OwnerEvents implements RoomListener {
   private final RoomTracker room;
-  /** The owners that have had their event. A victim may be evicted after its reservation has ended. */
-  private final Map<Reservation, Set<ObjectRef<?>>> notified = new WeakHashMap<>();
+  /** For each owner that has yet to get its event, the number of its victims. A victim may be evicted after its reservation has ended. */
+  private final Map<Reservation, Map<ObjectRef<?>, Integer>> toNotify = new WeakHashMap<>();
 
   OwnerEvents(RoomTracker room) {
     this.room = room;
@@ -38,13 +36,19 @@ public final class OwnerEvents implements RoomListener {
       return;
     }
     ObjectRef<?> owner = GroupWarnings.subjectOf(victim.pod());
-    if (notified.computeIfAbsent(reservation, unused -> new HashSet<>()).add(owner)) {
-      int others = Collections.frequency(
-          request.victims().stream().map(each -> GroupWarnings.subjectOf(each.pod())).toList(), owner) - 1;
+    Integer victims = toNotify.computeIfAbsent(reservation, unused -> victimsByOwner(request)).remove(owner);
+    if (victims != null) {
+      int others = victims - 1;
       String note = "Evicting pod " + victim.pod().name() + (others > 0 ? " and " + others + " more" : "") + ": " + why(request, victim);
       String reason = request.cause().isPlan() ? "PodsEvictedByPlan" : request.cause().isPreemption() ? "PodsPreempted" : "Reclaimed";
       room.handle().eventRecorder().event(owner, EventNote.warning(reason, "Preempting", note, victim.pod().schedulerName()));
     }
+  }
+
+  private static Map<ObjectRef<?>, Integer> victimsByOwner(RoomRequest request) {
+    Map<ObjectRef<?>, Integer> counts = new HashMap<>();
+    request.victims().forEach(victim -> counts.merge(GroupWarnings.subjectOf(victim.pod()), 1, Integer::sum));
+    return counts;
   }
 
   /** A reclaim's message has the queues and their figures. */

@@ -17,6 +17,10 @@ public record VictimPrice(int lastResorts, int highestPriority, Loss loss) imple
     return new VictimPrice(lastResorts + other.lastResorts, Math.max(highestPriority, other.highestPriority), loss.plus(other.loss));
   }
 
+  public VictimPrice withLoss(Loss other) {
+    return new VictimPrice(lastResorts, highestPriority, other);
+  }
+
   public boolean isBelow(VictimPrice other) {
     return compareTo(other) < 0;
   }

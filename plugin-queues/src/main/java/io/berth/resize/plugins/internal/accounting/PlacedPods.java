@@ -45,6 +45,10 @@ public final class PlacedPods {
     }
   }
 
+  public int size() {
+    return places.size();
+  }
+
   /** Returns whether the queue itself runs a preemptible pod of a lower priority. */
   public boolean hasBelow(String queue, int priority) {
     return section(queue, true).lowerKey(priority) != null;

@@ -38,8 +38,6 @@ public final class PlannedUsage {
   private final Predicate<PodInfo> isLost;
   /** By key, oldest first. */
   private final Map<String, RoomRequest.Placement> winners = new LinkedHashMap<>();
-  /** By UID. Empty outside of a search. */
-  private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
   private final Map<String, Correction> byPodKey = new HashMap<>();
   private final Map<String, QueueUsage> corrections = new HashMap<>();
   private final Map<String, QueueUsage> reservations = new HashMap<>();
@@ -107,11 +105,11 @@ public final class PlannedUsage {
 
   /** Returns whether a placed pod, with or without a queue, is expected to leave its node. */
   public boolean isLeaving(PodInfo pod) {
-    return assumedVictims.containsKey(pod.uid()) || room.isLeaving(pod);
+    return room.isLeaving(pod);
   }
 
   public List<PodInfo> leaving() {
-    return Stream.concat(room.leavingPods().stream(), assumedVictims.values().stream()).toList();
+    return room.leavingPods();
   }
 
   /** Returns the requests on a node without its leaving pods, and with the winners of its room other than the pod. */
@@ -134,17 +132,6 @@ public final class PlannedUsage {
   public boolean isReserved(QueuePod pod) {
     RoomRequest.Placement winner = winners.get(pod.key());
     return winner != null && winner.pod().uid().equals(pod.uid());
-  }
-
-  /** Returns whether a search counts running pods as leaving just now. */
-  public boolean hasAssumedVictims() {
-    return !assumedVictims.isEmpty();
-  }
-
-  /** Counts a running pod as leaving during a search, or takes that back. */
-  public void assumeVictim(PodInfo pod, boolean leaves) {
-    assumedVictims.compute(pod.uid(), (uid, before) -> leaves ? pod : null);
-    podChanged(pod.key());
   }
 
   /** Counts a winner in its queues, or takes that back. */

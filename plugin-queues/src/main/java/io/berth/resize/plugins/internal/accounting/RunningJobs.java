@@ -1,10 +1,12 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
@@ -26,14 +28,10 @@ public final class RunningJobs {
   private final SchedulerQueues queues;
   private final Handle handle;
   private final Instant now;
-  private final Map<String, Job> byPodUid = new HashMap<>();
-
-  /**
-   * A running job.
-   *
-   * @param started when the job reached its minimum, or when its last pod started if it has not
-   */
-  public record Job(VictimGroup group, Instant started) {}
+  private final Map<String, VictimGroup> byPodUid = new HashMap<>();
+  // By the UID of a pod.
+  private final Map<String, Instant> starts = new HashMap<>();
+  private final Map<String, Instant> startsOfJobs = new HashMap<>();
 
   public RunningJobs(SchedulerQueues queues, Handle handle) {
     this.queues = queues;
@@ -41,22 +39,43 @@ public final class RunningJobs {
     this.now = handle.timers().now();
   }
 
-  public Job of(QueuePod pod) {
-    Job known = byPodUid.get(pod.uid());
+  public VictimGroup of(QueuePod pod) {
+    VictimGroup known = byPodUid.get(pod.uid());
     if (known != null) {
       return known;
     }
     List<PodInfo> pods = queues.accounting().members(pod).stream().filter(QueuePod::placed).map(queues::info)
-        .filter(member -> !member.terminating() && !handle.room().isVictim(member) && !queues.planned().isLeaving(member))
+        .filter(member -> !member.terminating() && !handle.room().isVictim(member))
         .sorted(Comparator.comparing(this::start).thenComparing(PodInfo::key)).toList();
     int min = queues.accounting().minMember(pod);
     Map<Boolean, List<PodInfo>> byLeader = pods.stream().collect(Collectors.partitioningBy(member -> queues.rank(member).leader()));
     List<PodInfo> members = Stream.of(true, false).flatMap(leader -> requireNonNull(byLeader.get(leader)).stream()).toList();
     String name = queues.info(pod).namespace() + "/" + queues.accounting().membership(pod).podGroup();
     var group = new VictimGroup(name, members, min, requireNonNull(byLeader.get(true)).size());
-    var job = new Job(group, pods.isEmpty() ? Instant.EPOCH : start(pods.get(Math.min(min, pods.size()) - 1)));
-    pods.forEach(member -> byPodUid.put(member.uid(), job));
-    return job;
+    pods.forEach(member -> byPodUid.put(member.uid(), group));
+    return group;
+  }
+
+  /** Has the groups read again, after some of their members have become victims. */
+  public void forgetGroups() {
+    byPodUid.clear();
+  }
+
+  /** Returns when the oldest running member of the pod's job started. So the replacement of a crashed worker renews no protection. */
+  public Instant startOfJob(QueuePod pod) {
+    Instant known = startsOfJobs.get(pod.uid());
+    if (known != null) {
+      return known;
+    }
+    PodGroupState gang = handle.podGroups().of(queues.info(pod));
+    boolean hasPodGroup = !queues.accounting().membership(pod).podGroup().isEmpty();
+    if (!hasPodGroup && (gang == null || (gang.root().minPods() <= 1 && gang.root().children().isEmpty()))) {
+      return start(queues.info(pod));
+    }
+    List<PodInfo> members = hasPodGroup ? of(pod).members() : requireNonNull(gang).placed();
+    Instant oldest = members.stream().map(this::start).min(Comparator.naturalOrder()).orElseGet(() -> start(queues.info(pod)));
+    members.forEach(member -> startsOfJobs.put(member.uid(), oldest));
+    return oldest;
   }
 
   /** Returns a queue's minimum run time. The nearest setting from the queue up counts. */
@@ -64,9 +83,9 @@ public final class RunningJobs {
     return queues.accounting().tree().path(queue).stream().map(setting).filter(Objects::nonNull).findFirst().orElse(fallback);
   }
 
-  /** Returns the end of the job's minimum run time, or {@code null} if that is over. */
-  public @Nullable Instant protectedUntil(Job job, Duration minimum) {
-    Instant end = job.started.plus(minimum);
+  /** Returns the end of a minimum run time, or {@code null} if that is over. */
+  public @Nullable Instant protectedUntil(Instant started, Duration minimum) {
+    Instant end = started.plus(minimum);
     return minimum.compareTo(Duration.ZERO) > 0 && end.isAfter(now) && end.isAfter(queues.horizon()) ? end : null;
   }
 
@@ -74,18 +93,23 @@ public final class RunningJobs {
     return Duration.between(start(pod), now);
   }
 
-  /** Returns when the kubelet took the pod over, else when it was bound or created. A reserved pod starts now. */
   private Instant start(PodInfo pod) {
-    if (pod.startTime() != null) {
-      return pod.startTime();
-    }
+    return starts.computeIfAbsent(pod.uid(), uid -> readStart(pod));
+  }
+
+  /**
+   * Returns when the pod was bound, by the API server's clock. Only without that does the kubelet's time count, whose clock may be wrong, and
+   * then the pod's creation. A reserved pod starts now.
+   */
+  private Instant readStart(PodInfo pod) {
     PodInfo stored = handle.pod(pod.key());
     if (stored == null || stored.nodeName().isEmpty()) {
-      return now;
+      return requireNonNullElse(pod.startTime(), now);
     }
     return Stream.ofNullable(stored.pod().getStatus()).flatMap(status -> Stream.ofNullable(status.getConditions())).flatMap(List::stream)
-        .filter(condition -> "PodScheduled".equals(condition.getType()))
+        .filter(condition -> "PodScheduled".equals(condition.getType()) && "True".equals(condition.getStatus()))
         .flatMap(condition -> parseTime(condition.getLastTransitionTime()).stream()).findFirst()
+        .or(() -> Optional.ofNullable(pod.startTime()))
         .or(() -> parseTime(stored.pod().getMetadata().getCreationTimestamp())).orElse(Instant.EPOCH);
   }
 

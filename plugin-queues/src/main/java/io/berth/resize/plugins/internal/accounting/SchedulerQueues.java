@@ -4,21 +4,22 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
-import io.berth.framework.VictimOrder;
 import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
-import io.berth.framework.disruption.internal.LossEstimates;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.Resources;
@@ -41,15 +42,13 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -69,9 +68,10 @@ public final class SchedulerQueues implements QueueListener {
   private final JobRoomInQueues jobRoom;
   private final PlannedUsage planned;
   private final PlacedPods placed = new PlacedPods(accounting);
-  private final Set<String> checkedProfiles = new HashSet<>();
+  private final Map<String, Handle> checkedProfiles = new HashMap<>();
   private final Usage<QueuePod> books;
   private final Informer<KaiQueue> queues;
+  private final Lister<ResourceClaim> claims;
   /** By the key of a PodGroup, until the group or one of its pods changes. */
   private final Map<String, Boolean> hasLeader = new HashMap<>();
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
@@ -81,6 +81,7 @@ public final class SchedulerQueues implements QueueListener {
   private final OwnerWatches owners;
   private final PodWarnings podWarnings;
   private final QueueMetrics metrics;
+  private final Counter searchesGivenUp;
   private final Batch unpublished;
   private final FindingReporter queueFindings;
   private final FindingReporter groupFindings;
@@ -113,6 +114,7 @@ public final class SchedulerQueues implements QueueListener {
     accounting.selectDevicesWith(DeviceSelectors.of(handle)::matches);
     follow(handle.informer(ResourceKind.DEVICE_CLASSES));
     follow(handle.informer(ResourceKind.RESOURCE_CLAIMS));
+    claims = handle.lister(ResourceKind.RESOURCE_CLAIMS);
     follow(handle.informer(ResourceKind.RESOURCE_SLICES));
     follow(handle.informer(ResourceKind.NODES));
     // The trimmed pod is the key, so the books report every change that matters to a queue.
@@ -120,9 +122,8 @@ public final class SchedulerQueues implements QueueListener {
     books.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     NodeConfinement.of(handle).provide(this::nodePoolOf);
-    LossEstimates.of(handle).provide((pod, rules) -> checkedProfiles.contains(pod.schedulerName()) && usesQueues(pod)
-        ? Optional.of(new Losses(this, handle, rules::groupOf))
-        : Optional.empty());
+    searchesGivenUp = handle.metrics().counter("berth_victim_searches_given_up_total",
+        "Searches for the victims of a queue's job that found none, and could not try all choices.", "cause");
   }
 
   public static SchedulerQueues of(Handle handle) {
@@ -132,7 +133,7 @@ public final class SchedulerQueues implements QueueListener {
   /** Returns the instance for a plugin that must be enabled after {@code QueueCapacity}, or throws IllegalArgumentException. */
   public static SchedulerQueues requiredBy(String plugin, Handle handle) {
     SchedulerQueues queues = of(handle);
-    if (!queues.checkedProfiles.contains(handle.profileName())) {
+    if (!queues.checkedProfiles.containsKey(handle.profileName())) {
       throw new IllegalArgumentException("profile " + handle.profileName() + ": enable QueueCapacity before " + plugin);
     }
     return queues;
@@ -167,7 +168,7 @@ public final class SchedulerQueues implements QueueListener {
   /** Returns the nodes of the pool of the pod's queue, or {@code null} if no pool confines the pod. */
   public NodeConfinement.@Nullable Rule nodePoolOf(PodInfo pod) {
     NodePools pools = NodePools.of(accounting);
-    boolean checked = !pools.named().isEmpty() && checkedProfiles.contains(pod.schedulerName());
+    boolean checked = !pools.named().isEmpty() && checkedProfiles.containsKey(pod.schedulerName());
     String queue = checked ? job(pod).membership().queue() : "";
     if (queue.isEmpty()) {
       return null;
@@ -219,10 +220,25 @@ public final class SchedulerQueues implements QueueListener {
   }
 
   /** Adds a profile that enables {@code QueueCapacity}, with its arguments. */
-  public void addProfile(String name, JobRules rules) {
-    JobRules own = rules.onlyFor(List.of(name));
+  public void addProfile(Handle profile, JobRules rules) {
+    JobRules own = rules.onlyFor(List.of(profile.profileName()));
     accounting.setRules(checkedProfiles.isEmpty() ? own : accounting.rules().and(own));
-    checkedProfiles.add(name);
+    checkedProfiles.put(profile.profileName(), profile);
+  }
+
+  /** Returns the handle of the pod's profile, or {@code null} if that does not enable {@code QueueCapacity}. */
+  public @Nullable Handle profileOf(PodInfo pod) {
+    return checkedProfiles.get(pod.schedulerName());
+  }
+
+  /** Returns whether a claim in the pod's namespace has its devices. */
+  public boolean isAllocated(PodInfo pod, String claimName) {
+    ResourceClaim claim = claims.get(pod.namespace(), claimName);
+    return claim != null && claim.getStatus() != null && claim.getStatus().getAllocation() != null;
+  }
+
+  public void searchGaveUp(EvictionCause cause) {
+    searchesGivenUp.increment(cause.toString());
   }
 
   /** Returns the job of any pod, in constant time for the pods of the cluster that can have a queue. */
@@ -254,17 +270,10 @@ public final class SchedulerQueues implements QueueListener {
     return rank(pod).priority();
   }
 
-  /** Returns the order of victims in a queue, the least important first. */
-  Comparator<PodInfo> victimOrder() {
-    return Comparator.comparing(this::rank, VictimRank.MOST_IMPORTANT_FIRST).thenComparing(VictimOrder.UPSTREAM::compare)
-        .thenComparing(PodInfo::key).reversed();
-  }
-
-  /** Returns the placed, preemptible pods of the pod's queue that have a lower priority, the cheapest victim first. */
-  public List<PodInfo> lowerInQueueOf(PodInfo pod, Losses losses) {
+  /** Returns the placed, preemptible pods of the pod's queue that have a lower priority. */
+  public List<PodInfo> lowerInQueueOf(PodInfo pod) {
     int priority = priority(pod);
-    return placed.below(job(pod).membership().queue(), priority).map(this::info).filter(other -> priority(other) < priority)
-        .sorted(losses.cheapestFirst()).toList();
+    return placed.below(job(pod).membership().queue(), priority).map(this::info).filter(other -> priority(other) < priority).toList();
   }
 
   /** Returns whether queues charge or hold the latest version of a pod. */

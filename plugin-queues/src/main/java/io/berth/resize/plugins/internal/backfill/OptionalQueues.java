@@ -16,9 +16,9 @@ import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Limits;
-import io.berth.resize.plugins.internal.limits.WaitingJob;
 import io.berth.resize.plugins.internal.reclaim.SharedFairShare;
 import io.berth.resize.plugins.internal.reclaim.Shares;
+import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.Breach;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.OwnerRef;
@@ -122,9 +122,9 @@ public final class OptionalQueues {
     return job != null && job.usesQueues() ? job.priority() : pod.priority();
   }
 
-  /** Returns whether the usage of queues includes the assumptions of a trial or of a search for victims. */
+  /** Returns whether the usage of queues includes the assumptions of a trial. */
   boolean isUsageAssumed() {
-    return handle.planning().isInTrial() || (queues != null && queues.planned().hasAssumedVictims());
+    return handle.planning().isInTrial();
   }
 
   /** Returns the pods whose devices are free in a {@link #nodeTrial}, although they are not released yet. */

@@ -14,7 +14,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.internal.formats.MinResources;
-import io.berth.resize.plugins.internal.limits.WaitingJob;
+import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
-import io.berth.resize.plugins.internal.limits.WaitingJob;
+import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,15 +2,15 @@ package io.berth.resize.plugins.internal.limits;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.plugins.internal.accounting.Losses;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
+import io.berth.resize.plugins.internal.search.Choice;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,16 +55,11 @@ public final class CheaperVictims {
    *
    * @param search repeats the search that has found them
    */
-  public @Nullable Refusal insteadOf(List<PodInfo> victims, Losses losses, Supplier<List<PodInfo>> search) {
-    Loss now = losses.of(victims);
-    List<PodInfo> later = isMuchLess(Loss.NONE, now) ? atDeadline(search) : List.of();
-    return !later.isEmpty() && highestPriority(later) <= highestPriority(victims) && isMuchLess(losses.of(later), now)
-        ? PreemptionRefusals.cheaperVictims(deadline)
-        : null;
-  }
-
-  private int highestPriority(List<PodInfo> pods) {
-    return pods.stream().mapToInt(queues::priority).max().orElseThrow();
+  public @Nullable Refusal insteadOf(Choice choice, Supplier<Optional<Choice>> search) {
+    VictimPrice now = choice.price();
+    Optional<Choice> later = isMuchLess(Loss.NONE, now.loss()) ? atDeadline(search) : Optional.empty();
+    return later.filter(other -> !other.units().isEmpty() && other.price().isBelow(now) && isMuchLess(other.price().loss(), now.loss()))
+        .map(other -> PreemptionRefusals.cheaperVictims(deadline)).orElse(null);
   }
 
   private static boolean isMuchLess(Loss later, Loss now) {

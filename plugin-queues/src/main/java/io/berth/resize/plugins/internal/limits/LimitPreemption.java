@@ -8,17 +8,20 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Ticker;
+import io.berth.resize.plugins.internal.search.Choice;
+import io.berth.resize.plugins.internal.search.StepBudget;
+import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +48,9 @@ public final class LimitPreemption implements QueueListener {
   private final Map<String, Integer> highest = new HashMap<>();
   /** The kinds of pod whose search has failed since the last change. */
   private final Set<Object> refused = new HashSet<>();
+  /** Whether a task has spent its budget. The next one goes on with the jobs that are not refused yet. */
+  private boolean isPassUnfinished;
+  private boolean hasMissedChange;
 
   LimitPreemption(Handle handle, SchedulerQueues queues, Remedies remedies) {
     this.queues = queues;
@@ -55,7 +61,13 @@ public final class LimitPreemption implements QueueListener {
   }
 
   private void searchAgain() {
-    refused.clear();
+    if (!isPassUnfinished) {
+      refused.clear();
+      hasMissedChange = false;
+    } else if (hasMissedChange) {
+      ticker.request();
+    }
+    isPassUnfinished = false;
     if (!handle.planning().isRunning()) {
       changed();
     } else if (highest.entrySet().stream().anyMatch(queue -> queues.placed().hasBelow(queue.getKey(), queue.getValue()))) {
@@ -94,6 +106,7 @@ public final class LimitPreemption implements QueueListener {
   /** Reports a change that may give a held pod victims or a node. */
   private void changed() {
     if (!waiting.isEmpty()) {
+      hasMissedChange = true;
       ticker.request();
     }
   }
@@ -125,14 +138,26 @@ public final class LimitPreemption implements QueueListener {
     List<PodInfo> pods = keys.stream().flatMap(key -> Stream.ofNullable(queues.accounting().pod(key))).filter(pod -> !pod.placed())
         .map(queues::info).toList();
     pods.forEach(this::notePriority);
-    pods.stream().filter(this::hasVictims).sorted(Comparator.comparingInt(queues::priority).reversed()).forEach(this::serve);
+    StepBudget steps = StepBudget.ofTask(queues);
+    Set<PodGroupState> gangs = new HashSet<>();
+    for (PodInfo pod : pods.stream().filter(this::hasVictims).sorted(Comparator.comparingInt(queues::priority).reversed()).toList()) {
+      PodGroupState gang = handle.podGroups().of(pod);
+      if (steps.isSpent()) {
+        isPassUnfinished = true;
+        ticker.request();
+      } else if (gang == null || gang.hasMinimum() || handle.podGroups().canBePlacedAlone(pod)) {
+        serve(pod, steps.forNextJob());
+      } else if (gangs.add(gang)) {
+        gang.missingCore().stream().min(Comparator.comparingInt(queues::priority)).filter(this::hasVictims)
+            .ifPresent(lowest -> serve(lowest, steps.forNextJob()));
+      }
+    }
   }
 
   /** A gang searches once for its whole core, as the member with the lowest priority. */
-  private void serve(PodInfo pod) {
+  private void serve(PodInfo pod, StepBudget steps) {
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null || !pod.uid().equals(Collections.min(job.core(), Comparator.comparingInt(queues::priority)).uid())
-        || job.core().stream().anyMatch(PodInfo::neverPreempts)
+    if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts)
         || Limits.of(handle).gangs().hold(pod, requireNonNull(queues.counted(pod))) == null) {
       return;
     }
@@ -143,9 +168,8 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     remedies.searchBegins(pod);
-    LimitSearch search = remedies.searchInQueue(pod);
-    LimitSearch.Result found = search.find(job);
-    if (found == null || remedies.objectionToVictims(job, pod, found, search.losses) != null
+    Choice found = remedies.searchInQueue(job, pod, steps).orElse(null);
+    if (found == null || remedies.objectionToVictims(job, pod, found, steps) != null
         || !remedies.open(found, "Preempted by " + job.name() + " at a limit of queue " + queue)) {
       refused.add(shape);
     }

@@ -11,6 +11,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.LeavingPods;
+import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.ProtectionEnds;
@@ -23,11 +24,13 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
-import io.berth.resize.plugins.internal.accounting.Losses;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
+import io.berth.resize.plugins.internal.search.Choice;
+import io.berth.resize.plugins.internal.search.StepBudget;
+import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +62,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   private final SchedulerQueues queues;
   private final Batch checks;
   private final Refusals refusals;
+  private final QueuePreemption preemption;
   // By the key of a pod.
   /** The pods whose check is due, or has met an objection. */
   private final Set<String> uncleared = new LinkedHashSet<>();
@@ -88,10 +93,9 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     this.handle = handle;
     this.queues = queues;
     this.refusals = Refusals.of(handle);
-    checks = new Batch(handle, Duration.ZERO, keys -> {
-      Map<Object, Optional<Refusal>> objectionsByShape = new HashMap<>();
-      keys.forEach(key -> check(key, objectionsByShape));
-    });
+    preemption = new QueuePreemption(handle, queues);
+    QueueVictims.of(handle).provide(preemption);
+    checks = new Batch(handle, Duration.ZERO, this::checkAll);
     RemedyOrder.of(handle).putBeforePlans(this);
     queues.ended().onRelease(this::checkAllAgain);
   }
@@ -181,7 +185,20 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
         .anyMatch(node -> PlannedUsage.mayFit(pod, node, queues.planned().requestedOn(node, pod)));
   }
 
-  private void check(String key, Map<Object, Optional<Refusal>> objectionsByShape) {
+  /** Leaves the other pods to a later task once the budget is spent. */
+  private void checkAll(Set<String> keys) {
+    Map<Object, Optional<Refusal>> objectionsByShape = new HashMap<>();
+    StepBudget steps = StepBudget.ofTask(queues);
+    for (String key : keys) {
+      if (steps.isSpent()) {
+        checks.add(key);
+      } else {
+        check(key, objectionsByShape, steps.forNextJob());
+      }
+    }
+  }
+
+  private void check(String key, Map<Object, Optional<Refusal>> objectionsByShape, StepBudget steps) {
     PodInfo pod = uncleared.remove(key) ? handle.pod(key) : null;
     if (pod == null) {
       return;
@@ -192,13 +209,15 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (job == null) {
       return;
     }
+    steps.spend((long) StepBudget.TO_REMOVE_IN_TRIAL * queues.planned().leaving().size());
     List<PodInfo> placed = job.gang() != null || mayFitWithoutLeavingPods(pod) ? placeInRoomComingFree(job) : List.of();
-    if (!placed.isEmpty() && open(new LimitSearch.Result(placed, List.of()), "")) {
+    if (!placed.isEmpty() && open(Choice.withoutVictims(placed), "")) {
       handle.activate(pod);
       return;
     }
     Refusal objection = !mayMeetObjection(pod) ? null
-        : objectionsByShape.computeIfAbsent(job.shape(queues), shape -> Optional.ofNullable(objectionToPreemption(job, pod))).orElse(null);
+        : objectionsByShape.computeIfAbsent(job.shape(queues), shape -> Optional.ofNullable(objectionToPreemption(job, pod, steps)))
+            .orElse(null);
     if (objection == null) {
       cleared.add(key);
     } else {
@@ -227,34 +246,38 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   /** Predicts the victims of the job's preemption, and returns why they should stay for now, or {@code null}. */
-  private @Nullable Refusal objectionToPreemption(WaitingJob job, PodInfo member) {
-    LimitSearch search = searchInQueue(member);
-    boolean mayWait = CheaperVictims.of(member, queues, handle)
-        .filter(rule -> rule.atDeadline(() -> searchInQueue(member)).hasMoreCandidatesThan(search)).isPresent();
-    LimitSearch.Result found = mayWait || mayOwnerObject(member) || mayNeedEndedPods(member) ? search.predict(job) : null;
+  private @Nullable Refusal objectionToPreemption(WaitingJob job, PodInfo member, StepBudget steps) {
+    boolean mayObject = mayOwnerObject(member) || mayNeedEndedPods(member) || waitForMoreVictims(member, steps).isPresent();
+    Choice found = mayObject ? searchInQueue(job, member, steps).orElse(null) : null;
     if (found == null) {
       return null;
     }
     // The dry run of a preemption would see these devices as taken.
     return !mayNeedEndedPods(member) || queues.ended().onNodesOf(found.placed()).isEmpty()
-        ? objectionToVictims(job, member, found, search.losses)
+        ? objectionToVictims(job, member, found, steps)
         : PreemptionRefusals.DEVICES_COMING_FREE;
   }
 
-  /** Returns a search among the pods of the job's queue that have a lower priority than this member. */
-  LimitSearch searchInQueue(PodInfo member) {
-    return new LimitSearch(handle, budgets, member, handle.room().victimRules(EvictionCause.PREEMPTION, member), any -> true);
+  /** Searches among the pods of the job's queue that have a lower priority than this member. */
+  Optional<Choice> searchInQueue(WaitingJob job, PodInfo member, StepBudget steps) {
+    return preemption.find(job, member, budgets, steps);
+  }
+
+  /** Returns the rule for a new job, if a minimum run time in its queue ends while it may wait. */
+  private Optional<CheaperVictims> waitForMoreVictims(PodInfo member, StepBudget steps) {
+    Supplier<Integer> possible = () -> QueuePreemption.possibleVictims(member, handle, steps).size();
+    return CheaperVictims.of(member, queues, handle).filter(rule -> rule.atDeadline(possible) > possible.get());
   }
 
   /** Returns a refusal if the job should wait for cheaper victims, or if an owner would take its room. */
-  @Nullable Refusal objectionToVictims(WaitingJob job, PodInfo member, LimitSearch.Result found, Losses losses) {
-    Refusal wait = CheaperVictims.of(member, queues, handle).map(rule -> rule.insteadOf(found.victims(), losses,
-        () -> Optional.ofNullable(searchInQueue(member).predict(job)).map(LimitSearch.Result::victims).orElse(List.of()))).orElse(null);
+  @Nullable Refusal objectionToVictims(WaitingJob job, PodInfo member, Choice found, StepBudget steps) {
+    Refusal wait =
+        waitForMoreVictims(member, steps).map(rule -> rule.insteadOf(found, () -> searchInQueue(job, member, steps))).orElse(null);
     return wait != null || owners == null ? wait : owners.objectionTo(found.placed(), found.placed(), found.victims());
   }
 
   /** Holds the room and evicts the victims, if the job would then start. */
-  boolean open(LimitSearch.Result found, String message) {
+  boolean open(Choice found, String message) {
     RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).allOrNothing(found.placed().size() > 1);
     found.placed().forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
     found.victims().forEach(victim -> request.evict(victim, message));

@@ -10,6 +10,9 @@ public final class PreemptionRefusals {
   public static final Refusal DEVICES_COMING_FREE = Refusal.of(RefusalKind.ROOM_COMING_FREE, "claims",
       "No pod is evicted for the job yet, because the devices of ended pods are being released.")
       .withClause("the devices of ended pods are being released");
+  public static final Refusal GAVE_UP = Refusal.of(RefusalKind.EVICTION_REFUSED, "search",
+      "The search for victims has given up, because there are too many choices to try; wait for pods to end, or submit a smaller job.")
+      .withClause("the search for victims has given up");
 
   private PreemptionRefusals() {}
 

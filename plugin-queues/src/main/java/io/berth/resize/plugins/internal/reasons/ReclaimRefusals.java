@@ -28,8 +28,6 @@ public final class ReclaimRefusals {
   public static final Refusal NO_GIVER = noVictims("no other queue has preemptible pods above its share");
   public static final Refusal TOO_FEW_MEMBERS = noVictims("too few of its pods wait");
   public static final Refusal NO_PLACEMENT = noVictims("it has no placement");
-  public static final Refusal NOT_FOR_ALL_MEMBERS = noVictims("the allowed evictions do not make room for all of them");
-
   private static final String NO_ROOM = "the allowed evictions make room on no node";
   private static final Comparator<Obstacle> DECIDING_FIRST = Comparator.comparing(Obstacle::kind)
       .thenComparing(obstacle -> requireNonNullElse(obstacle.until(), Instant.MAX)).thenComparing(Obstacle::subject);
@@ -60,9 +58,18 @@ public final class ReclaimRefusals {
       return noVictims(NO_ROOM);
     }
     Obstacle first = Collections.min(obstacles, DECIDING_FIRST);
-    String all = obstacles.stream().map(Obstacle::clause).distinct().sorted().collect(Collectors.joining("; ", " (", ")"));
     String sentence = "Queue " + queue + " " + predicate(first, demand.isZero() ? "room" : Figures.amount(demand));
-    return new Refusal(first.kind(), first.subject(), first.until(), sentence, NO_ROOM + all);
+    return new Refusal(first.kind(), first.subject(), first.until(), sentence, NO_ROOM + inWords(obstacles));
+  }
+
+  /** Returns the refusal of a search that has not tried all choices. The end of a protection still says most about the wait. */
+  public static Refusal gaveUp(Refusal noRoom, Collection<Obstacle> obstacles) {
+    return (noRoom.kind().isTimed() ? noRoom : PreemptionRefusals.GAVE_UP)
+        .withClause(PreemptionRefusals.GAVE_UP.clause() + (obstacles.isEmpty() ? "" : inWords(obstacles)));
+  }
+
+  private static String inWords(Collection<Obstacle> obstacles) {
+    return obstacles.stream().map(Obstacle::clause).distinct().sorted().collect(Collectors.joining("; ", " (", ")"));
   }
 
   private static String predicate(Obstacle obstacle, String amount) {

@@ -7,6 +7,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import java.util.Deque;
@@ -64,6 +65,17 @@ record AskingJob(List<Asker> members, List<Asker> core, int missing, @Nullable P
         .filter(member -> member.placed() ? !planned.isLeaving(queues.info(member)) : planned.isReserved(member)).count();
   }
 
+  /** Returns the member by whose queue and profile the job is judged. */
+  Asker first() {
+    return core.isEmpty() ? members.get(0) : core.get(0);
+  }
+
+  WaitingJob asWaiting() {
+    List<PodInfo> pods = core.stream().map(Asker::pod).toList();
+    return gang != null ? WaitingJob.ofGang(gang, pods, pods)
+        : new WaitingJob("pod " + first().pod().key(), pods, pods.subList(0, missing), null);
+  }
+
   boolean isSingle() {
     return gang == null && missing == 1;
   }
@@ -75,6 +87,6 @@ record AskingJob(List<Asker> members, List<Asker> core, int missing, @Nullable P
 
   /** Returns what the missing members add to their queues. */
   QueueAmounts demand(SchedulerQueues queues) {
-    return queues.demandOf(core.stream().limit(missing).map(Asker::pod).toList());
+    return isSingle() ? first().demand(queues, "") : queues.demandOf(core.stream().limit(missing).map(Asker::pod).toList());
   }
 }

@@ -1,7 +1,13 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.search.Choice;
+import io.berth.resize.plugins.internal.search.PricedUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The node and the victims that a search has chosen for a pod of a queue. */
@@ -9,9 +15,26 @@ public record ReclaimChoice(PodInfo pod, String queue, String node, List<Victim>
   /** A pod to evict, with the rule that allows it in words. One of the winner's own queue is preempted. */
   public record Victim(PodInfo pod, String queue, String reason, boolean isPreempted) {}
 
-  /** Returns a copy that first preempts these pods of the winner's queue. */
-  ReclaimChoice withPreempted(List<PodInfo> pods) {
-    Stream<Victim> preempted = pods.stream().map(victim -> new Victim(victim, queue, "it has a lower priority in queue " + queue, true));
-    return new ReclaimChoice(pod, queue, node, Stream.concat(preempted, victims.stream()).toList());
+  /** Divides the victims of a job among its members. Each unit goes to the member on its nodes that has the fewest so far. */
+  static List<ReclaimChoice> divide(Choice choice, AskingJob job, Map<PricedUnit, List<Victim>> explained) {
+    Map<String, String> nodes = choice.placed().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
+    List<ReclaimChoice> parts = new ArrayList<>();
+    for (Asker member : job.core()) {
+      String node = nodes.get(member.pod().uid());
+      if (node != null) {
+        parts.add(new ReclaimChoice(member.pod(), member.queue().name(), node, new ArrayList<>()));
+      }
+    }
+    Map<String, List<ReclaimChoice>> byNode = parts.stream().collect(Collectors.groupingBy(ReclaimChoice::node));
+    explained.forEach((unit, victims) -> {
+      Stream<ReclaimChoice> near = victims.stream().anyMatch(Victim::isPreempted) ? Stream.empty()
+          : unit.nodes().stream().flatMap(node -> byNode.getOrDefault(node, List.of()).stream());
+      near.min(Comparator.comparingInt(part -> part.victims.size())).orElse(parts.get(0)).victims.addAll(victims);
+    });
+    return parts;
+  }
+
+  static List<PodInfo> placed(List<ReclaimChoice> reclaims) {
+    return reclaims.stream().map(reclaim -> reclaim.pod.withNodeName(reclaim.node)).toList();
   }
 }

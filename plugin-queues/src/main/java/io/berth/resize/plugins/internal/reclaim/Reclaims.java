@@ -80,8 +80,8 @@ public final class Reclaims {
               + reclaim.queue() + " on node " + victim.pod().nodeName() + " because " + victim.reason()
               + (overBudget.contains(victim.pod().uid()) ? "; this violates its disruption budget" : "")));
     }
-    List<PodInfo> job = JobReclaim.placed(reclaims);
-    List<PodInfo> victims = JobReclaim.victims(reclaims).toList();
+    List<PodInfo> job = ReclaimChoice.placed(reclaims);
+    List<PodInfo> victims = reclaims.stream().flatMap(reclaim -> reclaim.victims().stream()).map(ReclaimChoice.Victim::pod).toList();
     Status verdict = queues.wouldStart(handle, job, victims, request);
     Refusal objection = verdict.isSuccess()
         ? shared.owners.objectionTo(job, job, victims)
@@ -116,7 +116,7 @@ public final class Reclaims {
     RoomRequest.Builder request = RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).resumed().allOrNothing(reclaims.size() > 1);
     leaving.forEach(request::await);
     reclaims.forEach(reclaim -> request.place(reclaim.pod(), reclaim.node()));
-    if (StartCheck.wouldStartAfterLeaving(handle, JobReclaim.placed(reclaims), leaving, request::await).isSuccess()) {
+    if (StartCheck.wouldStartAfterLeaving(handle, ReclaimChoice.placed(reclaims), leaving, request::await).isSuccess()) {
       handle.room().open(request.build(), new Reporter(reclaims, handle));
     }
   }
@@ -186,7 +186,7 @@ public final class Reclaims {
         Reclaim reclaim = shared.publicView.apply(choice);
         byWinner.put(reclaim.pod().uid(), new Progress(reclaim, reservation, handle));
         choice.victims().stream().filter(victim -> !victim.isPreempted())
-            .forEach(victim -> shared.replaced.reclaimed(victim.pod(), reclaim.pod()));
+            .forEach(victim -> shared.replaced.reclaimed(victim.pod(), reclaim.pod(), reservation.since()));
         handle.queueOrder().keysChanged(List.of(reclaim.pod().uid()));
         EventNote note = EventNote.normal("Reclaiming", "Preempting", reclaim.toString(), handle.profileName());
         handle.eventRecorder().event(reclaim.pod(), null, note);

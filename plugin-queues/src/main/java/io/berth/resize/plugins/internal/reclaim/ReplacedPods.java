@@ -33,8 +33,8 @@ public final class ReplacedPods {
   private final Set<String> losers = new HashSet<>();
   private final Set<String> protectedUids = new HashSet<>();
   private final Set<String> winners = new HashSet<>();
-  /** By UID, until the pod leaves or is spared. */
-  private final Set<String> victimsOfReclaims = new HashSet<>();
+  /** The time of each reclaim by its victim's UID, until the pod leaves or is spared. */
+  private final Map<String, Instant> victimsOfReclaims = new HashMap<>();
   private final Map<String, PodInfo> refusedPreemptors = new LinkedHashMap<>();
   private final List<PodInfo> released = new ArrayList<>();
   /** For each workload, the evicted pods whose replacement has not been created yet. */
@@ -48,7 +48,16 @@ public final class ReplacedPods {
    *
    * @param since when the first of them was created
    */
-  record Past(Instant since, int reclaims) {}
+  record Past(Instant since, Reclaimed reclaims) {}
+
+  /** The number of reclaims among those evictions, and the time of the first. */
+  record Reclaimed(int times, Instant first) {
+    static final Reclaimed NEVER = new Reclaimed(0, Instant.MAX);
+
+    Reclaimed againAt(Instant time) {
+      return new Reclaimed(times + 1, times == 0 ? time : first);
+    }
+  }
 
   /** Creates the record. The function returns the time from which a pod's age counts. */
   ReplacedPods(Function<PodInfo, Instant> since) {
@@ -60,9 +69,9 @@ public final class ReplacedPods {
     return past == null ? null : past.since;
   }
 
-  int earlierReclaims(PodInfo pod) {
+  Reclaimed earlierReclaims(PodInfo pod) {
     Past past = pasts.get(pod.uid());
-    return past == null ? 0 : past.reclaims;
+    return past == null ? Reclaimed.NEVER : past.reclaims;
   }
 
   boolean isProtected(PodInfo pod) {
@@ -79,8 +88,8 @@ public final class ReplacedPods {
     }
   }
 
-  void reclaimed(PodInfo victim, PodInfo winner) {
-    victimsOfReclaims.add(victim.uid());
+  void reclaimed(PodInfo victim, PodInfo winner, Instant time) {
+    victimsOfReclaims.put(victim.uid(), time);
     winners.add(winner.uid());
     losers.add(workload(victim));
   }
@@ -114,9 +123,9 @@ public final class ReplacedPods {
 
   /** An eviction and the creation of its replacement are not changes of the workload. */
   void left(PodInfo pod, boolean evicted) {
-    boolean wasReclaimed = victimsOfReclaims.remove(pod.uid());
+    Instant reclaimedAt = victimsOfReclaims.remove(pod.uid());
     if (evicted) {
-      int reclaims = earlierReclaims(pod) + (wasReclaimed ? 1 : 0);
+      Reclaimed reclaims = reclaimedAt == null ? earlierReclaims(pod) : earlierReclaims(pod).againAt(reclaimedAt);
       missing.computeIfAbsent(workload(pod), workload -> new ArrayDeque<>()).add(new Past(since.apply(pod), reclaims));
     } else {
       demandChanged();

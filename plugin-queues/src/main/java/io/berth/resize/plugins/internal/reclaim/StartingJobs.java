@@ -8,7 +8,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
-import io.berth.resize.plugins.internal.limits.WaitingJob;
 import io.berth.resize.queues.QueueUsage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -77,8 +76,7 @@ final class StartingJobs {
   }
 
   private static boolean place(AskingJob job, Trial trial) {
-    List<PodInfo> core = job.core().stream().map(Asker::pod).toList();
-    List<PodInfo> placed = new WaitingJob("", core, core, job.gang()).search(trial, node -> 0);
+    List<PodInfo> placed = job.asWaiting().search(trial, node -> 0);
     placed.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
     return !placed.isEmpty();
   }

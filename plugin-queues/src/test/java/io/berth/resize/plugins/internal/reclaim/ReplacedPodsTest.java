@@ -16,7 +16,7 @@ final class ReplacedPodsTest {
   @Test
   void protectionOutlastsAnEvictionAndItsReplacementButNotAScaleUp() {
     var pods = new ReplacedPods(pod -> Instant.EPOCH);
-    pods.reclaimed(replica("victim"), replica("winner"));
+    pods.reclaimed(replica("victim"), replica("winner"), Instant.EPOCH);
     assertThat(pods.isOfLoser(replica("placed"))).isTrue();
     pods.protect(replica("placed"));
     pods.left(replica("victim"), true);

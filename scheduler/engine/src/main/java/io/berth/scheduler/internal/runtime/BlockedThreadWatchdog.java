@@ -2,6 +2,7 @@ package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.Plugin;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.RunningSearch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -30,11 +31,13 @@ public final class BlockedThreadWatchdog {
 
   private static final Duration QUIET_TIME = Duration.ofMinutes(1);
   private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
+  private static final String ADVICE = " Read from a lister, or move the slow call into handle.blocking(...) in Permit or PreBind";
 
   private final SchedulingThread thread;
   private final Timers timers;
   private final Consumer<String> log;
   private final PluginClasses plugins;
+  private final RunningSearch search;
   private final Map<String, Instant> quietUntil = new HashMap<>();
   private final Map<String, Integer> stacksInTask = new HashMap<>();
   private long task;
@@ -43,7 +46,9 @@ public final class BlockedThreadWatchdog {
   private boolean closed;
 
   /** Creates a watchdog that is not started. The timers must run their tasks on another thread than the scheduler's. */
-  public BlockedThreadWatchdog(SchedulingThread thread, Timers timers, Collection<Plugin> plugins, Consumer<String> log) {
+  public BlockedThreadWatchdog(SchedulingThread thread, Timers timers, Collection<Plugin> plugins, RunningSearch search,
+      Consumer<String> log) {
+    this.search = search;
     this.thread = thread;
     this.timers = timers;
     this.log = log;
@@ -72,8 +77,10 @@ public final class BlockedThreadWatchdog {
     if (busy == null || time.compareTo(STUCK_AFTER) < 0) {
       return Optional.empty();
     }
-    String culprit = Stream.of(busy.getStackTrace()).map(plugins::pluginOf).filter(name -> !name.isEmpty()).findFirst()
-        .map(name -> "; it is stuck in plugin " + name).orElse("");
+    String running = search.name();
+    String culprit = !running.isEmpty() ? "; it is stuck in " + running
+        : Stream.of(busy.getStackTrace()).map(plugins::pluginOf).filter(name -> !name.isEmpty()).findFirst()
+            .map(name -> "; it is stuck in plugin " + name).orElse("");
     return Optional.of("the scheduler's thread has not answered for " + time.toSeconds() + " s" + culprit);
   }
 
@@ -94,27 +101,33 @@ public final class BlockedThreadWatchdog {
     start();
   }
 
-  /** Blames the innermost plugin: a PostFilter plugin may be running another plugin's Filter. */
+  /** Blames a search, which calls many plugins, or else the innermost plugin: a PostFilter plugin may be running another plugin's Filter. */
   private void inspect(List<StackTraceElement> stack) {
+    String running = search.name();
+    if (!running.isEmpty()) {
+      report(running, STACKS_FOR_A_PLUGIN, "", stack);
+      return;
+    }
     for (int i = 0; i < stack.size(); i++) {
       String plugin = plugins.pluginOf(stack.get(i));
       if (!plugin.isEmpty()) {
-        report("plugin " + plugin, STACKS_FOR_A_PLUGIN, stack.subList(0, i + 1));
+        report("plugin " + plugin, STACKS_FOR_A_PLUGIN, ADVICE, stack.subList(0, i + 1));
         return;
       }
     }
-    report("a task", STACKS_FOR_OTHER_CODE, stack);
+    report("a task", STACKS_FOR_OTHER_CODE, ADVICE, stack);
   }
 
-  private void report(String culprit, int threshold, List<StackTraceElement> stack) {
+  private void report(String culprit, int threshold, String advice, List<StackTraceElement> stack) {
     Instant now = timers.now();
     if (stacksInTask.merge(culprit, 1, Integer::sum) < threshold || now.isBefore(quietUntil.getOrDefault(culprit, Instant.MIN))) {
       return;
     }
+    quietUntil.values().removeIf(now::isAfter);
     quietUntil.put(culprit, now.plus(QUIET_TIME));
     log.accept(
         culprit + " is blocking the scheduler's thread, which has been busy for about " + GoDuration.format(PERIOD.multipliedBy(samples))
-            + "; no other pod is scheduled meanwhile. Read from a lister, or move the slow call into handle.blocking(...) in Permit or "
-            + "PreBind" + stack.stream().map(frame -> "\n\tat " + frame).collect(Collectors.joining()));
+            + "; no other pod is scheduled meanwhile." + advice
+            + stack.stream().map(frame -> "\n\tat " + frame).collect(Collectors.joining()));
   }
 }

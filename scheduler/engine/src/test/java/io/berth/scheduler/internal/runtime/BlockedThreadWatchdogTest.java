@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Plugin;
+import io.berth.framework.disruption.internal.RunningSearch;
 import io.berth.testkit.FakeTimers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +18,8 @@ class BlockedThreadWatchdogTest {
   private final SchedulingThread thread = new SchedulingThread(Runnable::run);
   private final List<String> log = new ArrayList<>();
   private final Slow plugin = new Slow("Inventory", time);
-  private final BlockedThreadWatchdog watchdog = new BlockedThreadWatchdog(thread, time, List.of(plugin), log::add);
+  private final RunningSearch search = new RunningSearch();
+  private final BlockedThreadWatchdog watchdog = new BlockedThreadWatchdog(thread, time, List.of(plugin), search, log::add);
 
   private record Slow(String name, FakeTimers time) implements Plugin {
     void callService(Duration duration) {
@@ -33,6 +35,18 @@ class BlockedThreadWatchdogTest {
 
     thread.execute(() -> plugin.callService(ofSeconds(90)));
     assertThat(log).hasSize(2);
+  }
+
+  @Test
+  void aSlowSearchIsNamedWithItsJobInsteadOfThePluginsThatItCalls() {
+    thread.measureBy(time);
+    watchdog.start();
+    thread.execute(() -> log.add(search.run("the search for the victims of gang team/train", () -> {
+      plugin.callService(ofSeconds(11));
+      return watchdog.stuck().orElseThrow();
+    })));
+    assertThat(log).hasSize(2).allSatisfy(line -> assertThat(line).contains("the search for the victims of gang team/train")
+        .doesNotContain("plugin Inventory", "handle.blocking"));
   }
 
   @Test

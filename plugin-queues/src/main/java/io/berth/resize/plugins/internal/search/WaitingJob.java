@@ -1,4 +1,4 @@
-package io.berth.resize.plugins.internal.limits;
+package io.berth.resize.plugins.internal.search;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
@@ -10,9 +10,11 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.Membership;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the job in words, such as {@code gang team/train}; no other job has the same
  * @param pods the pending pods to choose from
  * @param core the pods that the job's queues must admit together
- * @param gang the pod group, or {@code null} if one pod is placed alone
+ * @param gang the pod group, or {@code null} if the pods are placed one by one
  */
 public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @Nullable PodGroupState gang) {
   /** Returns the job of a pod, or {@code null} if the pod does not wait, or if more room would not help it. */
@@ -32,13 +34,30 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
     }
     PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
     if (gang == null) {
-      return new WaitingJob("pod " + pod.key(), List.of(pod), List.of(pod), null);
+      return ofPod(pod);
     }
     List<PodInfo> core = gang.hasMinimum() ? List.of(pod) : gang.missingCore();
     List<PodInfo> pods = gang.pending().stream().filter(member -> waitsForRoom(member, handle)).toList();
     return core.isEmpty() || !core.stream().allMatch(member -> waitsForRoom(member, handle))
         ? null
-        : new WaitingJob("gang " + gang.root().name(), pods, core, gang);
+        : ofGang(gang, pods, core);
+  }
+
+  public static WaitingJob ofPod(PodInfo pod) {
+    return new WaitingJob("pod " + pod.key(), List.of(pod), List.of(pod), null);
+  }
+
+  public static WaitingJob ofGang(PodGroupState gang, List<PodInfo> pods, List<PodInfo> core) {
+    return new WaitingJob("gang " + gang.root().name(), pods, core, gang);
+  }
+
+  public boolean isSingle() {
+    return gang == null && core.size() == 1;
+  }
+
+  /** Returns whether the job is a placed pod that needs room to grow. */
+  boolean isResize() {
+    return head().resizeDeferred();
   }
 
   /** A pod with a request of its own has its room already. */
@@ -54,7 +73,7 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
   }
 
   /** Returns a value that is equal for jobs whose searches for victims have the same result. */
-  Object shape(SchedulerQueues queues) {
+  public Object shape(SchedulerQueues queues) {
     Membership member = queues.job(head()).membership();
     return gang != null ? name
         : List.of(member.queue(), member.preemptible(), queues.priority(head()), queues.demandOf(core), PodShape.of(head().pod()));
@@ -66,8 +85,22 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
       PodGroupFit fit = gang.search(trial, pods, nodeCost);
       return fit.status().isSuccess() ? fit.placed() : List.of();
     }
-    return trial.fits(head(), trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).entrySet().stream()
+    if (isSingle()) {
+      return cheapestNode(head(), trial, nodeCost).map(head()::withNodeName).stream().toList();
+    }
+    List<PodInfo> placed = new ArrayList<>();
+    for (PodInfo pod : pods) {
+      if (placed.size() < core.size()) {
+        cheapestNode(pod, trial, nodeCost).filter(node -> trial.place(pod, node).isSuccess()).map(pod::withNodeName).ifPresent(placed::add);
+      }
+    }
+    placed.forEach(trial::remove);
+    return placed.size() == core.size() ? placed : List.of();
+  }
+
+  private static Optional<String> cheapestNode(PodInfo pod, Trial trial, ToLongFunction<String> nodeCost) {
+    return trial.fits(pod, trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).entrySet().stream()
         .filter(node -> node.getValue().isSuccess()).map(Map.Entry::getKey)
-        .min(Comparator.comparingLong(nodeCost).thenComparing(Comparator.naturalOrder())).map(head()::withNodeName).stream().toList();
+        .min(Comparator.comparingLong(nodeCost).thenComparing(Comparator.naturalOrder()));
   }
 }

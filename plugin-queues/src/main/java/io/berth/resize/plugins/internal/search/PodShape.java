@@ -1,4 +1,4 @@
-package io.berth.resize.plugins.internal.limits;
+package io.berth.resize.plugins.internal.search;
 
 import static java.util.Objects.requireNonNullElse;
 

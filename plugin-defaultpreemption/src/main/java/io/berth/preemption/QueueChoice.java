@@ -1,0 +1,114 @@
+package io.berth.preemption;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Code;
+import io.berth.framework.CycleState;
+import io.berth.framework.Handle;
+import io.berth.framework.NodeToStatus;
+import io.berth.framework.Status;
+import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Has the tenant queues choose the node and the victims of a pod, once the {@link DryRun} has shown that preemption can help it. Their search
+ * runs the filters through this class, so plugins see the same calls as in any other preemption.
+ */
+final class QueueChoice implements QueueVictims.DryRuns {
+  private final Handle handle;
+  private final Attempt attempt;
+  private final CycleState state;
+  private final NodeToStatus statuses;
+  private final DisruptionBudgets budgets;
+  private final List<PodInfo> possible = new ArrayList<>();
+  private final Map<String, List<PodInfo>> leavingByNode = new LinkedHashMap<>();
+  private Status error = Status.SUCCESS;
+
+  QueueChoice(Handle handle, Attempt attempt, CycleState state, NodeToStatus statuses, DisruptionBudgets budgets) {
+    this.handle = handle;
+    this.attempt = attempt;
+    this.state = state;
+    this.statuses = statuses;
+    this.budgets = budgets;
+  }
+
+  /** Returns the choice, if the preemptor has a queue. */
+  Optional<Candidate> find() {
+    return attempt.searchOfQueue().flatMap(search -> {
+      listPossibleVictims();
+      return search.forPod(attempt.preemptor, possible, this, budgets);
+    }).map(this::asCandidate).filter(found -> !found.victims().isEmpty());
+  }
+
+  /** Returns the last error of a plugin, or success. */
+  Status error() {
+    return error;
+  }
+
+  /** Lists the pods of the nodes on which preemption may help, and the other members of their groups. */
+  private void listPossibleVictims() {
+    Set<String> groups = new HashSet<>();
+    for (NodeInfo node : statuses.nodesForStatusCode(Code.UNSCHEDULABLE)) {
+      for (PodInfo pod : attempt.allowedVictims(node)) {
+        if (handle.room().isLeaving(pod)) {
+          leavingByNode.computeIfAbsent(node.name(), unused -> new ArrayList<>()).add(pod);
+        } else {
+          possible.add(pod);
+          VictimGroup group = attempt.rules.groupOf(pod);
+          if (group != null && groups.add(group.name())) {
+            group.members().stream().filter(member -> !mayHelpOn(member.nodeName()) && attempt.isVictimOnItsNode(member))
+                .forEach(possible::add);
+          }
+        }
+      }
+    }
+  }
+
+  /** As upstream, the victims include the terminating pods whose room the preemptor needs. */
+  private Candidate asCandidate(QueueVictims.Found found) {
+    String node = found.placed().get(0).nodeName();
+    List<PodInfo> leaving = leavingByNode.getOrDefault(node, List.of());
+    List<PodInfo> victims = Prefixes.spareEach(leaving, withLeaving(node, found.victims()), gone -> fitsWithout(node, gone));
+    DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
+    int violations = (int) found.victims().stream().filter(pod -> account.take(pod) != null).count();
+    return new Candidate(node, victims.stream().sorted(attempt::compareImportance).toList(), violations);
+  }
+
+  @Override
+  public List<PodInfo> leaving() {
+    return leavingByNode.values().stream().flatMap(List::stream).toList();
+  }
+
+  @Override
+  public boolean mayHelpOn(String node) {
+    return statuses.get(node).code() == Code.UNSCHEDULABLE;
+  }
+
+  @Override
+  public boolean fits(String node, List<PodInfo> victims) {
+    return fitsWithout(node, withLeaving(node, victims));
+  }
+
+  private List<PodInfo> withLeaving(String node, List<PodInfo> victims) {
+    return Stream.concat(victims.stream(), leavingByNode.getOrDefault(node, List.of()).stream()).toList();
+  }
+
+  private boolean fitsWithout(String node, List<PodInfo> gone) {
+    NodeInfo info = requireNonNull(handle.snapshot().node(node));
+    Status status = new NodeTrial(handle.runner(), attempt, budgets, state.copy(), info).filterWithout(gone);
+    error = status.isError() ? status : error;
+    return status.isSuccess();
+  }
+}

@@ -1,0 +1,119 @@
+package io.berth.resize.plugins.internal.limits;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.Snapshot;
+import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
+import io.berth.resize.plugins.internal.search.Choice;
+import io.berth.resize.plugins.internal.search.CycleTrials;
+import io.berth.resize.plugins.internal.search.Inventory;
+import io.berth.resize.plugins.internal.search.PlanningTrials;
+import io.berth.resize.plugins.internal.search.StepBudget;
+import io.berth.resize.plugins.internal.search.Trials;
+import io.berth.resize.plugins.internal.search.VictimRule;
+import io.berth.resize.plugins.internal.search.VictimSearch;
+import io.berth.resize.plugins.internal.search.WaitingJob;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Offers the lower priorities of a job's own queue to the {@link VictimSearch}, for {@code DefaultPreemption} and at a limit. */
+public final class QueuePreemption implements QueueVictims.Search {
+  private final Handle handle;
+  private final SchedulerQueues queues;
+
+  QueuePreemption(Handle handle, SchedulerQueues queues) {
+    this.handle = handle;
+    this.queues = queues;
+  }
+
+  /** Returns the running pods of the member's queue that it may preempt. */
+  public static List<PodInfo> possibleVictims(PodInfo member, Handle handle, StepBudget steps) {
+    VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, member);
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    int priority = rules.rankOf(member).priority();
+    return SchedulerQueues.of(handle).lowerInQueueOf(member).stream().filter(pod -> {
+      steps.spend(1);
+      NodeInfo node = snapshot.node(pod.nodeName());
+      return node != null && !pod.terminating() && !handle.room().isVictim(pod) && rules.rankOf(pod).priority() < priority
+          && rules.mayEvict(pod, node) instanceof PreemptionEligibility.Eligible;
+    }).toList();
+  }
+
+  /** Searches in a task of its own. The job counts on the lower priorities of its queue that are leaving, however long they take. */
+  Optional<Choice> find(WaitingJob job, PodInfo member, @Nullable DisruptionBudgets budgets, StepBudget steps) {
+    Map<String, PodInfo> leaving = new LinkedHashMap<>();
+    Remedies.leavingSoon(handle).forEach(pod -> leaving.put(pod.uid(), pod));
+    queues.lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
+    Inventory inventory = newInventory(member, handle.planning().currentSnapshot(), budgets, steps);
+    var trials = new PlanningTrials(inventory, job, List.copyOf(leaving.values()), steps);
+    return search(inventory, job, possibleVictims(member, handle, steps), trials, steps);
+  }
+
+  @Override
+  public boolean serves(PodInfo preemptor) {
+    return queues.profileOf(preemptor) != null && queues.usesQueues(preemptor);
+  }
+
+  @Override
+  public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns dryRuns, DisruptionBudgets budgets) {
+    StepBudget steps = StepBudget.ofTask(queues);
+    Inventory inventory = newInventory(pod, handle.snapshot(), budgets, steps);
+    return search(inventory, WaitingJob.ofPod(pod), possible, new CycleTrials(handle.room(), pod, dryRuns, steps), steps)
+        .map(choice -> new QueueVictims.Found(choice.placed(), choice.victims(), List.of()));
+  }
+
+  /** With {@code leastLostWork} an evicted job keeps its place, so a gang without possible victims takes no room of leaving pods either. */
+  @Override
+  public Optional<QueueVictims.Found> forGang(PodGroupState gang, List<PodInfo> members, List<PodInfo> possible,
+      DisruptionBudgets budgets) {
+    List<PodInfo> leaving = queues.planned().leaving();
+    List<PodInfo> core = gang.neededWith(members.get(0));
+    if (core.isEmpty() || (possible.isEmpty() && (queues.savesWork() || leaving.isEmpty()))) {
+      return Optional.empty();
+    }
+    StepBudget steps = StepBudget.ofTask(queues);
+    var job = WaitingJob.ofGang(gang, members, core);
+    Inventory inventory = newInventory(job.head(), handle.planning().currentSnapshot(), budgets, steps);
+    return search(inventory, job, possible, new PlanningTrials(inventory, job, leaving, steps), steps).map(choice -> {
+      Set<String> nodes = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+      List<PodInfo> here = leaving.stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
+      boolean needsOthers = here.size() < leaving.size()
+          && new PlanningTrials(inventory, job, here, steps).confirm(choice.placed(), choice.victims()).isEmpty();
+      List<PodInfo> awaited = new ArrayList<>(needsOthers ? leaving : here);
+      awaited.addAll(queues.ended().onNodesOf(choice.placed()));
+      return new QueueVictims.Found(choice.placed(), choice.victims(), awaited);
+    });
+  }
+
+  private Inventory newInventory(PodInfo member, Snapshot snapshot, @Nullable DisruptionBudgets budgets, StepBudget steps) {
+    Handle profile = requireNonNullElse(queues.profileOf(member), handle);
+    return new Inventory(profile, snapshot, budgets, DisruptionBudgets.Purpose.PREEMPTION, steps);
+  }
+
+  private Optional<Choice> search(Inventory inventory, WaitingJob job, List<PodInfo> possible, Trials trials, StepBudget steps) {
+    VictimSearch.Result result = VictimSearch.find(inventory, job, inventory.unitsWithin(possible), VictimRule.PREEMPTION, trials, steps);
+    if (result.gaveUp() && !handle.planning().isInTrial()) {
+      queues.searchGaveUp(EvictionCause.PREEMPTION);
+      job.pods().forEach(member -> Refusals.of(handle).record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));
+    }
+    return Optional.ofNullable(result.choice());
+  }
+}

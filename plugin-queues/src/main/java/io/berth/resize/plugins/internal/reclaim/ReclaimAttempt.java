@@ -1,0 +1,253 @@
+package io.berth.resize.plugins.internal.reclaim;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.internal.ProtectionEnds;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.ReclaimCheck;
+import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.ShareExcess;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.limits.QueuePreemption;
+import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
+import io.berth.resize.plugins.internal.search.Choice;
+import io.berth.resize.plugins.internal.search.PlanningTrials;
+import io.berth.resize.plugins.internal.search.PricedUnit;
+import io.berth.resize.plugins.internal.search.RunningPod;
+import io.berth.resize.plugins.internal.search.StepBudget;
+import io.berth.resize.plugins.internal.search.VictimSearch;
+import io.berth.resize.plugins.internal.search.WaitingJob;
+import io.berth.resize.queues.CapacityCheck;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueuePod;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The attempt of one job to reclaim. It puts up to three offers to the {@link VictimSearch}, and takes the first result: the units of other
+ * queues; the same, of which those of the job's siblings {@linkplain Entitlement free quota}; and these together with the lower priorities of
+ * its own queue. If that last choice has only own victims, it is left to the plugins that preempt.
+ */
+final class ReclaimAttempt {
+  private final SharedFairShare shared;
+  private final SchedulerQueues queues;
+  private final Givers givers;
+  private final StartingJobs starting;
+  private final AskingJob job;
+  private final StepBudget steps;
+
+  /** The result of an attempt. */
+  sealed interface Outcome {}
+
+  /**
+   * A choice, with each member's part of it.
+   *
+   * @param metProtection whether a protection that ends by time has kept any unit out of the search
+   */
+  record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection) implements Outcome {}
+
+  /**
+   * The reasons why there is no reclaim alone, and none together with a preemption.
+   *
+   * @param lacksVictims whether the job is entitled to a reclaim alone
+   */
+  record Refused(Refusal alone, boolean lacksVictims, Refusal withPreemption) implements Outcome {
+    Refused(Refusal alone) {
+      this(alone, false, Refusal.NOT_NEEDED);
+    }
+  }
+
+  ReclaimAttempt(SharedFairShare shared, Givers givers, StartingJobs starting, AskingJob job, StepBudget steps) {
+    this.shared = shared;
+    this.queues = shared.queues;
+    this.givers = givers;
+    this.starting = starting;
+    this.job = job;
+    this.steps = steps;
+  }
+
+  Outcome run() {
+    boolean held = job.members().get(0).heldByOwnQueue();
+    if (!job.isComplete()) {
+      return new Refused(held ? Refusal.NOT_NEEDED : ReclaimRefusals.TOO_FEW_MEMBERS);
+    }
+    Outcome alone = held ? new Refused(Refusal.NOT_NEEDED) : reclaimAlone();
+    if (!(alone instanceof Refused refused) || !(held || refused.alone.isNeeded())) {
+      return alone;
+    }
+    Outcome mixed = reclaimWithPreemption();
+    return mixed instanceof Refused too ? new Refused(refused.alone, refused.lacksVictims, too.alone) : mixed;
+  }
+
+  private Outcome reclaimAlone() {
+    Entitlement plain = entitlement(Entitlement.Scope.NONE);
+    Outcome outcome = search(plain, List.of());
+    boolean lacksVictims = outcome instanceof Refused refused && refused.lacksVictims;
+    return lacksVictims && borrowsOnlyThroughSiblings(plain.check())
+        && search(entitlement(Entitlement.Scope.SIBLINGS), List.of()) instanceof Found found ? found : outcome;
+  }
+
+  Entitlement entitlement(Entitlement.Scope scope) {
+    return new Entitlement(shared, starting, job.first(), job.demand(queues), scope);
+  }
+
+  private boolean borrowsOnlyThroughSiblings(ReclaimCheck check) {
+    QueueShare leaf = job.first().queue();
+    if (!shared.args.savesWork() || leaf.path().size() == 1
+        || shared.limits.gangs().standingOf(job.first().pod()).borrowing().contains(leaf.name())) {
+      return false;
+    }
+    return queues.placed().queuesWithPreemptible().flatMap(name -> Stream.ofNullable(shared.shares.byName().get(name)))
+        .filter(other -> shared.shares.inSamePool(leaf, other) && !leaf.branchApartFrom(other).equals(leaf))
+        .anyMatch(other -> check.isLoanFrom(other) && !check.isGuaranteed(other, ShareAmounts.ZERO));
+  }
+
+  /** A job preempts with its lowest priority. */
+  private Outcome reclaimWithPreemption() {
+    Asker lowest = Collections.min(job.core(), Comparator.comparingInt(asker -> queues.priority(asker.pod())));
+    Entitlement mixed = entitlement(Entitlement.Scope.OWN_QUEUE);
+    List<PricedUnit> own = mayPreempt(lowest) && mayReclaimWithoutLowerPriorities(lowest, mixed) ? ownUnits(lowest) : List.of();
+    return own.isEmpty() ? new Refused(Refusal.NOT_NEEDED) : search(mixed, own);
+  }
+
+  /** A job that a bound holds preempts only with {@code preemptAtLimit}. */
+  private boolean mayPreempt(Asker lowest) {
+    PodInfo pod = lowest.pod();
+    return !lowest.isResize() && lowest.hasLowerPriorities(queues) && !pod.neverPreempts()
+        && job.core().stream().anyMatch(member -> shared.backlog.hasTriedToPreempt(member.pod()))
+        && (shared.limits.preemption().hasVictims(pod) || shared.limits.gangs().hold(pod, lowest.counted()) == null);
+  }
+
+  private boolean mayReclaimWithoutLowerPriorities(Asker lowest, Entitlement mixed) {
+    List<QueuePod> lower = queues.placed().below(lowest.queue().name(), queues.priority(lowest.pod())).toList();
+    steps.read(lower.size());
+    ReclaimCheck check = mixed
+        .checkAtBest(lower.stream().map(pod -> queues.accounting().demand(pod, pod.node())).reduce(QueueAmounts.ZERO, QueueAmounts::plus));
+    return check.excess() == null && !givers.allowedBy(check).isEmpty();
+  }
+
+  private List<PricedUnit> ownUnits(Asker lowest) {
+    if (lowest.handle().room().victimRules(EvictionCause.PREEMPTION, lowest.pod())
+        .mayPreempt() instanceof PreemptionEligibility.NotEligible) {
+      return List.of();
+    }
+    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest.pod(), lowest.handle(), steps);
+    return givers.inventory.unitsWithin(possible.stream().filter(pod -> !shared.reclaims.failedToEvict(pod)).toList()).stream()
+        .filter(unit -> unit.queue().equals(job.first().queue().name())).toList();
+  }
+
+  /** Returns whether the attempt may get as far as a search, whose refusal also holds for equal pods. */
+  boolean mayBeShared() {
+    return (job.first().hasLowerPriorities(queues) || entitlement(Entitlement.Scope.NONE).check().excess() == null)
+        && refusalOf(job.first()) == null;
+  }
+
+  /** Returns why the job may not ask at all, or {@code null}. */
+  private @Nullable Refusal entryRefusal(ReclaimCheck check) {
+    Refusal ofFirst = refusalOf(job.first());
+    ShareExcess excess = ofFirst == null ? check.excess() : null;
+    return excess == null ? ofFirst : ReclaimRefusals.of(excess);
+  }
+
+  private @Nullable Refusal refusalOf(Asker member) {
+    if (member.pod().neverPreempts()) {
+      return ReclaimRefusals.NEVER_PREEMPTS;
+    }
+    if (member.isResize() && queues.planned().isLeaving(member.pod())) {
+      return ReclaimRefusals.BEING_EVICTED;
+    }
+    return member.rules().mayPreempt() instanceof PreemptionEligibility.NotEligible not ? ReclaimRefusals.of(not) : null;
+  }
+
+  private Outcome search(Entitlement entitlement, List<PricedUnit> own) {
+    QueueAmounts ownCharges = own.stream().flatMap(unit -> unit.pods().stream()).distinct().map(RunningPod::charge)
+        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    ReclaimCheck atBest = entitlement.checkAtBest(ownCharges);
+    Optional<Refusal> atEntry = Optional.ofNullable(entryRefusal(atBest))
+        .or(() -> job.core().stream().limit(job.missing()).skip(1).flatMap(member -> Stream.ofNullable(refusalOf(member))).findFirst());
+    if (atEntry.isPresent()) {
+      return new Refused(atEntry.get());
+    }
+    steps.spend(shared.shares.byName().size());
+    var offer = new ReclaimOffer(shared, givers, job.first(), atBest);
+    offer.firstEnd().ifPresent(this::retryAt);
+    var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, steps);
+    List<PricedUnit> units = offer.units();
+    steps.read(units.size());
+    List<PodInfo> leaving = queues.planned().leaving();
+    if ((leaving.isEmpty() || entitlement.preempts()) && units.stream().noneMatch(rule::mayEvict)) {
+      return noRoom(offer);
+    }
+    WaitingJob waiting = job.asWaiting();
+    var trials = new PlanningTrials(givers.inventory, waiting, leaving, steps);
+    if (!entitlement.preempts() && fitsAlready(waiting, trials)) {
+      return new Refused(Refusal.NOT_NEEDED);
+    }
+    units.addAll(own);
+    VictimSearch.Result result = VictimSearch.find(givers.inventory, waiting, units, rule, trials, steps);
+    Choice choice = result.choice();
+    if (choice == null) {
+      return result.gaveUp() ? gaveUp(offer) : noRoom(offer);
+    }
+    if (hasCheaperUnit(offer.yielding(), choice)) {
+      units.addAll(offer.yielding());
+      choice = cheaperOf(choice, VictimSearch.find(givers.inventory, waiting, units, rule, trials, steps).choice());
+    }
+    return entitlement.preempts() && choice.units().stream().allMatch(rule::isPreempted) ? new Refused(Refusal.NOT_NEEDED)
+        : new Found(choice, ReclaimChoice.divide(choice, job, rule.explain(choice)), offer.firstEnd().isPresent() || !own.isEmpty());
+  }
+
+  private static boolean hasCheaperUnit(List<PricedUnit> units, Choice choice) {
+    return units.stream().anyMatch(unit -> unit.price().loss().compareTo(choice.price().loss()) < 0);
+  }
+
+  /** An earned protection yields to a greater loss, and not to a higher priority. */
+  private static Choice cheaperOf(Choice respecting, @Nullable Choice yielding) {
+    return yielding != null && yielding.price().isBelow(respecting.price())
+        && yielding.price().loss().compareTo(respecting.price().loss()) < 0 ? yielding : respecting;
+  }
+
+  private void retryAt(Instant end) {
+    Handle handle = job.first().handle();
+    if (!handle.planning().isInTrial()) {
+      shared.ticker.requestAt(end);
+      ProtectionEnds.of(handle).reportProtection(end);
+    }
+  }
+
+  private boolean fitsAlready(WaitingJob waiting, PlanningTrials trials) {
+    Asker first = job.first();
+    if (!waiting.isSingle()) {
+      steps.spend((long) StepBudget.TO_PLACE_IN_TRIAL * job.missing() + givers.inventory.snapshot().nodes().size());
+      return shared.limits.gangs().hold(first.pod(), first.counted()) == null
+          && !queues.nodeTrial(trial -> waiting.search(trial, node -> 0)).isEmpty();
+    }
+    CapacityCheck capacity = queues.planned().newCapacityCheck();
+    return trials.statusesOf(first.pod()).entrySet().stream()
+        .anyMatch(node -> node.getValue().isSuccess() && (first.isResize() || capacity.hold(first.counted(), node.getKey()) == null));
+  }
+
+  private Refused gaveUp(ReclaimOffer offer) {
+    queues.searchGaveUp(EvictionCause.RECLAIM);
+    return new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, offer.obstacles()), true, Refusal.NOT_NEEDED);
+  }
+
+  private Refused noRoom(ReclaimOffer offer) {
+    PodGroupState gang = job.gang();
+    if (gang != null && gang.root().hasTopology() && job.first().handle().planning().trial(gang::placements).isEmpty()) {
+      return new Refused(ReclaimRefusals.NO_PLACEMENT);
+    }
+    Refusal refusal = !offer.hasGivers() ? ReclaimRefusals.NO_GIVER
+        : ReclaimRefusals.noRoom(job.first().queue().name(), job.demand(queues), offer.obstacles());
+    return new Refused(refusal, true, Refusal.NOT_NEEDED);
+  }
+}

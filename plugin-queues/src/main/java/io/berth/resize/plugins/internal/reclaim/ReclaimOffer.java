@@ -1,0 +1,152 @@
+package io.berth.resize.plugins.internal.reclaim;
+
+import io.berth.framework.disruption.internal.Loss;
+import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.ReclaimCheck;
+import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.QuotaStanding;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.plugins.internal.reasons.Obstacle;
+import io.berth.resize.plugins.internal.search.LostWork;
+import io.berth.resize.plugins.internal.search.PricedUnit;
+import io.berth.resize.plugins.internal.search.VictimSet;
+import io.berth.resize.queues.QueueInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The units of other queues that one job may reclaim, at the prices that they have for it. A configured minimum run time keeps a job out of
+ * the offer. The protection that a job has earned by being reclaimed yields if the other victims would lose far more. If there are no
+ * other victims, it holds.
+ *
+ * <p>For example, a job of eight GPUs was first reclaimed an hour ago, and has just started again. It costs twice those eight GPU-hours. So it
+ * is evicted again instead of a job that would lose 160, but after ten hours that other job goes.
+ */
+final class ReclaimOffer {
+  private static final int FACTOR_OF_EARNED_PROTECTION = 2;
+
+  private final SharedFairShare shared;
+  private final Givers givers;
+  private final Asker asker;
+  private final ChainedReclaims chains;
+  private final Set<Obstacle> obstacles = new LinkedHashSet<>();
+  private final Map<QueueShare, List<PricedUnit>> unprotected = new LinkedHashMap<>();
+  private final List<PricedUnit> yielding = new ArrayList<>();
+  private Instant firstEnd = Instant.MAX;
+
+  /**
+   * Lists the units.
+   *
+   * @param check the rules in the best case for the job
+   */
+  ReclaimOffer(SharedFairShare shared, Givers givers, Asker asker, ReclaimCheck check) {
+    this.shared = shared;
+    this.givers = givers;
+    this.asker = asker;
+    chains = new ChainedReclaims(shared, givers, unprotected);
+    givers.allowedBy(check).forEach(queue -> unprotected.put(queue, unprotectedIn(queue, check)));
+  }
+
+  private List<PricedUnit> unprotectedIn(QueueShare queue, ReclaimCheck check) {
+    boolean visits = shared.strays.visitorsOf(asker.queue()).test(queue);
+    Givers.Stock stock = givers.of(queue, !visits && shared.args.savesWork() && check.isLoanFrom(queue));
+    if (stock.hasLongRunning()) {
+      obstacles.add(Obstacle.TOO_MUCH_WORK);
+    }
+    Duration ofQueue = minRuntimeIn(queue);
+    RunningJobs running = givers.inventory.running();
+    List<PricedUnit> units = new ArrayList<>();
+    for (Givers.Entry entry : stock.entries()) {
+      Instant endInQueue = running.protectedUntil(entry.started(), ofQueue);
+      if (endInQueue != null && !endInQueue.isBefore(firstEnd)) {
+        break; // the other jobs are younger still
+      }
+      boolean isInPool = !visits || entry.unit().pods().stream().anyMatch(pod -> shared.strays.runsInPoolOf(asker.queue(), pod.info()));
+      if (isInPool && !isProtected(entry, ofQueue)) {
+        units.add(entry.unit());
+      }
+    }
+    return units;
+  }
+
+  private boolean isProtected(Givers.Entry entry, Duration ofQueue) {
+    RunningJobs running = givers.inventory.running();
+    Duration configured = entry.unit().queues().size() == 1 ? ofQueue
+        : Collections.max(entry.unit().queues().stream().map(givers::shareOf).map(this::minRuntimeIn).toList());
+    Instant configuredEnd = running.protectedUntil(entry.started(), configured);
+    Instant earnedEnd = entry.earned().compareTo(configured) > 0 ? running.protectedUntil(entry.started(), entry.earned()) : null;
+    Instant end = earnedEnd != null ? earnedEnd : configuredEnd;
+    if (end == null) {
+      return false;
+    }
+    obstacles.add(earnedEnd != null ? Obstacle.earnedProtection(end) : Obstacle.minRuntime(end));
+    firstEnd = end.isBefore(firstEnd) ? end : firstEnd;
+    if (configuredEnd == null) {
+      yielding.add(atPriceOfProtection(entry));
+    }
+    return true;
+  }
+
+  private PricedUnit atPriceOfProtection(Givers.Entry entry) {
+    PricedUnit unit = entry.unit();
+    Duration paying = Duration.between(entry.firstReclaim(), asker.handle().timers().now());
+    Loss protection = LostWork.of(unit.charge(), paying.multipliedBy(FACTOR_OF_EARNED_PROTECTION), Loss.Effect.ENDS_JOB);
+    return unit.withLoss(Collections.max(List.of(unit.price().loss(), protection)));
+  }
+
+  private Duration minRuntimeIn(QueueShare queue) {
+    QueueShare giver = shared.shares.inSamePool(asker.queue(), queue) ? queue.branchApartFrom(asker.queue()) : queue;
+    String branch = ReclaimCheck.isOrphan(queue) ? "" : giver.name();
+    return givers.inventory.running().minRuntime(branch, QueueInfo::reclaimMinRuntime, shared.args.defaultReclaimMinRuntime());
+  }
+
+  /** Returns the protections that have stood in the way so far, for the job's message. The rule adds its own. */
+  Set<Obstacle> obstacles() {
+    return obstacles;
+  }
+
+  Loss furtherLoss(VictimSet victims) {
+    return shared.args.savesWork() ? chains.furtherLoss(victims) : Loss.NONE;
+  }
+
+  boolean hasGivers() {
+    return !unprotected.isEmpty();
+  }
+
+  /** Returns the earliest end of a protection that is in the way. */
+  Optional<Instant> firstEnd() {
+    return Optional.of(firstEnd).filter(Instant.MAX::isAfter);
+  }
+
+  /** Returns the units that only an earned protection keeps. */
+  List<PricedUnit> yielding() {
+    return yielding;
+  }
+
+  /** Returns the units without any protection. */
+  List<PricedUnit> units() {
+    List<PricedUnit> all = new ArrayList<>();
+    unprotected.forEach((queue, units) -> all.addAll(
+        !shared.args.savesWork() || units.isEmpty() || ReclaimCheck.isOrphan(queue) ? units : ownersLast(queue, chains.priced(queue))));
+    return all;
+  }
+
+  /** A queue within its quota gives only where the quotas of a parent's children exceed its own, and then as a last resort. */
+  private List<PricedUnit> ownersLast(QueueShare queue, List<PricedUnit> units) {
+    ShareAmounts used = ShareAmounts.of(shared.queues.planned().of(queue.name()).allocated());
+    if (QuotaStanding.borrowedBy(queue.queue(), used, used) != null) {
+      return units;
+    }
+    Predicate<PricedUnit> borrows = unit -> QuotaStanding.borrowedBy(queue.queue(), used, ShareAmounts.of(unit.charge())) != null;
+    return units.stream().map(unit -> borrows.test(unit) ? unit : unit.withLastResorts(unit.pods().size())).toList();
+  }
+}

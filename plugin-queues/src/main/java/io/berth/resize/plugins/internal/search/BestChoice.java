@@ -1,0 +1,32 @@
+package io.berth.resize.plugins.internal.search;
+
+import io.berth.framework.disruption.internal.VictimPrice;
+import org.jspecify.annotations.Nullable;
+
+/** The cheapest allowed choice so far in one topology domain. Of equal choices, the first stays. */
+final class BestChoice {
+  private final VictimRule rule;
+  private @Nullable Choice choice;
+
+  BestChoice(VictimRule rule) {
+    this.rule = rule;
+  }
+
+  @Nullable Choice get() {
+    return choice;
+  }
+
+  /** Under KAI's rules the order of queues has made the first choice, and only a budget is a reason for another. */
+  boolean isDearerThan(VictimPrice price) {
+    return choice == null || (rule.putsGiversFirst() ? price.lastResorts() < choice.price().lastResorts() : price.isBelow(choice.price()));
+  }
+
+  /** Spares the needless victims of a draft that makes room, and keeps it if it is then allowed and cheaper. */
+  void spareAndCompare(Draft draft) {
+    draft.spare(draft::makesRoom);
+    if (isDearerThan(draft.victims.price()) && draft.isAllowed()) {
+      Choice spared = draft.toChoice(draft.table.placement());
+      choice = isDearerThan(spared.price()) && rule.holdsAfterRestarts(spared) ? spared : choice;
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.berth.resize.plugins.internal.search;
+
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.model.PodInfo;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/** Answers the questions of a search by the dry runs of a single pod's cycle, in which it outranks the nominations of lower priorities. */
+public record CycleTrials(RoomService room, PodInfo pod, QueueVictims.DryRuns dryRuns, StepBudget steps) implements Trials {
+  @Override
+  public List<PodInfo> leaving() {
+    return dryRuns.leaving();
+  }
+
+  @Override
+  public boolean leavesRoomOf(PodInfo winner) {
+    return room.isHeldAgainst(winner, pod);
+  }
+
+  @Override
+  public Predicate<String> usableNodes(PodInfo member) {
+    return dryRuns::mayHelpOn;
+  }
+
+  @Override
+  public int placesOn(String node, List<PodInfo> members, List<PodInfo> victims) {
+    steps.spend(1L + victims.size());
+    return dryRuns.fits(node, victims) ? 1 : 0;
+  }
+
+  @Override
+  public List<PodInfo> confirm(List<PodInfo> proposed, List<PodInfo> victims) {
+    return proposed.subList(0, placesOn(proposed.get(0).nodeName(), proposed, victims));
+  }
+
+  /** A pod in its cycle is within its limits, so victims on other nodes cannot help it. */
+  @Override
+  public List<PodInfo> placeAnywhere(List<PodInfo> victims, ToLongFunction<String> nodeCost) {
+    return List.of();
+  }
+}

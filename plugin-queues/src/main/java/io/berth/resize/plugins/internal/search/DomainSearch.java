@@ -1,0 +1,178 @@
+package io.berth.resize.plugins.internal.search;
+
+import io.berth.framework.disruption.internal.VictimPrice;
+import io.berth.framework.model.NodeInfo;
+import io.berth.resize.queues.QueueResource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The search on the table of one topology domain, such as a rack. A job without a required topology has one domain with all nodes. */
+final class DomainSearch {
+  private final Offer offer;
+  private final List<JobNeeds.Kind> kinds;
+  private final List<NodeInfo> nodes;
+  private final Draft draft;
+  private final BestChoice best;
+  /** Whether the rule has stopped the run that takes the cheapest places. */
+  private boolean cheapestFailed;
+  /** Whether further work can find nothing new. */
+  private boolean isSettled;
+
+  DomainSearch(Offer offer, List<JobNeeds.Kind> kinds, List<NodeInfo> nodes, @Nullable Trials filters, StepBudget steps) {
+    this.offer = offer;
+    this.kinds = kinds;
+    this.nodes = nodes;
+    this.draft = new Draft(offer, new NodeTable(offer.needs, kinds, nodes, filters, steps), steps);
+    this.best = new BestChoice(offer.rule);
+  }
+
+  private Draft newCountingDraft() {
+    return new Draft(offer, new NodeTable(offer.needs, kinds, nodes, null, draft.steps), draft.steps);
+  }
+
+  @Nullable Choice best() {
+    return best.get();
+  }
+
+  /** Returns whether the search has found nothing, although a choice may exist. */
+  boolean hasGivenUp() {
+    return best.get() == null && !isSettled;
+  }
+
+  VictimPrice guessPrice() {
+    return new GreedyChoice(newCountingDraft(), GreedyChoice.Preference.CHEAPEST).guessPrice();
+  }
+
+  /** Returns whether the job would lack places even if all units left. */
+  boolean isHopeless() {
+    Draft all = newCountingDraft();
+    Iterator<String> names = all.table.nodes().iterator();
+    while (names.hasNext() && !all.table.seatsEachKind()) {
+      offer.on(names.next()).stream().filter(unit -> !all.victims.covers(unit)).forEach(all::add);
+    }
+    return !all.table.seatsEachKind();
+  }
+
+  /**
+   * Looks for any allowed choice. The cheapest places may use up the surplus of a queue, which closes all other nodes that it runs on. So
+   * a second run takes the places that use least of what each queue can still give.
+   */
+  void findAllowedChoice() {
+    run(GreedyChoice.Preference.CHEAPEST);
+    cheapestFailed = best.get() == null;
+    if (cheapestFailed) {
+      isSettled = isHopeless() || offer.mostThatQueuesCanGive() < draft.table.lackingInAll();
+      if (!isSettled && !isOnePod()) {
+        run(GreedyChoice.Preference.byWeight(this::partOfSurplus));
+      }
+    }
+  }
+
+  private void run(GreedyChoice.Preference preference) {
+    if (new GreedyChoice(draft, preference).complete()) {
+      best.spareAndCompare(draft);
+    }
+    draft.clear();
+  }
+
+  private double partOfSurplus(Cover cover) {
+    QueueResource scarce = offer.needs.scarce();
+    double part = 0;
+    for (PricedUnit unit : cover.units()) {
+      double left = offer.surpluses().getOrDefault(unit.queue(), 0.0) - draft.victims.takenFrom(unit.queue()).get(scarce).doubleValue();
+      part += left > unit.size(scarce) ? unit.size(scarce) / left : 1;
+    }
+    return part;
+  }
+
+  private boolean isOnePod() {
+    return kinds.size() == 1 && kinds.get(0).members().size() == 1;
+  }
+
+  /** Looks for a cheaper choice, or for a first one, as long as the budget lasts. */
+  void improve(StepBudget budget) {
+    if (isSettled || budget.isSpent() || !best.isDearerThan(VictimPrice.FREE)) {
+      return;
+    }
+    List<PricedUnit> anywhere = offer.helpingAnywhere();
+    if (isOnePod() && anywhere.isEmpty()) {
+      tryAllOnEachNode(budget);
+      return;
+    }
+    List<PricedUnit> units = Stream.concat(offer.on(draft.table.nodes()).stream(), anywhere.stream()).distinct().toList();
+    otherPreferences(units).stream().takeWhile(unused -> !budget.isSpent()).forEach(this::run);
+    isSettled = tryAll(units, newCountingDraft(), budget.quarterOfRest());
+    if (!isSettled) {
+      exchangeLargeUnits(units, budget);
+    }
+  }
+
+  private boolean tryAll(List<PricedUnit> units, Draft withAllRemaining, StepBudget budget) {
+    return units.size() <= AllChoices.MOST_UNITS && new AllChoices(draft, withAllRemaining, units, best, budget).tryAll();
+  }
+
+  /** The victims of one pod share a node. Once the nodes have been compared, only the best is worth another look. */
+  private void tryAllOnEachNode(StepBudget budget) {
+    Choice found = best.get();
+    Draft withAllRemaining = newCountingDraft();
+    isSettled = true;
+    for (String node : found == null ? draft.table.nodes() : Set.of(found.placed().get(0).nodeName())) {
+      isSettled &= !budget.isSpent() && tryAll(offer.on(node), withAllRemaining, budget.quarterOfRest());
+    }
+  }
+
+  private List<GreedyChoice.Preference> otherPreferences(List<PricedUnit> units) {
+    List<GreedyChoice.Preference> preferences = new ArrayList<>();
+    if (units.stream().anyMatch(unit -> unit.price().highestPriority() < highestPriority())) {
+      preferences.add(leastLoss());
+    }
+    for (Predicate<PricedUnit> isLast : List.<Predicate<PricedUnit>>of(unit -> !offer.helpsAnywhere(unit), offer::helpsAnywhere)) {
+      if (units.stream().anyMatch(isLast) && !units.stream().allMatch(isLast)) {
+        preferences.add(GreedyChoice.Preference.byWeight(cover -> (double) cover.units().stream().filter(isLast).count()));
+      }
+    }
+    if (cheapestFailed) {
+      preferences.add(GreedyChoice.Preference.byWeight(cover -> partOfSurplus(cover) * cover.price().loss().gpuSeconds()));
+    }
+    return preferences;
+  }
+
+  /**
+   * Repeats the cheapest run without each large victim, and then with each other large unit. Only a large unit can overshoot the need, or
+   * stand for many small ones.
+   */
+  private void exchangeLargeUnits(List<PricedUnit> units, StepBudget budget) {
+    QueueResource scarce = offer.needs.scarce();
+    double place = offer.needs.scarceIn(kinds.get(0).need());
+    Choice found = best.get();
+    Set<PricedUnit> chosen = found == null ? Set.of() : Set.copyOf(found.units());
+    Comparator<PricedUnit> order =
+        Comparator.comparing((PricedUnit unit) -> !chosen.contains(unit)).thenComparing(unit -> unit.priceForItsSize(scarce));
+    for (PricedUnit large : units.stream().filter(unit -> unit.nodes().size() > 1 || unit.size(scarce) > place).sorted(order).toList()) {
+      if (budget.isSpent()) {
+        return;
+      }
+      if (chosen.contains(large)) {
+        run(leastLoss().avoiding(large));
+      } else if (best.isDearerThan(large.price()) && draft.tryToAdd(large)) {
+        run(leastLoss());
+      }
+    }
+  }
+
+  /** A price counts only the highest priority, so lower ones are no cheaper than that of the best choice. */
+  private GreedyChoice.Preference leastLoss() {
+    return new GreedyChoice.Preference(cover -> 0, highestPriority(), unit -> false);
+  }
+
+  private int highestPriority() {
+    Choice found = best.get();
+    return found == null ? Integer.MIN_VALUE : found.price().highestPriority();
+  }
+}

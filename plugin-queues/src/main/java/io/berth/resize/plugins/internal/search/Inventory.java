@@ -1,0 +1,197 @@
+package io.berth.resize.plugins.internal.search;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Snapshot;
+import io.berth.framework.disruption.Budget;
+import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRank;
+import io.berth.framework.disruption.internal.Groups;
+import io.berth.framework.disruption.internal.VictimPrice;
+import io.berth.framework.disruption.internal.VictimUnit;
+import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The running pods as {@linkplain PricedUnit priced units}, for the searches of one task. Each pod is read once, when it is first needed. */
+public final class Inventory {
+  final Handle handle;
+  final SchedulerQueues queues;
+  final Snapshot snapshot;
+  private final @Nullable DisruptionBudgets budgets;
+  private final DisruptionBudgets.Purpose purpose;
+  private final StepBudget steps;
+  /** By the UID of a pod, the units of its job. */
+  private final Map<String, List<PricedUnit>> jobs = new HashMap<>();
+  private final Map<String, List<String>> paths = new HashMap<>();
+  private final Map<String, Double> usedGpus = new HashMap<>();
+  private Groups groups;
+  private final RunningJobs running;
+
+  /**
+   * Creates an empty inventory.
+   *
+   * @param handle the handle of the profile whose plugins define groups
+   * @param budgets {@code null} if no plugin may read them
+   */
+  public Inventory(Handle handle, Snapshot snapshot, @Nullable DisruptionBudgets budgets, DisruptionBudgets.Purpose purpose,
+      StepBudget steps) {
+    this.handle = handle;
+    this.queues = SchedulerQueues.of(handle);
+    this.snapshot = snapshot;
+    this.budgets = budgets;
+    this.purpose = purpose;
+    this.steps = steps;
+    groups = new Groups(handle, handle.runner().preemptionExtensions());
+    running = new RunningJobs(queues, handle);
+  }
+
+  public Handle handle() {
+    return handle;
+  }
+
+  public Snapshot snapshot() {
+    return snapshot;
+  }
+
+  public RunningJobs running() {
+    return running;
+  }
+
+  /** Returns the units of the jobs of these pods, without those that are leaving. */
+  public List<PricedUnit> unitsOf(List<PodInfo> pods) {
+    Set<List<PricedUnit>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    List<PricedUnit> units = new ArrayList<>();
+    for (PodInfo pod : pods) {
+      if (!jobs.containsKey(pod.uid()) && !pod.terminating() && !handle.room().isVictim(pod)) {
+        addJob(groupOf(pod));
+      }
+      List<PricedUnit> job = jobs.getOrDefault(pod.uid(), List.of());
+      if (seen.add(job)) {
+        units.addAll(job);
+      }
+    }
+    steps.read(pods.size());
+    return units;
+  }
+
+  /** Returns the units that consist of these pods alone. */
+  public List<PricedUnit> unitsWithin(List<PodInfo> pods) {
+    Set<String> uids = pods.stream().map(PodInfo::uid).collect(Collectors.toSet());
+    return unitsOf(pods).stream().filter(unit -> unit.pods().stream().allMatch(pod -> uids.contains(pod.info().uid()))).toList();
+  }
+
+  /** A plugin's group may be larger than the PodGroup. */
+  private VictimGroup groupOf(PodInfo pod) {
+    VictimGroup group = groups.of(pod);
+    QueuePod counted = queues.counted(pod);
+    if (group == null && counted != null && !queues.accounting().membership(counted).podGroup().isEmpty()) {
+      group = running.of(counted);
+    }
+    return group == null || group.members().isEmpty() ? VictimUnit.of(pod).group() : group;
+  }
+
+  /** Prices the units of a job. A job that only a trial has started must be added by this call, since no plugin knows its group. */
+  public void addJob(VictimGroup group) {
+    Map<String, RunningPod> members = new HashMap<>();
+    List<PricedUnit> units = new ArrayList<>();
+    for (PodInfo member : group.members()) {
+      NodeInfo node = snapshot.node(member.nodeName());
+      PodInfo placed = node == null ? null : node.pod(member.uid());
+      members.put(member.uid(), read(requireNonNullElse(placed, member)));
+      jobs.putIfAbsent(member.uid(), units);
+    }
+    VictimUnit.allOf(handle, group).forEach(unit -> units.add(price(unit, members)));
+    steps.spend((long) StepBudget.TO_PRICE_A_POD * members.size());
+  }
+
+  private PricedUnit price(VictimUnit unit, Map<String, RunningPod> members) {
+    List<RunningPod> pods = new ArrayList<>(unit.pods().size());
+    VictimPrice price = VictimPrice.FREE;
+    int leaders = 0;
+    for (PodInfo member : unit.pods()) {
+      RunningPod pod = requireNonNull(members.get(member.uid()));
+      VictimRank rank = queues.rank(member);
+      boolean countsWork = queues.savesWork() && !pod.queue().equals(RunningPod.NO_QUEUE);
+      Duration lost = countsWork ? LostWork.timeOf(pod.info(), running) : Duration.ZERO;
+      price = price.plus(new VictimPrice(0, rank.priority(), LostWork.of(pod.charge(), lost, unit.effect())));
+      leaders += rank.leader() ? 1 : 0;
+      pods.add(pod);
+    }
+    return new PricedUnit(unit, pods, leaders, price);
+  }
+
+  private RunningPod read(PodInfo pod) {
+    List<Budget> covering = budgets == null ? List.of() : budgets.covering(pod, purpose);
+    if (budgets == null || covering.isEmpty()) {
+      return new RunningPod(pod, pathOf(pod), chargeOf(pod), List.of(), false);
+    }
+    DisruptionBudgets.Account alone = budgets.open(purpose);
+    boolean overBudget = alone.take(pod) != null;
+    List<Budget> charged = covering.stream().filter(budget -> alone.left(budget) < disruptionsLeft(budget)).toList();
+    return new RunningPod(pod, pathOf(pod), chargeOf(pod), charged, overBudget);
+  }
+
+  int disruptionsLeft(Budget budget) {
+    return requireNonNull(budgets).open(purpose).left(budget);
+  }
+
+  List<String> pathOf(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    return counted == null ? List.of(RunningPod.NO_QUEUE)
+        : paths.computeIfAbsent(queues.accounting().membership(counted).queue(),
+            queue -> Stream.concat(Stream.of(queue), queues.pathOf(pod).skip(1)).toList());
+  }
+
+  /** Returns what a pod uses on its node, or requests. */
+  QueueAmounts chargeOf(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    return queues.accounting().demand(counted == null ? QueuePod.of(pod) : counted, pod.nodeName());
+  }
+
+  /** Returns the node's GPUs of any kind that no pod uses, together with all GPUs that are local to no node. */
+  double freeGpusOn(NodeInfo node) {
+    double used = usedGpus.computeIfAbsent(node.name(), name -> {
+      steps.read(node.pods().size());
+      return node.pods().stream().mapToDouble(pod -> chargeOf(pod).get(QueueResource.GPU).doubleValue()).sum();
+    });
+    QueueAccounting accounting = queues.accounting();
+    return Math.max(0, accounting.gpusOf(node.name()).add(accounting.gpusOf(GpuPool.NO_NODE)).doubleValue() - used);
+  }
+
+  /** Has the jobs of these victims read again, after a request was opened for them. Returns the queues of those jobs. */
+  public Set<String> forget(List<PricedUnit> victims) {
+    Set<String> changed = new HashSet<>();
+    for (PricedUnit victim : victims) {
+      List<PricedUnit> job = jobs.get(victim.firstPod().uid());
+      if (job != null) {
+        changed.addAll(job.get(0).queues());
+        job.get(0).pods().forEach(member -> jobs.remove(member.info().uid()));
+      }
+    }
+    groups = new Groups(handle, handle.runner().preemptionExtensions());
+    running.forgetGroups();
+    return changed;
+  }
+}

@@ -1,0 +1,58 @@
+package io.berth.resize.plugins.internal.search;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.internal.LongRunning;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The work that an eviction destroys, as {@code leastLostWork} counts it: a pod's charge times the time from its start to its end. A
+ * scheduler cannot see checkpoints, so it assumes none.
+ *
+ * <p>For example, a pod with eight GPUs has run for 30 minutes, and has a grace period of one hour. It loses 12 GPU-hours.
+ */
+public final class LostWork {
+  /** The run time up to which a pod has done little work. A plain server never loses more, since it is simply started again. */
+  private static final Duration LITTLE = Duration.ofMinutes(15);
+  private static final long LONGEST_GRACE_SECONDS = Duration.ofHours(1).toSeconds();
+
+  private LostWork() {}
+
+  public static Loss of(QueueAmounts charge, Duration time, Loss.Effect effect) {
+    double seconds = (double) time.toSeconds();
+    double cpus = charge.get(QueueResource.CPU).doubleValue() / 1000;
+    return new Loss(charge.get(QueueResource.GPU).doubleValue() * seconds, cpus * seconds, effect);
+  }
+
+  static Duration timeOf(PodInfo pod, RunningJobs running) {
+    if (hasNeverStarted(pod)) {
+      return Duration.ZERO;
+    }
+    long ran = Math.max(1, running.runTime(pod).toSeconds());
+    long lost = LongRunning.isPlainServer(pod) ? Math.min(ran, LITTLE.toSeconds()) : ran;
+    long grace = requireNonNullElse(pod.pod().getSpec().getTerminationGracePeriodSeconds(), 0L);
+    return Duration.ofSeconds(lost + Math.max(0, Math.min(grace, LONGEST_GRACE_SECONDS)));
+  }
+
+  /** Returns whether the pod may be evicted for a loan. */
+  public static boolean isLittle(PodInfo pod, RunningJobs running) {
+    return LongRunning.isPlainServer(pod) || (running.runTime(pod).compareTo(LITTLE) <= 0 && !LongRunning.isSession(pod));
+  }
+
+  /** A pod is also Pending while its init containers work, or while only some of its containers run. */
+  private static boolean hasNeverStarted(PodInfo pod) {
+    PodStatus status = pod.pod().getStatus();
+    return status != null && "Pending".equals(status.getPhase())
+        && Stream.of(status.getInitContainerStatuses(), status.getContainerStatuses()).filter(Objects::nonNull).flatMap(List::stream)
+            .allMatch(container -> container.getState() == null || container.getState().getWaiting() != null);
+  }
+}

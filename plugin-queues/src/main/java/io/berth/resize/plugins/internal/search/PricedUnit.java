@@ -1,0 +1,143 @@
+package io.berth.resize.plugins.internal.search;
+
+import io.berth.framework.VictimOrder;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.VictimPrice;
+import io.berth.framework.disruption.internal.VictimUnit;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** A {@link VictimUnit} with its price and its charges. Immutable, and compared by identity. */
+public final class PricedUnit {
+  /** Breaks the ties of prices: workers go before leaders, small jobs before large ones, and younger pods before older ones. */
+  static final Comparator<PricedUnit> LEAST_IMPORTANT_FIRST = Comparator.comparingInt(PricedUnit::leaders)
+      .thenComparingInt(unit -> unit.pods.size())
+      .thenComparing(PricedUnit::firstPod, (a, b) -> VictimOrder.UPSTREAM.compare(b, a))
+      .thenComparing(unit -> unit.firstPod().key(), Comparator.reverseOrder());
+  static final Comparator<PricedUnit> CHEAPEST_FIRST = Comparator.comparing(PricedUnit::price).thenComparing(LEAST_IMPORTANT_FIRST);
+
+  private final VictimUnit unit;
+  private final List<RunningPod> pods;
+  private final int leaders;
+  private final VictimPrice price;
+  private final QueueAmounts charge;
+  private final Map<String, QueueAmounts> chargeByLevel;
+  private final Map<String, QueueAmounts> coreByLevel;
+  private final List<String> queues;
+  private final List<String> nodes;
+
+  PricedUnit(VictimUnit unit, List<RunningPod> pods, int leaders, VictimPrice price) {
+    this.unit = unit;
+    this.pods = pods;
+    this.leaders = leaders;
+    this.price = price;
+    QueueAmounts sum = QueueAmounts.ZERO;
+    Set<String> queueNames = new LinkedHashSet<>();
+    Set<String> nodeNames = new LinkedHashSet<>();
+    for (RunningPod pod : pods) {
+      sum = pod.charge().plus(sum);
+      queueNames.add(pod.queue());
+      nodeNames.add(pod.info().nodeName());
+    }
+    charge = sum;
+    queues = List.copyOf(queueNames);
+    nodes = List.copyOf(nodeNames);
+    chargeByLevel = byLevel(pods);
+    VictimGroup group = unit.group();
+    boolean shrinksFirst = unit.endsJob() && group.surplus() > 0 && group.leaders() == 0 && !group.composite();
+    coreByLevel = shrinksFirst ? byLevel(pods.subList(0, pods.size() - group.surplus())) : chargeByLevel;
+  }
+
+  private static Map<String, QueueAmounts> byLevel(List<RunningPod> pods) {
+    Map<String, QueueAmounts> charges = new LinkedHashMap<>();
+    pods.forEach(pod -> pod.path().forEach(level -> charges.merge(level, pod.charge(), QueueAmounts::plus)));
+    return charges;
+  }
+
+  public PricedUnit withLoss(Loss loss) {
+    return new PricedUnit(unit, pods, leaders, price.withLoss(loss));
+  }
+
+  /** Returns the unit with this many further last resorts in its price. */
+  public PricedUnit withLastResorts(int count) {
+    return count == 0 ? this : new PricedUnit(unit, pods, leaders, price.plus(new VictimPrice(count, Integer.MIN_VALUE, Loss.NONE)));
+  }
+
+  public VictimUnit unit() {
+    return unit;
+  }
+
+  public List<RunningPod> pods() {
+    return pods;
+  }
+
+  public PodInfo firstPod() {
+    return pods.get(0).info();
+  }
+
+  /** Returns the price without disruption budgets, which only a whole {@link VictimSet} can count. */
+  public VictimPrice price() {
+    return price;
+  }
+
+  public QueueAmounts charge() {
+    return charge;
+  }
+
+  public double size(QueueResource resource) {
+    return charge.get(resource).doubleValue();
+  }
+
+  /** Returns the charges in the queues of the pods, and in their ancestors. */
+  public Map<String, QueueAmounts> chargeByLevel() {
+    return chargeByLevel;
+  }
+
+  /** Returns the part of those charges that leaves in one piece. An elastic job gives its spare pods first, as in KAI. */
+  Map<String, QueueAmounts> coreByLevel() {
+    return coreByLevel;
+  }
+
+  /** Returns the queue of the first pod. */
+  public String queue() {
+    return queues.get(0);
+  }
+
+  /** The members of a gang may name different queues. */
+  public List<String> queues() {
+    return queues;
+  }
+
+  public List<String> nodes() {
+    return nodes;
+  }
+
+  int leaders() {
+    return leaders;
+  }
+
+  /** Returns the price with the loss for one GPU or CPU. */
+  public VictimPrice priceForItsSize(QueueResource resource) {
+    double size = size(resource);
+    return size == 0 ? price : price.withLoss(price.loss().dividedBy(size));
+  }
+
+  /** Returns the pods of these units, each once. */
+  public static List<PodInfo> podsOf(Collection<PricedUnit> units) {
+    return units.stream().flatMap(unit -> unit.pods.stream()).map(RunningPod::info).distinct().toList();
+  }
+
+  @Override
+  public String toString() {
+    return unit.pods() + " at " + price;
+  }
+}
