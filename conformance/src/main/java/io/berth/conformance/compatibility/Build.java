@@ -71,13 +71,18 @@ record Build(Path root, List<String> classPath) {
     return new Build(root, Stream.concat(Stream.of(classes.toString()), classPath.stream()).toList());
   }
 
-  /** Runs a main class in a new process and returns its standard output. Throws unless it exits with 0. */
-  String run(String mainClass, List<String> arguments) throws IOException, InterruptedException {
+  /** Prepares a process for a main class. */
+  ProcessBuilder java(String mainClass, List<String> arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =
         new ArrayList<>(List.of(java, "--enable-preview", "-XX:TieredStopAtLevel=1", "-cp", joinedClassPath(), mainClass));
     command.addAll(arguments);
-    Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+  }
+
+  /** Runs a main class in a new process and returns its standard output. Throws unless it exits with 0. */
+  String run(String mainClass, List<String> arguments) throws IOException, InterruptedException {
+    Process process = java(mainClass, arguments).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.waitFor() != 0) {
       throw new IllegalStateException(mainClass + " exited with " + process.exitValue() + "\n" + output);

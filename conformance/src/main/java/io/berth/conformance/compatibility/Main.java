@@ -14,20 +14,23 @@ import java.util.regex.Pattern;
 
 /** Runs the checks of {@code conformance/compatibility}. */
 public final class Main {
-  private static final String BERTH = "io.berth.app.Main";
   private static final Pattern OPTION = Pattern.compile("(?<=\\s)--?[a-zA-Z][a-z0-9-]*(?=[=,\\[]| {2})");
   private static final Pattern SUBCOMMAND = Pattern.compile("(?m)(?<=^ {2})[a-z]+(?= {2})");
 
   private final Build released;
   private final Build current;
   private final Path scratch;
+  private final CommandProcess oldCommand;
+  private final CommandProcess newCommand;
   private int passed;
   private int failed;
 
-  private Main(Build released, Build current, Path scratch) {
+  private Main(Build released, Build current, Path scratch) throws IOException {
     this.released = released;
     this.current = current;
     this.scratch = scratch;
+    oldCommand = new CommandProcess(released, current, released.root());
+    newCommand = new CommandProcess(current, current, current.root());
   }
 
   /** Takes the root and the class path of the release, the same of the working tree, and an empty folder. */
@@ -37,10 +40,13 @@ public final class Main {
     main.check("generated program", main::runGeneratedProgram);
     main.check("samples", main::runSamples);
     main.check("command line", () -> main.compareOptions(List.of()) + " options");
+    main.check("exit status and JSON keys", main::compareOutputs);
     main.check("a recording by the release", main::replayNewRecording);
     for (Path recording : Build.filesUnder(main.current.root().resolve("conformance/recordings"), ".berth")) {
       main.check(main.current.root().relativize(recording).toString(), () -> main.replay(recording));
     }
+    main.oldCommand.close();
+    main.newCommand.close();
     System.out.println(main.passed + " passed, " + main.failed + " failed");
     System.exit(main.failed == 0 ? 0 : 1);
   }
@@ -95,11 +101,11 @@ public final class Main {
   }
 
   /** Checks that a command and its subcommands still have their options, and returns the number of options. */
-  private int compareOptions(List<String> command) throws IOException, InterruptedException {
-    String help = released.run(BERTH, plus(command, "--help"));
+  private int compareOptions(List<String> command) throws IOException {
+    String help = oldCommand.output(plus(command, "--help"));
     Set<String> missing = matches(OPTION, help);
     int count = missing.size();
-    missing.removeAll(matches(OPTION, current.run(BERTH, plus(command, "--help"))));
+    missing.removeAll(matches(OPTION, newCommand.output(plus(command, "--help"))));
     require(missing.isEmpty(), "berth " + String.join(" ", command) + " no longer has " + missing);
     int list = help.indexOf("Commands:");
     for (String subcommand : matches(SUBCOMMAND, list < 0 ? "" : help.substring(list))) {
@@ -108,12 +114,19 @@ public final class Main {
     return count;
   }
 
-  private String replayNewRecording() throws IOException, InterruptedException {
+  private String compareOutputs() throws IOException {
+    try (var onOldFiles = new CommandProcess(current, current, released.root())) {
+      Path cases = current.root().resolve("conformance/command-lines");
+      return new OutputComparison(oldCommand, onOldFiles).compare(released.root(), cases) + " command lines";
+    }
+  }
+
+  private String replayNewRecording() throws IOException {
     String file = scratch.resolve("released.berth").toString();
-    released.run(BERTH, List.of("record", released.root().resolve("examples/manifests/shop").toString(), "--out", file));
+    oldCommand.output(List.of("record", released.root().resolve("examples/manifests/shop").toString(), "--out", file));
     List<String> replay = List.of("simulate", "--replay", file);
-    String expected = lastLine(released.run(BERTH, replay));
-    String last = lastLine(current.run(BERTH, replay));
+    String expected = lastLine(oldCommand.output(replay));
+    String last = lastLine(newCommand.output(replay));
     require(last.equals(expected), "expected \"" + expected + "\", but it ended with \"" + last + "\"");
     return last;
   }
@@ -123,14 +136,14 @@ public final class Main {
   }
 
   /** Replays NAME.berth with the options in NAME.options, if any. The last line must begin with the text in NAME.expected. */
-  private String replay(Path recording) throws IOException, InterruptedException {
+  private String replay(Path recording) throws IOException {
     String name = recording.toString().replaceFirst("\\.berth$", "");
     List<String> arguments = new ArrayList<>(List.of("simulate", "--replay", recording.toString()));
     if (Files.exists(Path.of(name + ".options"))) {
       arguments.addAll(Files.readAllLines(Path.of(name + ".options")));
     }
     String expected = Files.readString(Path.of(name + ".expected")).strip();
-    String last = lastLine(current.run(BERTH, arguments));
+    String last = lastLine(newCommand.output(arguments));
     require(last.startsWith(expected), "expected \"" + expected + "\", but it ended with \"" + last + "\"");
     return last;
   }
