@@ -15,6 +15,16 @@ final class PluginFaults {
     strict = true;
   }
 
+  boolean isStrict() {
+    return strict;
+  }
+
+  void warnOnce(String message) {
+    if (printed.add(message)) {
+      warn(message);
+    }
+  }
+
   void schedulerBuilt(World world, Scheduler scheduler) {
     if (strict) {
       SignatureCheck.enable(scheduler.room(), message -> world.violated("victim signature", message));

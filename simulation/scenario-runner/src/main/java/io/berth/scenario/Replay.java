@@ -72,7 +72,7 @@ public final class Replay {
     return using(plugin.name(), handle -> plugin);
   }
 
-  /** As above, with a plugin that is made for each run. */
+  /** Adds a plugin that is created anew for each run, or replaces the one of that name. */
   public Replay using(String name, PluginFactory factory) {
     return profile(profile -> profile.enable(name, factory));
   }

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A story about a scheduler: a cluster, what happens to it, and what must come of it.
+ * A test of a complete scheduler in virtual time: a cluster, what happens to it, and the expected outcome.
  *
  * <pre>{@code
  * var outcome = Scenario.withNodes(node("n1").cpu("2"), node("n2").cpu("4"))
@@ -57,6 +57,9 @@ import java.util.stream.Stream;
  * order, and shuffled, since their order must not matter; {@link #inThisOrderOnly} says that it does. Assertions are made on each run.
  *
  * <p>Mutable; each method returns the same object. Not thread-safe.
+ *
+ * <p>Call {@link #strict} in every new test. {@link Stage} has the actions of a step, and {@link OutcomeAssert} the assertions.
+ * {@link #withConfiguration} runs the file that you deploy.
  */
 public final class Scenario {
   private static final int SHUFFLES = 2;
@@ -119,7 +122,10 @@ public final class Scenario {
     return when("the claim controller starts", Stage::startClaimController);
   }
 
-  /** Pods that run already; each must say where. */
+  /**
+   * Adds pods that run already; each must name its node. In a {@link #strict} scenario, their claims are allocated on that node. A claim that
+   * stays without devices gets a warning.
+   */
   public Scenario running(PodFixture... pods) {
     for (PodFixture fixture : pods) {
       Pod pod = Stage.defaulted(fixture);
@@ -137,12 +143,12 @@ public final class Scenario {
     return using(plugin.name(), handle -> plugin);
   }
 
-  /** As above, with a plugin that is made for each run. */
+  /** Adds a plugin that is created anew for each run, or replaces the one of that name. */
   public Scenario using(String name, PluginFactory factory) {
     return profile(profile -> profile.enable(name, factory));
   }
 
-  /** As above, with its weight. */
+  /** Adds a plugin with its factory and weight, or replaces the one of its name. */
   public Scenario using(Profile.EnabledPlugin plugin) {
     return profile(profile -> profile.enable(plugin.name(), plugin.factory(), plugin.weight()));
   }
@@ -334,6 +340,7 @@ public final class Scenario {
   private void createObjects(Order order, World world) {
     objects.forEach(world.cluster()::create);
     order.of(nodes, settings.seed()).forEach(world.cluster()::create);
-    order.of(running, settings.seed()).forEach(world.cluster()::create);
+    List<Pod> withDevices = new RunningClaims(world.cluster(), settings, faults).allocate(running);
+    order.of(withDevices, settings.seed()).forEach(world.cluster()::create);
   }
 }

@@ -1,6 +1,7 @@
 package io.berth.scenario;
 
 import io.berth.framework.PodWait;
+import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.PendingPod;
@@ -55,6 +56,10 @@ public record Sight(
     }
     if (waiting.isPresent() && waiting.get().place() != PendingPod.Place.IN_FLIGHT) {
       verdicts.addAll(verdicts(scheduler, key));
+    }
+    if (pod != null && RestInvariants.nodeName(pod).isEmpty() && waiting.isEmpty() && !world.isOurs(pod)) {
+      verdicts.add("no profile serves its schedulerName, " + pod.getSpec().getSchedulerName() + "; give the pod one of "
+          + world.profiles().stream().map(Profile::schedulerName).toList());
     }
     return new Sight(
         order,

@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a step of a {@link Scenario} can do and see, in one run of it. Changes are made at once; what follows happens after the step. */
+/**
+ * What a step of a {@link Scenario} can do and see, in one run of it. Changes are made at once; what follows happens after the step.
+ * Pods and claims are named {@code [NAMESPACE/]NAME}; without a namespace, they are in {@code default}.
+ */
 public final class Stage {
   private static final long USUAL_GRACE_PERIOD = 30;
 
@@ -80,9 +83,9 @@ public final class Stage {
     return this;
   }
 
-  /** The pod of namespace {@code default} changes. */
+  /** Changes the pod {@code [NAMESPACE/]NAME}. */
   public Stage changePod(String name, Consumer<PodBuilder> change) {
-    PodBuilder builder = new PodBuilder(find(name, ResourceKind.PODS, "default"));
+    PodBuilder builder = new PodBuilder(find(name, ResourceKind.PODS));
     change.accept(builder);
     return update(builder.build());
   }
@@ -94,9 +97,9 @@ public final class Stage {
     return update(builder.build());
   }
 
-  /** The pod of namespace {@code default} is deleted, as by a request: with its grace period. */
+  /** Deletes the pod {@code [NAMESPACE/]NAME} as a request would, with its grace period. */
   public Stage delete(String podName) {
-    Pod pod = find(podName, ResourceKind.PODS, "default");
+    Pod pod = find(podName, ResourceKind.PODS);
     cluster().delete(pod);
     return this;
   }
@@ -192,7 +195,7 @@ public final class Stage {
     return true;
   }
 
-  /** How the pod of namespace {@code default} fares. */
+  /** Returns the state of the pod {@code [NAMESPACE/]NAME}, for assertions. */
   public Outcome pod(String name) {
     String key = name.contains("/") ? name : "default/" + name;
     return new Outcome(key, List.of(Sight.of(world, order, key)));
@@ -227,9 +230,14 @@ public final class Stage {
   private <T extends HasMetadata> T find(String name, ResourceKind<T> kind, String namespace) {
     T object = cluster().get(kind, namespace, name);
     if (object == null) {
-      List<String> there = cluster().list(kind).stream().map(other -> other.getMetadata().getName()).toList();
-      throw new IllegalArgumentException("there is no " + kind.kind() + " " + name + "; there are " + there);
+      List<String> there = cluster().list(kind).stream().map(HasMetadata::getMetadata)
+          .map(other -> shortName(other.getNamespace(), other.getName())).toList();
+      throw new IllegalArgumentException("there is no " + kind.kind() + " " + shortName(namespace, name) + "; there are " + there);
     }
     return object;
+  }
+
+  private static String shortName(@Nullable String namespace, String name) {
+    return namespace == null || namespace.isEmpty() || namespace.equals("default") ? name : namespace + "/" + name;
   }
 }

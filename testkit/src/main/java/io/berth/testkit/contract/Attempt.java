@@ -5,16 +5,19 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.PostBindPlugin;
+import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.ReservePlugin;
 import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeInformer;
 import io.berth.testkit.contract.PluginContract.Bench;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.function.Function;
 
 /** One attempt to place a pod on node n0. Each step changes the fakes, and calls the plugin, as the engine would. */
 final class Attempt {
@@ -38,6 +41,10 @@ final class Attempt {
 
   /** Returns whether the plugin's PreFilter and Filter, if it has them, accept the node. */
   static boolean fits(Bench<?> bench, CycleState state, PodInfo pod, String node) {
+    return fits(bench, state, pod, node, filter -> filter.filter(state, pod, bench.cache().node(node)));
+  }
+
+  private static boolean fits(Bench<?> bench, CycleState state, PodInfo pod, String node, Function<FilterPlugin, Status> call) {
     Snapshot snapshot = bench.cache().snapshot();
     PreFilterDecision decision =
         bench.plugin() instanceof PreFilterPlugin plugin ? plugin.preFilter(state, pod, snapshot) : PreFilterDecision.allNodes();
@@ -46,13 +53,22 @@ final class Attempt {
     }
     return decision instanceof PreFilterDecision.Skip
         || !(bench.plugin() instanceof FilterPlugin filter)
-        || filter.filter(state, pod, bench.cache().node(node)).isSuccess();
+        || call.apply(filter).isSuccess();
   }
 
   /** Runs the cycle up to and including Reserve, and returns whether the pod got through. */
   boolean schedule() {
     Wakeups.addIfAbsent(pods, pending.pod());
     return fits(bench, state, pending, NODE) && reserve();
+  }
+
+  /** As {@link #schedule}, but from PreEnqueue on, and with the node's nominated pods added for Filter. */
+  boolean scheduleBesideNominatedPods() {
+    Wakeups.addIfAbsent(pods, pending.pod());
+    Function<FilterPlugin, Status> filter =
+        unused -> bench.handle().runner().runFilterPluginsWithNominatedPods(state, pending, bench.cache().node(NODE));
+    boolean gated = bench.plugin() instanceof PreEnqueuePlugin gate && !gate.preEnqueue(pending).isSuccess();
+    return !gated && fits(bench, state, pending, NODE, filter) && reserve();
   }
 
   boolean reserve() {

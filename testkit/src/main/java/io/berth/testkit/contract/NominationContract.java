@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.NominationExtensions;
+import io.berth.framework.PermitPlugin;
+import io.berth.framework.VictimExtensions;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeHandle;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class NominationContract<P extends NominationExtensions> extends PluginContract<P> {
   private static final String OTHER_NODE = "n1";
+  private static final int MAX_RIVALS = 16;
 
   /** For the subclasses, which are test classes. */
   protected NominationContract() {}
@@ -156,6 +161,53 @@ public abstract class NominationContract<P extends NominationExtensions> extends
         assertThat(holds(bench.plugin()))
             .withFailMessage("a hold is lost in a restart; add it also if the data is null, or override restoresHoldsAfterRestart")
             .isEqualTo(before);
+      }
+    });
+  }
+
+  /** Lower priorities fill the node until one is refused. The pod preempts another of them, whose room the refused one must not get. */
+  @Test
+  void aHoldKeepsALowerPriorityOut() {
+    onEachStrictCase(bench -> {
+      PodInfo pod = randomPod(bench);
+      boolean mayRefuseLater = bench.plugin() instanceof PermitPlugin;
+      List<Attempt> rivals = !mayRefuseLater && Wakeups.makeJustEnoughRoom(bench, pod) ? fillNode(bench, pod) : List.of();
+      var nominee = new Nominee(bench, pod);
+      if (rivals.size() < 2 || !nominee.reachesPostFilter()) {
+        return;
+      }
+      Attempt victim = rivals.get(0);
+      Object before = holds(bench.plugin());
+      nominee.nominate(Attempt.NODE, List.of(victim.assumed));
+      victim.unreserve();
+      victim.delete();
+      if (!holds(bench.plugin()).equals(before)) {
+        assertThat(new Attempt(bench, rivals.get(rivals.size() - 1).pending).scheduleBesideNominatedPods())
+            .withFailMessage("a pod of lower priority took what is held for a nominated pod; count the hold in PreFilter, addPod or Filter")
+            .isFalse();
+      }
+    });
+  }
+
+  /** Returns the attempts of pods like this one but of lower priority, of which only the last has failed. Empty if none fails. */
+  private static List<Attempt> fillNode(Bench<?> bench, PodInfo pod) {
+    List<Attempt> attempts = new ArrayList<>();
+    for (int i = 0; i < MAX_RIVALS; i++) {
+      Pod rival = pod.pod().edit().editMetadata().withName("rival-" + i).withUid("rival-" + i).endMetadata()
+          .editSpec().withPriority(pod.priority() - 1).endSpec().build();
+      attempts.add(new Attempt(bench, PodInfo.of(rival, bench.handle().effectiveRequests())));
+      if (!attempts.get(i).scheduleBesideNominatedPods()) {
+        return attempts;
+      }
+    }
+    return List.of();
+  }
+
+  @Test
+  void questionsAboutAnyVictimAreAnswered() {
+    onEachStrictCase(bench -> {
+      if (bench.plugin() instanceof VictimExtensions plugin) {
+        VictimContract.askAboutUnknownVictim(plugin, bench);
       }
     });
   }

@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.CycleState;
+import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
 import io.berth.framework.NominationExtensions;
 import io.berth.framework.NominationLoss;
+import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A correct plugin passes the kit, and each mistake fails it. */
 final class NominationContractTest extends NominationContract<NominationContractTest.Seats> {
   private Supplier<Seats> plugin = Seats::new;
+  private boolean strict;
 
   /** Holds a seat on the node of each nominated pod. */
   static class Seats implements NominationExtensions {
@@ -39,6 +43,11 @@ final class NominationContractTest extends NominationContract<NominationContract
     public void removeNomination(PodInfo pod, String nodeName, NominationLoss reason) {
       held.remove(nodeName);
     }
+  }
+
+  @Override
+  protected boolean usesStrictChecks() {
+    return strict;
   }
 
   @Override
@@ -99,5 +108,30 @@ final class NominationContractTest extends NominationContract<NominationContract
     };
 
     assertThatThrownBy(this::aWithdrawnNominationIsReleased).hasMessageContaining("no random pod had anything held");
+  }
+
+  /** Has three seats on each node. A nominated pod is among the node's pods, but has no node name. */
+  private static final class ThreeSeats extends Seats implements FilterPlugin {
+    private final boolean countsHolds;
+
+    ThreeSeats(boolean countsHolds) {
+      this.countsHolds = countsHolds;
+    }
+
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      long taken = node.pods().stream().filter(other -> countsHolds || !other.nodeName().isEmpty()).count();
+      return taken < 3 ? Status.SUCCESS : Status.unschedulable("no seat");
+    }
+  }
+
+  @Test
+  void findsAHoldThatKeepsNoPodOut() {
+    strict = true;
+    plugin = () -> new ThreeSeats(true);
+    aHoldKeepsALowerPriorityOut();
+
+    plugin = () -> new ThreeSeats(false);
+    assertThatThrownBy(this::aHoldKeepsALowerPriorityOut).hasStackTraceContaining("took what is held");
   }
 }
