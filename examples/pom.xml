@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-admission-webhook</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-config</artifactId>
     </dependency>
     <dependency>

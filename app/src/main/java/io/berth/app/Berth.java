@@ -23,8 +23,20 @@ import java.util.function.Function;
  * The {@code berth} command with plugins of your own. {@code Berth.command().plugin("GpuReserve", GpuReserve::new).main(args)} is a
  * program with every subcommand and option of {@code berth}.
  *
+ * <p>This is the shortest way to a scheduler of your own. The program simulates manifests with your plugin, and runs it on a cluster
+ * with leader election, probes and metrics:
+ *
+ * <pre>{@code
+ * public static void main(String[] args) {
+ *   Berth.command().plugin("Maintenance", handle -> new MyScheduler()).main(args);
+ * }
+ * }</pre>
+ *
  * <p>Registered plugins are enabled in every profile, after the default plugins and in the order of registration. A file given with
  * {@code --config} can disable, reorder, weight and configure them like any default plugin. Not thread-safe.
+ *
+ * <p>To write the plugin, start with {@link io.berth.framework.FilterPlugin}. To run a scheduler inside another application, use
+ * {@code Scheduler} instead.
  *
  * <p>Source: cmd/kube-scheduler/app/server.go (NewSchedulerCommand, WithPlugin), v1.38.0-rc.0.
  */

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Options of which some values, or some company, are refused.
+ * Checks that refuse empty values, and options that need another option.
  *
  * @hidden not API
  */

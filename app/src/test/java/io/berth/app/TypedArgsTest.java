@@ -89,4 +89,23 @@ final class TypedArgsTest {
     assertThatThrownBy(() -> read("{'node': ['a']}", OwnPluginsScenarioTest.Avoid.Args.class))
         .hasMessageContaining("node: unknown field; known: nodes");
   }
+
+  /** Like a data class of Kotlin, it has no constructor that Jackson can choose. */
+  static final class NoRecord {
+    final int count;
+
+    NoRecord(int count, int step) {
+      this.count = count * step;
+    }
+
+    NoRecord(int count, int step, int offset) {
+      this(count + offset, step);
+    }
+  }
+
+  @Test
+  void aClassThatCannotBeCreatedIsBlamedInsteadOfTheFile() {
+    assertThatThrownBy(() -> TypedArgs.read("OwnArgs", Map.of("count", 1), NoRecord.class))
+        .hasMessageContainingAll("the fault is in the class", "NoRecord", "@JvmRecord");
+  }
 }

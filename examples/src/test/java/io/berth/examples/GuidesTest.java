@@ -31,6 +31,25 @@ final class GuidesTest {
   }
 
   @Test
+  void theSamplesOfTheCentralTypesAreCompiled() throws IOException {
+    String overview = Files.readString(ROOT.resolve("packaging/overview.html"));
+    List<String> central = Pattern.compile("<code>(.*?)</code>").matcher(overview).results()
+        .map(found -> "src/main/java/" + found.group(1).replace('.', '/') + ".java").toList();
+    List<Path> sources;
+    try (Stream<Path> folders = Files.walk(ROOT, 2)) {
+      sources = folders.flatMap(module -> central.stream().map(module::resolve)).filter(Files::exists).toList();
+    }
+    List<String> blocks = new ArrayList<>();
+    for (Path source : sources) {
+      Pattern.compile("(?ms)^ \\* <pre>\\{@code$(.*?)^ \\* }</pre>").matcher(Files.readString(source)).results()
+          .forEach(found -> blocks.add(found.group(1).replaceAll("(?m)^ \\*", "")));
+    }
+    String compiled = String.join("", samples()).replaceAll("\\s", "");
+
+    assertThat(blocks).hasSizeGreaterThanOrEqualTo(20).filteredOn(block -> !compiled.contains(block.replaceAll("\\s", ""))).isEmpty();
+  }
+
+  @Test
   void theBuildFilesInTheInstallGuideAreThoseOfTheConsumerProjects() throws IOException {
     StringBuilder projects = new StringBuilder();
     for (String file : List.of("pom.xml", "reactor.xml", "build.gradle", "spring-boot/pom.xml", "what-if/pom.xml", "operator/pom.xml",

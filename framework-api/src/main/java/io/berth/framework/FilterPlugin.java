@@ -6,7 +6,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says whether a node can take the pod.
+ * A plugin that decides whether a node can take a pod. A pod is placed only on a node that every Filter plugin accepts.
+ *
+ * <p>Reject with {@link Status#unschedulable} if evicting pods from the node could help, and with {@link Status#unresolvable} otherwise,
+ * so that preemption skips the node. The reason appears in the pod's condition:
+ *
+ * <pre>{@code
+ * public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+ *   return node.labels().containsKey("maintenance") ? Status.unresolvable("node is in maintenance") : Status.SUCCESS;
+ * }
+ * }</pre>
+ *
+ * <p>Filter is called for many nodes in each cycle, and also to try out evictions, so it must be quick and have no side effects. Compute
+ * what all nodes share in a {@link PreFilterPlugin}. {@link EnqueueExtensions} names the events after which a rejected pod is tried
+ * again. {@code FilterContract} tests these rules.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

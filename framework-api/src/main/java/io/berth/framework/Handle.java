@@ -31,6 +31,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A plugin's access to the scheduler. Each plugin has its own handle. Unless said otherwise, methods are for the scheduler's own thread.
  *
+ * <p>A plugin's factory receives the handle. Ask for listers, sums and shared objects in the constructor, and keep them:
+ *
+ * <pre>{@code
+ * public TeamQuota(Handle handle) {
+ *   quotas = handle.lister(CONFIG_MAPS.inNamespace(NAMESPACE).named(CONFIG_MAP));
+ *   usage = handle.usage(TeamQuota::team);
+ *   nominated = handle.shared(Nominated.class, () -> new Nominated(new HashMap<>())).pods();
+ *   rejections = handle.metrics().counter("team_quota_rejections_total", "Checks that found a pod over its team's quota.", "team");
+ * }
+ * }</pre>
+ *
  * <ul>
  *   <li>To read the cluster: {@link #lister(ResourceKind) lister}, {@link #informer(ResourceKind) informer}, {@link #snapshot},
  *       {@link #pod}, {@link #podGroups}, {@link #usage}, {@link #effectiveRequests}.
@@ -41,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>To preempt and plan: {@link #room}, {@link #planning}, {@link #runner}, {@link #nominator}, {@link #nodeChanges}.
  *   <li>For setup: {@link #profileName}, {@link #featureGates}, {@link #shared}, {@link #random}.
  * </ul>
+ *
+ * <p>{@link FilterPlugin} and {@link ScorePlugin} are the simplest extension points. In a unit test, pass a {@code FakeHandle}.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */
@@ -172,10 +185,11 @@ public interface Handle {
   }
 
   /**
-   * The one object of this type that plugins of all profiles of this scheduler share, such as an index of what they all hand out. To be
-   * asked for at creation, and kept.
+   * Returns the one object of this type that the plugins of all profiles share, such as the record of a resource that they all hand out.
+   * Call it when the plugin is created, and keep the result.
    *
-   * @param make makes it for the one who asks first
+   * @param type the key; use a class of your own, so that no other plugin gets the object
+   * @param make creates the object at the first call
    */
   <T> T shared(Class<T> type, Supplier<T> make);
 
@@ -193,7 +207,7 @@ public interface Handle {
     return events();
   }
 
-  /** Time. Any thread. */
+  /** Returns the scheduler's clock and timers, which are virtual in tests and simulations. Any thread. */
   Timers timers();
 
   /** The scheduler's own thread: hand it what must run there. Tasks wait for the scheduler's start, and end with it. Any thread. */
@@ -218,16 +232,16 @@ public interface Handle {
    * scheduler's thread with what the call returns or throws. The call itself must not use methods that belong to the scheduler's thread.
    * In simulations and scenarios virtual time stands still until the call returns, so give it a timeout of its own. Any thread.
    */
-  default <T> CompletionStage<T> blocking(Callable<T> call) {
+  default <T extends @Nullable Object> CompletionStage<T> blocking(Callable<T> call) {
     return blocking(Cancellation.NEVER, call);
   }
 
   /** As {@link #blocking(Callable)}; the cancellation interrupts the call, or prevents it if it has not started. Any thread. */
-  default <T> CompletionStage<T> blocking(Cancellation cancellation, Callable<T> call) {
+  default <T extends @Nullable Object> CompletionStage<T> blocking(Cancellation cancellation, Callable<T> call) {
     return BlockingCall.start(workExecutor(), cancellation, call).whenCompleteAsync((result, failure) -> {}, schedulingExecutor());
   }
 
-  /** Chance, seeded from outside. */
+  /** Returns the scheduler's random generator. Use it instead of your own, so that a seed repeats a run. */
   RandomGenerator random();
 
   /** Measurements. Any thread. */

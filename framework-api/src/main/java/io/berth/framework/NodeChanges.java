@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where those who know tell those who remember: that Filter may say something else about a node now, for a reason that the node's {@link
- * io.berth.framework.model.NodeInfo} does not show. The scheduler tells it of nominated pods; plugins tell it of what only they know, see
+ * Notifies the caches of Filter results that a node's result may have changed, for a reason that its {@link
+ * io.berth.framework.model.NodeInfo} does not show. The scheduler reports nominated pods. A plugin reports changes of its own state; see
  * {@link FilterPlugin#filterSignature}.
  *
  * <p>For the scheduler's own thread. One for all profiles of a scheduler.

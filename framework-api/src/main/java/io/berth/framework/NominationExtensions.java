@@ -7,9 +7,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Callbacks for plugins that hold resources for nominated pods. A nomination is prepared, added and removed, in that order.
  *
+ * <p>A nominated pod waits for its victims to leave. Without a hold, another pod could take what they free. Record the pod here, and
+ * count it against pods of equal or lower priority in PreFilter or Filter:
+ *
+ * <pre>{@code
+ * public void addNomination(PodInfo pod, String nodeName, @Nullable Object data) {
+ *   if (needsLicence(pod)) {
+ *     nominated.put(pod.uid(), pod);
+ *   }
+ * }
+ *
+ * @Override
+ * public void removeNomination(PodInfo pod, String nodeName, NominationLoss reason) {
+ *   nominated.remove(pod.uid());
+ * }
+ * }</pre>
+ *
  * <p>All calls come on the scheduler's thread. When a nomination is removed, the scheduler raises an {@code AssignedPod/Delete} event
  * for pods of equal or lower priority, unless the pod was placed on its nominated node. Publish other events in a task of {@link
  * Handle#schedulingExecutor()}, because the queue may be changing during a call.
+ *
+ * <p>A plugin is created for each profile, and only the instance of the nominated pod's profile is called. Keep the holds in an object
+ * from {@link Handle#shared}, or pods of other profiles will not see them. {@code NominationContract} tests a plugin.
  *
  * <p>Source: pkg/scheduler/framework/interface.go (NominationExtensions), v1.38.0-rc.0.
  *
@@ -57,11 +76,9 @@ public interface NominationExtensions extends Plugin {
   default void removeNominatedPod(PodInfo pod, String nodeName, NominationLoss loss) {}
 
   /**
-   * Returns whether a pod that is nominated to the node may preempt again.
-   *
-   * @deprecated implement {@link VictimExtensions}; a plugin with both interfaces is asked once
+   * Returns whether a pod that is nominated to the node may preempt again. Prefer {@link VictimExtensions}, which is also asked
+   * about pods without a nomination. A plugin with both interfaces implements this method once, and is asked once.
    */
-  @Deprecated
   default PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nodeName) {
     return PreemptionEligibility.ELIGIBLE;
   }

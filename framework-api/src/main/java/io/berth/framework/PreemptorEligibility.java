@@ -5,12 +5,12 @@ import io.berth.framework.model.PodInfo;
 import java.util.function.Function;
 
 /**
- * Whether a pod may preempt others. A rule of the embedder's beside those of the preemption plugin: a pod that never preempts, or whose
+ * A rule on which pods may preempt others, beside those of the preemption plugin: a pod that never preempts, or whose
  * earlier victims are still going, is turned down before any such rule is asked. Rules that belong to a resource and to a node are
  * {@link VictimExtensions#podEligibleToPreempt}.
  *
  * <p>Asked on every attempt that finds no node, whether the pod has a nomination or not, on the scheduler's own thread. Must be quick,
- * and must not throw for a pod that may not preempt; an exception fails the attempt.
+ * and must not throw for a pod that may not preempt; an exception counts as a refusal.
  *
  * <p>Source: pkg/scheduler/framework/preemption/preemption.go (PodEligibleToPreemptOthers), v1.38.0-rc.0, which is one function of the
  * plugin.

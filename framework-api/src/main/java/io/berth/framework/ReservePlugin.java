@@ -4,7 +4,10 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
 
 /**
- * Keeps a plugin's own books when a node has been chosen.
+ * A plugin that sets its own resources aside for a pod, once a node has been chosen and before the pod is bound.
+ *
+ * <p>A plugin is created for each profile, and only the instance of the pod's profile is called. Keep the record of a resource that all
+ * profiles hand out in an object from {@link Handle#shared}. For plain sums, {@link Handle#usage} needs no record at all.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

@@ -5,7 +5,21 @@ import io.berth.framework.model.PodInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranks the nodes that passed.
+ * A plugin that ranks the nodes that have passed Filter. Each score is multiplied by its plugin's weight, and the node with the highest
+ * sum gets the pod.
+ *
+ * <p>Use it for a preference; a requirement belongs in a {@link FilterPlugin}. After normalisation, a score must lie between 0 and
+ * {@link #MAX_NODE_SCORE}. This one fills a GPU node before it begins the next:
+ *
+ * <pre>{@code
+ * public long score(CycleState state, PodInfo pod, NodeInfo node) {
+ *   long total = node.allocatable().get(GPU);
+ *   return gpus(pod) == 0 || total == 0 ? 0 : MAX_NODE_SCORE * Math.min(total, node.requested(GPU) + gpus(pod)) / total;
+ * }
+ * }</pre>
+ *
+ * <p>Compute what all nodes share in a {@link PreScorePlugin}. The weight is set in the {@link Profile}, and {@code ScoreContract} tests
+ * a plugin.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

@@ -8,9 +8,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a pod may be a victim. Preemption asks only for pods of a lower priority than the preemptor's; a reclaim or a plan's move also asks
+ * A rule that protects pods from eviction. Preemption asks only for pods of a lower priority than the preemptor's; a reclaim or a plan's move also asks
  * for others. Called on the scheduler's own thread for each such pod of each node that is tried; must be quick and allocate nothing where
  * it says yes. A rule should let system services preempt ordinary pods. An exception is a refusal.
+ *
+ * <p>Give a reason with each refusal, for the owner of the pod that has to wait:
+ *
+ * <pre>{@code
+ * VictimEligibility spareDatabases = (preemptor, victim, node) -> victim.labels().containsKey("database")
+ *     ? PreemptionEligibility.notEligible("databases are protected")
+ *     : PreemptionEligibility.ELIGIBLE;
+ * }</pre>
+ *
+ * <p>Add the rule with {@code PreemptionRules.andVictim}. {@link PreemptorEligibility} is the rule for the other side, and a plugin can
+ * bring both through {@link PreemptionExtensions}.
  *
  * <p>Source: pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go (IsEligiblePodFunc), v1.38.0-rc.0.
  */

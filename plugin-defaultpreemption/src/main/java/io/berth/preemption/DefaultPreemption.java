@@ -35,9 +35,22 @@ import org.jspecify.annotations.Nullable;
  * Makes room for a pod that fits nowhere: finds the node where evicting pods of lower priority costs least, nominates the pod to it, and
  * evicts them. The evictions go on when the cycle is over; meanwhile the pod is kept out of the active queue.
  *
+ * <p>The default profile has this plugin. To add a rule, enable it again under {@link #NAME} with another factory:
+ *
+ * <pre>{@code
+ * VictimEligibility spareDatabases = (preemptor, victim, node) -> victim.labels().containsKey("database")
+ *     ? PreemptionEligibility.notEligible("databases are protected")
+ *     : PreemptionEligibility.ELIGIBLE;
+ * PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim(spareDatabases);
+ * PluginFactory preemption = DefaultPreemption.factory(DefaultPreemptionArgs.from(Map.of()), rules);
+ * }</pre>
+ *
  * <p>Who may preempt, who may be evicted and who is spared can be changed by {@link PreemptionRules} and by plugins with {@link
  * io.berth.framework.PreemptionExtensions}. Plugins that hold resources for nominated pods take part through
  * {@link io.berth.framework.NominationExtensions}.
+ *
+ * <p>{@link DefaultPreemptionArgs} bounds the number of nodes that are tried, and a {@link PreemptionObserver} shows why a node was
+ * chosen.
  *
  * <p>Source: pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go and pkg/scheduler/framework/preemption/preemption.go
  * (Preempt), v1.38.0-rc.0.
@@ -68,22 +81,37 @@ public final class DefaultPreemption
     this.gangs = new GangPreemption(handle, this, rules.order());
   }
 
-  /** As upstream configures it, to be put into a profile. */
+  /** Returns the plugin with kube-scheduler's arguments and rules, for a profile. */
   public static Profile.EnabledPlugin withDefaults() {
     return new Profile.EnabledPlugin(NAME, factory(DefaultPreemptionArgs.DEFAULT), 1);
   }
 
-  /** With these arguments. */
+  /**
+   * Returns a factory of the plugin with kube-scheduler's rules.
+   *
+   * @param args the bounds on the number of nodes that are tried
+   */
   public static PluginFactory factory(DefaultPreemptionArgs args) {
     return factory(args, PreemptionRules.UPSTREAM);
   }
 
-  /** With these arguments and rules. */
+  /**
+   * Returns a factory of the plugin with your own rules.
+   *
+   * @param args the bounds on the number of nodes that are tried
+   * @param rules which pods may preempt, which may be evicted, and which are spared first
+   */
   public static PluginFactory factory(DefaultPreemptionArgs args, PreemptionRules rules) {
     return factory(args, rules, PreemptionObserver.NONE);
   }
 
-  /** As above, observed. */
+  /**
+   * Returns a factory of the plugin that also reports each search for victims.
+   *
+   * @param args the bounds on the number of nodes that are tried
+   * @param rules which pods may preempt, which may be evicted, and which are spared first
+   * @param observer called with the candidate nodes, the rejected ones and the choice
+   */
   public static PluginFactory factory(DefaultPreemptionArgs args, PreemptionRules rules, PreemptionObserver observer) {
     Objects.requireNonNull(args, "args");
     Objects.requireNonNull(rules, "rules");

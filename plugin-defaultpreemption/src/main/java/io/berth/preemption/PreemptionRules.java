@@ -10,6 +10,17 @@ import java.util.Objects;
  * (a policy of never, victims that are still going, lower priority) hold in any case. The first two also bind reclaims and plans of the
  * profile; see {@link VictimEligibility#byCause}.
  *
+ * <p>Start from {@link #UPSTREAM}, and add rules. A pod is evicted only if every rule allows it:
+ *
+ * <pre>{@code
+ * VictimEligibility spareDatabases = (preemptor, victim, node) -> victim.labels().containsKey("database")
+ *     ? PreemptionEligibility.notEligible("databases are protected")
+ *     : PreemptionEligibility.ELIGIBLE;
+ * PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim(spareDatabases);
+ * }</pre>
+ *
+ * <p>Pass the result to {@link DefaultPreemption}, or to {@code preemption} of the builder of {@code DefaultProfile}.
+ *
  * @param preemptor which pods may preempt
  * @param victim which pods may be evicted
  * @param order who is more important among them

@@ -59,7 +59,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives pods the devices that they claim.
+ * The plugin for dynamic resource allocation (DRA), which gives pods the devices that they claim. Filter searches the ResourceSlices of
+ * each node for devices that satisfy the pod's ResourceClaims. Reserve sets those of the chosen node aside, and PreBind writes the
+ * allocation.
+ *
+ * <p>The default profile has this plugin. With the feature gate {@code DRAPreemption}, a pod can also preempt for devices. They are then
+ * held for it until the claims of its victims are released and it is bound, so that no pod of equal or lower priority takes them
+ * meanwhile. This is called <em>claim nomination</em>:
+ *
+ * <pre>{@code
+ * Scenario.withNodes(node("n1")).strict().gate(FeatureGates.DRA_PREEMPTION, true).withClaimController()
+ *     .with(deviceClass("gpu"), slice("n1", "gpu-0"), claim("old", "gpu", 1), claim("new", "gpu", 1))
+ *     .running(pod("batch").claims("old").on("n1"))
+ *     .arrives(pod("urgent").priority(10).claims("new"))
+ *     .then(stage -> assertThat(stage.devicesHeldFor("urgent")).containsExactly("n1/gpu-0"))
+ *     .after(Duration.ofMinutes(1))
+ *     .then(stage -> assertThat(stage.pod("urgent")).isOn("n1").evictsExactly("batch"))
+ *     .run();
+ * }</pre>
+ *
+ * <p>{@link DynamicResourcesArgs} has the settings, and {@link DeviceHolds} shows the held devices. {@code Allocator} finds devices
+ * without a scheduler. To hold a resource of your own in the same way, implement {@link io.berth.framework.NominationExtensions}.
  *
  * <p>Source: pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go, v1.38.0-rc.0.
  */

@@ -52,8 +52,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Places pending pods by moving running ones: a solver proposes a cluster-wide plan, and the plugin validates and enforces it. This class
- * translates the state of the {@link Enforcer} to extension points. Its methods are for the scheduler's thread.
+ * The plugin that places pending pods by moving running ones. A solver proposes a plan for the whole cluster. The plugin checks it
+ * against the profile's Filter plugins, the eviction rules and the disruption budgets, and then carries it out.
+ *
+ * <p>It helps when the cluster has enough room in all, but no single node has. A move is an eviction: the pod's controller creates a
+ * replacement, for which the planned node is kept. The plugin is not in the default profile. Here, {@code web} leaves the only node that
+ * can take {@code large}:
+ *
+ * <pre>{@code
+ * Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict()
+ *     .using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))
+ *     .running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").on("n1"))
+ *     .arrives(pod("large").cpu("4"))
+ *     .after(Duration.ofMinutes(1))
+ *     .then(stage -> assertThat(stage.pod("large")).isOn("n1").evictsExactly("web"))
+ *     .run();
+ * }</pre>
+ *
+ * <p>{@link OpscheArgs} sets when plans are sought and which pods may move. Implement {@link Solver} for a search of your own, and
+ * {@link PlanObserver} to follow the runs. {@code WhatIf.plan} finds a plan without carrying it out. Instance methods are for the
+ * scheduler's thread.
  */
 public final class Opsche
     implements

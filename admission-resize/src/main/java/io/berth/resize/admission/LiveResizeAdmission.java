@@ -19,7 +19,21 @@ import org.jspecify.annotations.Nullable;
  * The resize decision on an accounting that follows a cluster. Until {@link #podsSynced} is called, usage comes from the status of the
  * queues.
  *
+ * <p>Use it in a webhook of your own. Give it the rules of your scheduler's configuration, and let {@code ResizeInformers} keep it up to
+ * date with queues, pods and their owners:
+ *
+ * <pre>{@code
+ * var admission = LiveResizeAdmission.withLedger(scheduler.effectiveRequests(), Duration.ofSeconds(30), Clock.systemUTC());
+ * admission.setRules(QueueCapacity.jobRules(scheduler.profiles()));
+ * var informers = new ResizeInformers(admission, SchedulerMetrics.NONE, System.err::println);
+ * informers.start(cluster, false); // true would also follow KAI's Config
+ * }</pre>
+ *
  * <p>Thread-safe. One lock guards accounting and ledger; pods are read outside of it.
+ *
+ * <p>{@code ResizeReviewHandler} turns {@link #review} into an answer to an AdmissionReview; answer none before the informers are ready.
+ * {@link #withLedger} keeps two simultaneous resizes from taking the same room, if one instance sees all reviews. With several replicas,
+ * use {@link #bestEffort}.
  */
 public final class LiveResizeAdmission {
   private final Object lock = new Object();

@@ -14,9 +14,26 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
-/** The decision on an update of {@code pods/resize}. It reads the accounting and changes nothing, so it is as thread-safe as that is. */
+/**
+ * The decision whether a pod may be resized in place, within the limits and quotas of its queue and all ancestors.
+ *
+ * <p>Use it for one decision on saved objects. Put the queues, PodGroups, priority classes, pods <em>and their owners</em> into the
+ * accounting, since the queue label may be on a Job or Deployment, and set your scheduler's {@code JobRules}:
+ *
+ * <pre>{@code
+ * var rule = EffectiveRequests.perContainer();
+ * var accounting = new QueueAccounting();
+ * accounting.setRules(rules);
+ * cluster.forEach(object -> accounting.put(object, rule));
+ * return new ResizeAdmission(accounting, rule, ResizePolicy.defaults()).review(old, proposed);
+ * }</pre>
+ *
+ * <p>The {@link ResizeDecision} has the verdict, its reason and warnings. This class changes nothing, but {@link QueueAccounting} is not
+ * thread-safe. For a webhook, use {@link LiveResizeAdmission}.
+ */
 public final class ResizeAdmission {
   private final QueueAccounting accounting;
   private final EffectiveRequests requests;
@@ -60,7 +77,8 @@ public final class ResizeAdmission {
     if (member.podGroup().isEmpty() && member.queue().isEmpty()) {
       return job.awaitsOwner()
           ? unchecked("OwnerUnknown", resize, "its owner, " + job.topOwner() + ", has not been read yet")
-          : unchecked("NoPodGroup", resize, "it has no PodGroup and no queue; add the label " + accounting.rules().queueLabel());
+          : unchecked("NoPodGroup", resize, missingOwner(job)
+              .orElse("it has no PodGroup and no queue; add the label " + accounting.rules().queueLabel()));
     }
     if (member.podGroupMissing()) {
       return unchecked("PodGroupUnknown", resize, "its PodGroup " + member.podGroup() + " was not found; create it in the pod's namespace");
@@ -68,10 +86,16 @@ public final class ResizeAdmission {
     if (member.queue().isEmpty()) {
       return unchecked("QueueUnknown", resize, "its PodGroup " + member.podGroup() + " names no queue; set spec.queue");
     }
-    return checkPath(resize, member, usage);
+    return checkPath(resize, job, usage);
   }
 
-  private ResizeDecision checkPath(Resize resize, Membership member, Function<QueueInfo, QueueUsage> usage) {
+  private Optional<String> missingOwner(PodJob job) {
+    return Optional.ofNullable(accounting.missingOwner(job)).map(owner -> "the pod's owner, " + owner
+        + ", was not given, and may have the label " + accounting.rules().queueLabel() + "; give the owners with the pods");
+  }
+
+  private ResizeDecision checkPath(Resize resize, PodJob job, Function<QueueInfo, QueueUsage> usage) {
+    Membership member = job.membership();
     QueueAmounts delta = resize.delta().amounts();
     boolean strict = policy.blockUpsizeOnBoundedQueues() && resize.grows();
     List<Breach> breaches = new ArrayList<>();
@@ -94,6 +118,9 @@ public final class ResizeAdmission {
     }
     if (member.warning() != null) {
       warnings.add(member.warning());
+    }
+    if (member.podGroup().isEmpty()) { // an owner's label comes before the pod's own, and before the default queue
+      missingOwner(job).ifPresent(warnings::add);
     }
     if (!resize.grows()) {
       breaches.forEach(breach -> warnings.add("until the kubelet has resized all containers, " + breach.describe()));

@@ -171,6 +171,17 @@ public final class QueueAccounting {
     return gangsWhole;
   }
 
+  /**
+   * Returns the owner of a pod that has not been put, and whose labels are therefore unknown; {@code null} if there is none.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public @Nullable OwnerRef missingOwner(PodJob job) {
+    OwnerRef top = job.topOwner();
+    return top != null && !job.awaitsOwner() && owners.find(top) == null ? top : null;
+  }
+
   Owners owners() {
     return owners;
   }

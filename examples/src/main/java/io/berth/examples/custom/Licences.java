@@ -35,7 +35,10 @@ public final class Licences implements PreFilterPlugin, PreFilterExtensions, Fil
 
   private final int count;
   private final Usage<String> usage;
-  private final Map<String, PodInfo> nominated = new HashMap<>();
+  private final Map<String, PodInfo> nominated;
+
+  /** The nominated pods by UID. Each profile has its own plugin, which is called only for that profile's pods. */
+  private record Nominated(Map<String, PodInfo> pods) {}
 
   /** The UIDs of the pods that have a licence, as one cycle sees them. Preemption changes a copy for each node. */
   private record Holders(Set<String> uids) implements StateData<Holders> {
@@ -48,6 +51,7 @@ public final class Licences implements PreFilterPlugin, PreFilterExtensions, Fil
   private Licences(Handle handle, int count) {
     this.count = count;
     this.usage = handle.usage(pod -> needsLicence(pod) && !pod.nodeName().isEmpty() ? LABEL : null);
+    this.nominated = handle.shared(Nominated.class, () -> new Nominated(new HashMap<>())).pods();
   }
 
   /** Reads the argument {@code count}, which is 1 by default. */

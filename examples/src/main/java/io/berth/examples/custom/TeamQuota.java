@@ -7,6 +7,8 @@ import static io.berth.framework.event.ActionType.UPDATE_POD_SCALE_DOWN;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Handle;
+import io.berth.framework.NominationExtensions;
+import io.berth.framework.NominationLoss;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
@@ -22,15 +24,20 @@ import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Limits the CPU of pods with the same {@code team} label to that team's entry in the ConfigMap {@code kube-system/team-quota}. */
-public final class TeamQuota implements PreEnqueuePlugin, PreFilterPlugin, EnqueueExtensions {
+public final class TeamQuota implements PreEnqueuePlugin, PreFilterPlugin, NominationExtensions, EnqueueExtensions {
   private static final ResourceKind<ConfigMap> CONFIG_MAPS = ResourceKind.of(ConfigMap.class);
   private static final String NAMESPACE = "kube-system";
   private static final String CONFIG_MAP = "team-quota";
@@ -38,10 +45,15 @@ public final class TeamQuota implements PreEnqueuePlugin, PreFilterPlugin, Enque
   private final Lister<ConfigMap> quotas;
   private final Usage<String> usage;
   private final Counter rejections;
+  private final Map<String, PodInfo> nominated;
+
+  /** The pods of all profiles that wait for their victims to leave, by UID. */
+  private record Nominated(Map<String, PodInfo> pods) {}
 
   public TeamQuota(Handle handle) {
     quotas = handle.lister(CONFIG_MAPS.inNamespace(NAMESPACE).named(CONFIG_MAP));
     usage = handle.usage(TeamQuota::team);
+    nominated = handle.shared(Nominated.class, () -> new Nominated(new HashMap<>())).pods();
     rejections = handle.metrics().counter("team_quota_rejections_total", "Checks that found a pod over its team's quota.", "team");
   }
 
@@ -75,6 +87,24 @@ public final class TeamQuota implements PreEnqueuePlugin, PreFilterPlugin, Enque
     return before == null || Objects.equals(team(before), team(pod)) ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
   }
 
+  @Override
+  public void addNomination(PodInfo pod, String nodeName, @Nullable Object data) {
+    nominated.put(pod.uid(), pod);
+  }
+
+  @Override
+  public void removeNomination(PodInfo pod, String nodeName, NominationLoss reason) {
+    nominated.remove(pod.uid());
+  }
+
+  /** A preemptor keeps its part of the quota, or its victims would have left in vain. One that a trial has placed is in the usage. */
+  private Resources heldAgainst(PodInfo pod, String team) {
+    return nominated.values().stream().filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()))
+        .flatMap(other -> Stream.ofNullable(usage.charge(other.uid())))
+        .filter(charge -> charge.key().equals(team) && !charge.allocated())
+        .map(Charge::amount).reduce(Resources.EMPTY, Resources::plus);
+  }
+
   private Status check(PodInfo pod) {
     String team = team(pod);
     ConfigMap map = quotas.get(NAMESPACE, CONFIG_MAP);
@@ -82,7 +112,7 @@ public final class TeamQuota implements PreEnqueuePlugin, PreFilterPlugin, Enque
     if (team == null || quota == null) {
       return Status.SUCCESS;
     }
-    BigInteger milliCpu = usage.allocated(team).plus(pod.resources().incoming()).getExact(ResourceName.CPU);
+    BigInteger milliCpu = usage.allocated(team).plus(heldAgainst(pod, team)).plus(pod.resources().incoming()).getExact(ResourceName.CPU);
     try {
       if (milliCpu.compareTo(ExactQuantity.parse(quota).exactMilliValueCeil()) <= 0) {
         return Status.SUCCESS;

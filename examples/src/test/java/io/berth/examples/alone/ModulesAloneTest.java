@@ -9,9 +9,12 @@ import io.berth.dynamicresources.allocator.Allocated;
 import io.berth.dynamicresources.allocator.AllocationOutcome;
 import io.berth.opsche.Opsche;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.JobRules;
 import io.berth.scenario.Scenario;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
@@ -31,8 +34,21 @@ final class ModulesAloneTest {
   void aResizeIsAllowedUpToTheLimitOfItsQueue() {
     List<HasMetadata> cluster = List.of(KaiQueue.of("team", "").withLimit("cpu", 4000), queued("1"));
 
-    assertThat(Resizes.decide(cluster, queued("1"), queued("4")).allowed()).isTrue();
-    assertThat(Resizes.decide(cluster, queued("1"), queued("5")).reason()).isEqualTo("OverLimit");
+    assertThat(Resizes.decide(cluster, JobRules.defaults(), queued("1"), queued("4")).allowed()).isTrue();
+    assertThat(Resizes.decide(cluster, JobRules.defaults(), queued("1"), queued("5")).reason()).isEqualTo("OverLimit");
+  }
+
+  @Test
+  void aResizeCountsTheLabelOfAnOwnerAndNamesAnOwnerThatWasNotGiven() {
+    Pod old = pod("p").cpu("1").on("n1").ownerReference("batch/v1", "Job", "train").obj();
+    Pod grown = pod("p").cpu("40").on("n1").ownerReference("batch/v1", "Job", "train").obj();
+    KaiQueue queue = KaiQueue.of("team", "").withLimit("cpu", 4000);
+    Job job = new JobBuilder().withNewMetadata().withNamespace("default").withName("train").withUid("train")
+        .addToLabels("kai.scheduler/queue", "team").endMetadata().build();
+
+    assertThat(Resizes.decide(List.of(queue, job, old), JobRules.defaults(), old, grown).reason()).isEqualTo("OverLimit");
+    assertThat(Resizes.decide(List.of(queue, old), JobRules.defaults(), old, grown).warnings())
+        .singleElement().asString().contains("Job train, was not given");
   }
 
   @Test

@@ -39,10 +39,23 @@ import org.jspecify.annotations.Nullable;
  * the API server. Writes to one object are made in the order in which they were asked for, each after the one before it has its
  * answer. Every request has a time limit, and a watch that fails {@linkplain EventSink#interrupted notifies} its sink.
  *
+ * <p>Wrap a fabric8 client, and give the result to the builder of a scheduler or a fit check. Here, {@code scheduler} is your own method
+ * that returns such a builder:
+ *
+ * <pre>{@code
+ * try (var client = new KubernetesClientBuilder().build();
+ *     var scheduler = scheduler(Fabric8Cluster.of(client)).build()) {
+ *   scheduler.start();
+ *   Thread.currentThread().join();
+ * }
+ * }</pre>
+ *
  * <p>As in client-go, a request is repeated when the server answers with {@code Retry-After}, a status patch also after a server error, and
  * equal events become a series. An eviction is never repeated here. Watched objects have no {@code managedFields}.
  *
  * <p>Does not close the client, which belongs to the caller. Thread-safe.
+ *
+ * <p>Read {@code Scheduler} next. In tests, {@code InMemoryCluster} takes the place of this class.
  */
 public final class Fabric8Cluster implements ClusterSession {
   /** How many times more writes than events may be under way. */

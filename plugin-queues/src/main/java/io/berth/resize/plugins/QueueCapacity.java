@@ -73,10 +73,26 @@ import org.jspecify.annotations.Nullable;
  * Places a pod only while its queue and all ancestors stay within their limits and, for a non-preemptible pod, their quotas. Pods
  * without a queue (see {@link JobRules}) are not checked. A gang needs room for its whole minimum.
  *
+ * <p>Enable it to share a cluster among teams. A pod gets its queue from a label of its own or of its owner, and a queue counts CPU in
+ * thousandths:
+ *
+ * <pre>{@code
+ * Scenario.withNodes(node("n1").cpu("8")).strict()
+ *     .using(QueueCapacity.NAME, QueueCapacity.factory())
+ *     .with(KaiQueue.of("team", "").withLimit("cpu", 4000))
+ *     .arrives(pod("large").label("kai.scheduler/queue", "team").cpu("5"))
+ *     .then(stage -> assertThat(stage.pod("large")).isHeldBecause("limit"))
+ *     .run();
+ * }</pre>
+ *
  * <p>A pod without room is held before the active queue, and preempts only with the argument {@code preemptAtLimit}.
  * When a pod has room in its queue
  * but not on a node, preemption may evict only preemptible pods of the same queue; for a system-critical pod, of any queue. The job's
  * priority counts, and a PodGroup loses its surplus first and then all pods or none.
+ *
+ * <p>Add {@link FairShare} to order the queues and reclaim borrowed room, and {@link Backfill} to give large jobs their turn. A pod that
+ * grows in place is checked by {@link io.berth.resize.admission.LiveResizeAdmission}, which needs the {@link #jobRules} of your
+ * profiles.
  */
 public final class QueueCapacity
     implements

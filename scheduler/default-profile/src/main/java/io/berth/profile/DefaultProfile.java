@@ -19,6 +19,19 @@ import java.util.function.Consumer;
  * The default profile of kube-scheduler: {@link DefaultPlugins}, {@link VolumePlugins}, {@link DynamicResources} and
  * {@link DefaultPreemption}, in upstream's order and with upstream's weights.
  *
+ * <p>Start from it unless you want to choose every plugin yourself. This profile serves the pods that name the scheduler {@code berth},
+ * with one plugin more and one fewer:
+ *
+ * <pre>{@code
+ * Profile profile = DefaultProfile.builder("berth")
+ *     .enable("GpuReserve", handle -> new GpuReserve())
+ *     .disable("ImageLocality")
+ *     .build();
+ * }</pre>
+ *
+ * <p>Give the resulting {@link Profile} to the builder of a {@code Scheduler} or a {@code FitCheck}. Queues and plans are not part of
+ * it; enable {@code QueueCapacity} and {@code Opsche} for those.
+ *
  * <p>Source: pkg/scheduler/apis/config/v1/default_plugins.go, v1.38.0-rc.0.
  */
 public final class DefaultProfile {

@@ -17,9 +17,24 @@ import java.util.concurrent.Executor;
 /**
  * Places the pods of a cluster on its nodes.
  *
+ * <p>Build one from a cluster and at least one profile, start it, and close it when your application ends. It serves the pods whose
+ * {@code schedulerName} is that of a profile. This one runs on the calling thread, in the virtual time of a test:
+ *
+ * <pre>{@code
+ * SchedulerBuilder builder = Scheduler.builder().cluster(cluster).profile(DefaultProfile.profile());
+ * try (Scheduler scheduler = builder.singleThreaded(time, time.executor()).build()) {
+ *   scheduler.start();
+ *   time.run();
+ * }
+ * }</pre>
+ *
  * <p>Everything that a scheduler does happens in tasks of one executor, its own thread: events of the cluster, cycles, what follows from
  * timers and from writes. Nothing blocks it. Methods are for that thread unless said otherwise; {@link #schedulingExecutor()} is the way
  * there.
+ *
+ * <p>For a real cluster, pass a {@code Fabric8Cluster} and leave out {@code singleThreaded}; the scheduler then has threads of its own.
+ * {@link SchedulerBuilder} has all settings, and {@code SchedulerConfiguration} reads them from a file. Use {@link #healthy} for a
+ * liveness probe.
  *
  * <p>Source: pkg/scheduler/scheduler.go, v1.38.0-rc.0.
  */

@@ -65,7 +65,7 @@ public final class SchedulerBuilder {
     return this;
   }
 
-  /** Time. */
+  /** Sets the clock and timers for backoff, timeouts and plugins. */
   public SchedulerBuilder timers(Timers value) {
     timers = Objects.requireNonNull(value, "timers");
     return this;
@@ -88,7 +88,7 @@ public final class SchedulerBuilder {
     return timers(clock).schedulingExecutor(executor).workExecutor(executor);
   }
 
-  /** Chance; the same seed and the same input give the same decisions. */
+  /** Sets the random generator, which breaks ties. The same seed and the same input give the same decisions. */
   public SchedulerBuilder random(RandomGenerator value) {
     random = Objects.requireNonNull(value, "random");
     return this;

@@ -44,8 +44,20 @@ import org.jspecify.annotations.Nullable;
  * so a question costs about as much as scheduling its pods. It writes nothing and holds no room. A plugin's Reserve is called
  * for each pod of a question, and undone by Unreserve.
  *
+ * <p>An operator can ask before it creates a workload. The builder either follows a live cluster, or loads saved objects. This check
+ * counts the further pods of a template that fit if one node is lost:
+ *
+ * <pre>{@code
+ * try (FitCheck check = FitCheck.builder().profile(DefaultProfile.profile()).load(objects)) {
+ *   return check.ask(FitQuestion.ofHeadroom("default", template).withoutNodes(List.of(node)));
+ * }
+ * }</pre>
+ *
  * <p>Thread-safe. Questions are answered one after the other on a thread of the check, between the cluster's events. Close it when it is no
  * longer needed.
+ *
+ * <p>{@link FitQuestion} has the other questions. Look at {@link FitAnswer#doubts} before you rely on an answer. For changes over time,
+ * with controllers, use {@code WhatIf}.
  */
 public final class FitCheck implements AutoCloseable {
   /** Enough for a chain of owners, each of a new kind. */

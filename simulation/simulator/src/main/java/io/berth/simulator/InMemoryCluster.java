@@ -39,6 +39,15 @@ import org.jspecify.annotations.Nullable;
  * A cluster in memory that behaves as an API server does: one counter of versions, UIDs, optimistic conflicts, generations, status
  * subresources, bindings, graceful deletion, evictions against disruption budgets, and watches that can be lost and list anew.
  *
+ * <p>Use it to run a scheduler or a controller in a test. Watches receive nothing until the clock runs:
+ *
+ * <pre>{@code
+ * VirtualTime time = VirtualTime.create();
+ * InMemoryCluster cluster = InMemoryCluster.on(time);
+ * cluster.create(node("n1").cpu("2").obj());
+ * cluster.create(pod("web").cpu("1").obj());
+ * }</pre>
+ *
  * <p>There are two ways in. The methods of {@link Cluster} are requests: they pass the {@link WriteInterceptor}, and answer through
  * stages. {@link #create(HasMetadata)}, {@link #update(HasMetadata)}, {@link #delete(HasMetadata)} and the rest are for tests and
  * loaders: they act at once, may set what a request may not, and throw {@link RefusedException} when the cluster refuses.
@@ -51,6 +60,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe: one lock, which is never held while a sink, an interceptor or a stage's follower runs. Deliveries run on the
  * executor, one at a time for each watch. The same calls in the same order give the same UIDs, names and versions.
+ *
+ * <p>{@link VirtualTime} is the clock. {@code Scenario} combines this cluster with kubelets, a scheduler and assertions.
  */
 public final class InMemoryCluster implements Cluster {
   private final ClusterCore core;

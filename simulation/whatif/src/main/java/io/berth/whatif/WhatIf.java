@@ -52,11 +52,12 @@ import java.util.stream.Stream;
  * A cluster, given as manifests or a dump, of which questions can be asked. The answers are those of {@code berth simulate} and
  * {@code berth plan}: they come from a real scheduler and simulated controllers, in virtual time.
  *
+ * <p>Use it to test manifests in your build, before they reach a cluster:
+ *
  * <pre>{@code
- * WhatIf shop = WhatIf.of(Path.of("cluster.yaml")).apply(Path.of("deploy"));
- * SimulationResult result = shop.run();
- * ZoneLoss loss = shop.loseZone("eu-west-1a");
- * int replicas = shop.headroom("deployment/shop/web").replicas();
+ * WhatIf shop = WhatIf.of(Path.of("manifests/two-zones"));
+ * SimulationResult today = shop.run();
+ * SimulationResult scaled = shop.apply(Path.of("changes/ten-web.yaml")).run();
  * }</pre>
  *
  * <p>Instances are immutable and can be shared between threads. Each question loads the whole cluster again, from files or objects, and
@@ -66,6 +67,9 @@ import java.util.stream.Stream;
  * <p>Each question throws {@link InvalidInputException} if the input cannot be used. Pods that stay pending are an answer, not an error.
  * A question throws a {@link CancellationException} soon after its thread is interrupted, and leaves the thread's flag set. An exception of
  * a plugin does not end a question; see {@link Answer#pluginExceptions}.
+ *
+ * <p>{@link SimulationResult} has the placed and pending pods. {@link #headroom}, {@link #nodesNeeded}, {@link #loseZone},
+ * {@link #drain} and {@link #plan} answer questions of capacity. {@link Answer#guesses} lists what an answer had to assume.
  */
 public final class WhatIf {
   private final Setup setup;

@@ -26,8 +26,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a {@code KubeSchedulerConfiguration} file says. Plugins that upstream has and Berth does not have yet are left out with a warning;
- * fields that only matter to a process on a real cluster are in {@link ProcessSettings}.
+ * The contents of a {@code KubeSchedulerConfiguration} file. Plugins of kube-scheduler that Berth lacks are left out with a warning. The
+ * fields for a process on a real cluster are in {@link ProcessSettings}.
+ *
+ * <p>Load the file that you deploy, so that your scheduler, fit checks and tests have the same profiles. Your own plugins go into a
+ * {@link PluginRegistry}:
+ *
+ * <pre>{@code
+ * PluginRegistry plugins = PluginRegistry.builtIn().with("Licences", Licences::factory);
+ * SchedulerConfiguration configuration = SchedulerConfiguration.load(Path.of("custom-scheduler/licences.yaml"), plugins);
+ * }</pre>
+ *
+ * <p>Continue with {@link #schedulerBuilder} or {@link #fitCheckBuilder}. A file has no feature gates; set them with {@link #withGates}.
+ * A scheduler that is built this way elects no leader.
  *
  * <p>Source: kube-scheduler/config/v1/types.go, v0.38.0-rc.0.
  *
@@ -112,7 +123,7 @@ public record SchedulerConfiguration(
     return read(file, PluginRegistry.builtIn(), problems, process);
   }
 
-  /** As above, with the plugins of a registry. */
+  /** Reads a file that may name the plugins of this registry; returns {@code null} after reporting errors. */
   public static @Nullable SchedulerConfiguration read(
       Path file, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process) {
     return read(file, plugins, problems, process, new UnknownParts(false, UnknownParts.FOR_COMMANDS));

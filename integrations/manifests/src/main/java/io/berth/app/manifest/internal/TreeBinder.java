@@ -22,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
@@ -142,6 +143,10 @@ public final class TreeBinder {
   private static String describe(JacksonException e, JsonNode value) {
     if (e instanceof UnrecognizedPropertyException unknown) {
       return unknownField(Objects.requireNonNullElse(unknown.getKnownPropertyIds(), List.of()));
+    }
+    if (e instanceof InvalidDefinitionException invalid && invalid.getType() != null) {
+      return "the fault is in the class " + invalid.getType().getRawClass().getName() + ", not in this file: Jackson cannot create it ("
+          + e.getOriginalMessage() + "); make it a record, in Kotlin a data class with @JvmRecord";
     }
     if (e instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
       return value.isMissingNode() ? "is missing" : show(value) + " should be " + expected(mismatch.getTargetType());
