@@ -232,10 +232,13 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
           <configuration>
+            <!-- The commit may have changed although no class has. -->
+            <forceCreation>true</forceCreation>
             <archive>
               <manifestEntries>
                 <Automatic-Module-Name>${berth.module.name}</Automatic-Module-Name>
                 <Implementation-Version>${project.version}</Implementation-Version>
+                <Berth-Commit>${berth.commit}</Berth-Commit>
               </manifestEntries>
             </archive>
           </configuration>
@@ -292,6 +295,27 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>name-the-commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target if="berth.module.name">
+                <exec executable="sh" outputproperty="berth.commit" logError="true" failifexecutionfails="false">
+                  <arg file="${berth.root}/scripts/commit"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -30,4 +30,10 @@ jobs:
         with:
           go-version-file: conformance/upstream/go.mod
           cache-dependency-path: conformance/upstream/go.sum
+      - if: matrix.stage == 'chart' # promtool comes from the package lists, which only root can update
+        run: sudo apt-get update
+      - if: matrix.stage == 'chart'
+        uses: azure/setup-helm@v4
+        with:
+          version: v4.2.0
       - run: .ci/run ${{ matrix.stage }}

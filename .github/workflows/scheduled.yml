@@ -6,7 +6,7 @@ on:
 permissions:
   contents: read
 jobs:
-  check:
+  tests:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
@@ -17,6 +17,19 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+          cache: maven
+      - run: .ci/scheduled tests
+  fresh-seeds: # a failure here is a new finding, and need not be a regression
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
           cache: maven
       - run: .ci/scheduled
   e2e:

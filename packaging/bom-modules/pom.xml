@@ -6,7 +6,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Berth modules' bill of materials</name>
-  <description>The versions of Berth's own modules only, for builds in which a platform such as Spring Boot manages the libraries.</description>
+  <description>The versions of Berth's own modules, JSpecify and SnakeYAML Engine, for builds in which a platform such as Spring Boot manages the libraries.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -140,6 +140,17 @@
         <groupId>io.berth</groupId>
         <artifactId>berth-whatif</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <!-- Berth's other libraries bring older versions of these two, so a build's dependencies would not converge. -->
+      <dependency>
+        <groupId>org.jspecify</groupId>
+        <artifactId>jspecify</artifactId>
+        <version>1.0.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>3.1.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -20,7 +20,6 @@
     <fabric8.version>8.0.0</fabric8.version>
     <guava.version>33.6.0-jre</guava.version>
     <jackson.version>3.2.3</jackson.version>
-    <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
     <fastcsv.version>4.1.0</fastcsv.version>
@@ -30,7 +29,6 @@
     <protobuf.version>4.35.1</protobuf.version>
     <semver4j.version>6.0.0</semver4j.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml-engine.version>3.1.1</snakeyaml-engine.version>
     <vertx.version>5.2.0</vertx.version>
   </properties>
   <dependencyManagement>
@@ -144,11 +142,6 @@
         <version>${commons-compress.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.jspecify</groupId>
-        <artifactId>jspecify</artifactId>
-        <version>${jspecify.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.semver4j</groupId>
         <artifactId>semver4j</artifactId>
         <version>${semver4j.version}</version>
@@ -162,11 +155,6 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-simple</artifactId>
         <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.snakeyaml</groupId>
-        <artifactId>snakeyaml-engine</artifactId>
-        <version>${snakeyaml-engine.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
