@@ -165,7 +165,7 @@ class JobLogCommandTest {
 
   @Test
   void unusedColumnsMayBeLargerThanTheLimitOfTheHeap() throws IOException, InterruptedException {
-    String log = file("note,".repeat(95) + HEADER + ((("x".repeat(20) + ",").repeat(95)) + "1h,research,1,60\n").repeat(10_000));
+    String log = file("note,".repeat(95) + HEADER + (("x".repeat(20) + ",").repeat(95) + "1h,research,1,60\n").repeat(10_000));
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx96m",
         "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "io.berth.app.Main"));
     command.addAll(COMMAND);

@@ -6,6 +6,7 @@ import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 
 /** The share of a cluster's GPUs that jobs use over time. A state that lasts for no time does not count. */
@@ -67,7 +68,7 @@ final class GpuUse {
     Duration from = inRun(countedFrom);
     Duration to = inRun(countedUntil);
     return "The means cover " + dates.text(from) + " to " + dates.text(to)
-        + (dates.start() == null ? " of the run." : " (" + TimeText.of(to.minus(from).withNanos(0)) + ").");
+        + (dates.start() == null ? " of the run." : " (" + TimeText.of(to.minus(from).truncatedTo(ChronoUnit.SECONDS)) + ").");
   }
 
   private Duration inRun(long nanoTime) {

@@ -64,7 +64,7 @@ public record LogDates(@Nullable Instant start, Duration length) {
 
   /** Returns a time of the run as a date, or as a duration if the log has no dates. */
   public String text(Duration time) {
-    return start == null ? TimeText.of(time.withNanos(0)) : start.plus(time).truncatedTo(ChronoUnit.SECONDS).toString();
+    return start == null ? TimeText.of(time.truncatedTo(ChronoUnit.SECONDS)) : start.plus(time).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   /** Adds a time to a report's tree: in seconds of the run, and as a date if the log has dates. */

@@ -5,6 +5,7 @@ import io.berth.simulator.internal.LoggedJobs;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +91,8 @@ final class RowOutcome {
     if (start == null) {
       lines.add("  not started by the end of the run");
     } else {
-      lines.add("  started at " + dates.text(start) + ", after " + TimeText.of(start.minus(row.submission()).withNanos(0)));
+      lines.add(
+          "  started at " + dates.text(start) + ", after " + TimeText.of(start.minus(row.submission()).truncatedTo(ChronoUnit.SECONDS)));
       lines.add(
           (isFinished() ? "  ended at " + dates.text(lastEnd) : "  unfinished") + ", with " + TableReport.count(evictions, "eviction"));
     }
