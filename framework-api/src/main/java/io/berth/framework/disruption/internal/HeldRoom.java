@@ -309,17 +309,31 @@ public final class HeldRoom {
    * @param searching whether the pod is in a trial
    */
   public List<RoomHold> requestsOn(String node, PodInfo pod, boolean searching) {
-    List<OpenReservation.Slot> slots = room.slotsOn(node);
-    if (slots.isEmpty()) {
+    List<RoomHold> here = byNode.get(node);
+    if (here == null) {
       return List.of();
     }
-    List<OpenReservation.Slot> waiting = slots.stream().filter(slot -> !slot.isResize() && !slot.pod().uid().equals(pod.uid()))
-        .filter(slot -> !room.isPlaced(slot.pod()) && !room.isVictim(slot.pod())).toList();
-    List<OpenReservation.Slot> direct =
-        waiting.stream().filter(slot -> excludes(slot, pod, searching) || isSiblingsRoom(slot, pod)).toList();
-    List<OpenReservation.Slot> firm = direct.stream().filter(slot -> slot.reservation.isExclusive()).toList();
-    return waiting.stream().filter(slot -> direct.contains(slot) || firm.stream().anyMatch(later -> goesFirst(slot, later)))
-        .map(RoomHold.class::cast).toList();
+    List<RoomHold> applying = new ArrayList<>(here.size());
+    for (RoomHold hold : here) {
+      if (hold instanceof OpenReservation.Slot slot && waitsBeside(slot, pod)
+          && (keepsOut(slot, pod, searching) || goesBeforeFirmHold(slot, here, pod, searching))) {
+        applying.add(slot);
+      }
+    }
+    return applying;
+  }
+
+  private boolean waitsBeside(OpenReservation.Slot slot, PodInfo pod) {
+    return !slot.isResize() && !slot.pod().uid().equals(pod.uid()) && !room.isPlaced(slot.pod()) && !room.isVictim(slot.pod());
+  }
+
+  private boolean keepsOut(OpenReservation.Slot slot, PodInfo pod, boolean searching) {
+    return excludes(slot, pod, searching) || isSiblingsRoom(slot, pod);
+  }
+
+  private boolean goesBeforeFirmHold(OpenReservation.Slot preemptor, List<RoomHold> here, PodInfo pod, boolean searching) {
+    return here.stream().anyMatch(hold -> hold instanceof OpenReservation.Slot later && later.reservation.isExclusive()
+        && goesFirst(preemptor, later) && waitsBeside(later, pod) && keepsOut(later, pod, searching));
   }
 
   /** Returns whether the same reclaim or plan has won another node for the pod. The sibling may not fit there, so they do not swap. */

@@ -31,6 +31,8 @@ final class Domains {
   /** By the values of the levels' labels, from the widest down to the domain. */
   private final Map<List<String>, Use> byDomain = new HashMap<>();
   private final Set<String> changed = new HashSet<>();
+  /** The rollback of a trial reports the nodes whose pods it restores, but not those of which it restores only devices. */
+  private final Set<String> readInTrial = new HashSet<>();
   private List<String> levels = List.of();
 
   /** GPUs in millionths. */
@@ -70,6 +72,12 @@ final class Domains {
       byDomain.clear();
       handle.snapshot().nodes().forEach(node -> changed(node.name()));
     }
+    if (handle.planning().isInTrial()) {
+      readInTrial.addAll(changed);
+    } else {
+      changed.addAll(readInTrial);
+      readInTrial.clear();
+    }
     for (String name : changed) {
       Counted before = byNode.remove(name);
       if (before != null) {
@@ -83,9 +91,7 @@ final class Domains {
         count(after, 1);
       }
     }
-    if (!handle.planning().isInTrial()) { // a trial is rolled back, so its nodes must be read again
-      changed.clear();
-    }
+    changed.clear();
     return !levels.isEmpty();
   }
 

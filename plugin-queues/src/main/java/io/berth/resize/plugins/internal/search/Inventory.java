@@ -45,7 +45,7 @@ public final class Inventory {
   /** By the UID of a pod, the units of its job. */
   private final Map<String, List<PricedUnit>> jobs = new HashMap<>();
   private final Map<String, List<String>> paths = new HashMap<>();
-  private final Map<String, Double> usedGpus = new HashMap<>();
+  private final Map<String, Double> freeGpus = new HashMap<>();
   private Groups groups;
   private final RunningJobs running;
 
@@ -172,12 +172,12 @@ public final class Inventory {
 
   /** Returns the node's GPUs of any kind that no pod uses, together with all GPUs that are local to no node. */
   double freeGpusOn(NodeInfo node) {
-    double used = usedGpus.computeIfAbsent(node.name(), name -> {
+    return freeGpus.computeIfAbsent(node.name(), name -> {
       steps.read(node.pods().size());
-      return node.pods().stream().mapToDouble(pod -> chargeOf(pod).get(QueueResource.GPU).doubleValue()).sum();
+      double used = node.pods().stream().mapToDouble(pod -> chargeOf(pod).get(QueueResource.GPU).doubleValue()).sum();
+      QueueAccounting accounting = queues.accounting();
+      return Math.max(0, accounting.gpusOf(name).add(accounting.gpusOf(GpuPool.NO_NODE)).doubleValue() - used);
     });
-    QueueAccounting accounting = queues.accounting();
-    return Math.max(0, accounting.gpusOf(node.name()).add(accounting.gpusOf(GpuPool.NO_NODE)).doubleValue() - used);
   }
 
   /** Has the jobs of these victims read again, after a request was opened for them. Returns the queues of those jobs. */

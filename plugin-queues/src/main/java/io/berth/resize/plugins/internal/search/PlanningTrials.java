@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
 
 /** Answers the questions of a search in the trials of {@link Planning}. */
 public final class PlanningTrials implements Trials {
+  private static final Set<String> ABOUT_ONE_NODE = Set.of("NodeResourcesFit", "NodePorts", "DynamicResources");
+
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Snapshot snapshot;
@@ -92,16 +94,18 @@ public final class PlanningTrials implements Trials {
     // Many pods may be leaving, and those of other nodes matter only under a limit or a rule about other pods.
     String node = proposed.get(0).nodeName();
     List<PodInfo> here = leavingByNode.getOrDefault(node, List.of());
-    boolean fits = fits(node, victims, here, queues.ended().onNodesOf(proposed))
-        || (here.size() < leaving.size() + queues.ended().all().size() && fits(node, victims, leaving, queues.ended().all()));
-    return fits ? proposed : List.of();
+    Status status = fits(node, victims, here, queues.ended().onNodesOf(proposed));
+    if (!status.isSuccess() && !ABOUT_ONE_NODE.contains(String.valueOf(status.plugin()))) {
+      status = fits(node, victims, leaving, queues.ended().all());
+    }
+    return status.isSuccess() ? proposed : List.of();
   }
 
-  private boolean fits(String node, List<PodInfo> victims, List<PodInfo> left, List<PodInfo> ended) {
+  private Status fits(String node, List<PodInfo> victims, List<PodInfo> left, List<PodInfo> ended) {
     steps.spend(StepBudget.TO_PLACE_IN_TRIAL);
     return handle.planning().trial(trial -> {
       List.of(ended, left, victims).forEach(pods -> vacate(trial, pods));
-      return trial.fits(job.head(), node).isSuccess();
+      return trial.fits(job.head(), node);
     });
   }
 

@@ -12,6 +12,7 @@ import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -71,9 +72,13 @@ public final class RoomFilter {
   /** Returns the holds on the node, except those of the pods that the pod's priority makes it count anyway. */
   List<RoomHold> beyond(List<PodInfo> counted, PodInfo pod, NodeInfo node) {
     List<RoomHold> holds = isActive() ? held.requestsOn(node.name(), pod, isSearching()) : List.of();
-    return holds.isEmpty() ? holds : holds.stream()
-        .filter(hold -> !isIgnored(winnerOf(hold).uid()) && counted.stream().noneMatch(other -> other.uid().equals(winnerOf(hold).uid())))
-        .toList();
+    if (holds.isEmpty() || (counted.isEmpty() && changedInTrial == null)) {
+      return holds;
+    }
+    List<RoomHold> further = new ArrayList<>(holds);
+    further.removeIf(hold -> isIgnored(winnerOf(hold).uid()));
+    counted.forEach(other -> further.removeIf(hold -> other.uid().equals(winnerOf(hold).uid())));
+    return further;
   }
 
   static PodInfo winnerOf(RoomHold request) {
