@@ -5,8 +5,10 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.resize.queues.QueueResource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -14,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The search on the table of one topology domain, such as a rack. A job without a required topology has one domain with all nodes. */
 final class DomainSearch {
+  private static final int MOST_FURTHER_RUNS_FOR_A_CHOICE = 6;
+
   private final Offer offer;
   private final List<JobNeeds.Kind> kinds;
   private final List<NodeInfo> nodes;
   private final Draft draft;
   private final BestChoice best;
+  /** By queue, the number of runs that have got stuck with its surplus used up. */
+  private final Map<String, Integer> timesUsedUp = new HashMap<>();
   /** Whether the rule has stopped the run that takes the cheapest places. */
   private boolean cheapestFailed;
   /** Whether further work can find nothing new. */
@@ -77,18 +83,28 @@ final class DomainSearch {
   private void run(GreedyChoice.Preference preference) {
     if (new GreedyChoice(draft, preference).complete()) {
       best.spareAndCompare(draft);
+    } else {
+      draft.victims.queues().stream().filter(queue -> surplusLeftIn(queue) <= 0).forEach(queue -> timesUsedUp.merge(queue, 1, Integer::sum));
     }
     draft.clear();
   }
 
+  private double surplusLeftIn(String queue) {
+    return offer.surpluses().getOrDefault(queue, 0.0) - draft.victims.takenFrom(queue).get(offer.needs.scarce()).doubleValue();
+  }
+
+  /**
+   * Returns which part of their queues' remaining surpluses the units take. A queue counts for more each time that it was used up. A gang
+   * may go beyond the surplus, and the further nodes that it frees are a gain.
+   */
   private double partOfSurplus(Cover cover) {
-    QueueResource scarce = offer.needs.scarce();
-    double part = 0;
+    double sum = 0;
     for (PricedUnit unit : cover.units()) {
-      double left = offer.surpluses().getOrDefault(unit.queue(), 0.0) - draft.victims.takenFrom(unit.queue()).get(scarce).doubleValue();
-      part += left > unit.size(scarce) ? unit.size(scarce) / left : 1;
+      double left = surplusLeftIn(unit.queue());
+      double part = left > 0 ? unit.size(offer.needs.scarce()) / left : 1;
+      sum += (unit.nodes().size() > 1 ? Math.min(1, part) : part) * (1 + timesUsedUp.getOrDefault(unit.queue(), 0));
     }
-    return part;
+    return sum;
   }
 
   private boolean isOnePod() {
@@ -107,6 +123,9 @@ final class DomainSearch {
     }
     List<PricedUnit> units = Stream.concat(offer.on(draft.table.nodes()).stream(), anywhere.stream()).distinct().toList();
     otherPreferences(units).stream().takeWhile(unused -> !budget.isSpent()).forEach(this::run);
+    for (int i = 0; i < MOST_FURTHER_RUNS_FOR_A_CHOICE && best.get() == null && !timesUsedUp.isEmpty() && !budget.isSpent(); i++) {
+      run(GreedyChoice.Preference.byWeight(this::partOfSurplus));
+    }
     isSettled = tryAll(units, newCountingDraft(), budget.quarterOfRest());
     if (!isSettled) {
       exchangeLargeUnits(units, budget);

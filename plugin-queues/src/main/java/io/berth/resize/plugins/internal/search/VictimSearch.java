@@ -156,7 +156,7 @@ public final class VictimSearch {
     }
     Comparator<Choice> cheapestFirst = Comparator.comparing(Choice::price).thenComparingInt(choice -> choice.victims().size());
     searches.sort(Comparator.comparing(DomainSearch::best, Comparator.nullsLast(cheapestFirst)));
-    StepBudget forImproving = steps.quarterOfRest();
+    StepBudget forImproving = found ? steps.quarterOfRest() : forTables.mostOfRest();
     searches.forEach(search -> search.improve(forImproving));
     gaveUp |= searches.stream().anyMatch(DomainSearch::hasGivenUp);
     return searches.stream().flatMap(search -> Stream.ofNullable(search.best())).min(cheapestFirst).orElse(null);

@@ -1,0 +1,302 @@
+package io.berth.resize.scenarios.queues;
+
+import static io.berth.resize.scenarios.queues.BusyNodes.OWN;
+import static io.berth.resize.scenarios.queues.SharedCluster.queue;
+import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+import static java.util.stream.IntStream.range;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.preemption.PreemptionRules;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.plugins.SpecObject;
+import io.berth.testkit.AffinityKind;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The one search for victims. Where a story applies to a reclaim, a preemption and a limit alike, it is played in all three ways. */
+final class VictimSearchScenarioTest {
+  @AutoClose
+  private final BusyNodes nodes = new BusyNodes();
+
+  @ParameterizedTest
+  @EnumSource
+  void aYoungGangGoesBeforeAnOldSweepOfTheSameSize(BusyNodes.Remedy remedy) {
+    String queue = nodes.prepare(remedy, 8);
+    nodes.runEach("sweep", queue, range(0, 4), 8, 1, 31);
+    nodes.runGang("young", queue, range(4, 8), 8, 1);
+    nodes.submit(4, 8);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("young");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aYoungPodGoesBeforeSmallOnesThatEachLoseLess(BusyNodes.Remedy remedy) {
+    String queue = nodes.prepare(remedy, 2);
+    nodes.runEach("sweep", queue, range(0, 1), 8, 1, 7);
+    nodes.runEach("young", queue, range(1, 2), 1, 8, 1);
+    nodes.submit(1, 8);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("young");
+  }
+
+  @ParameterizedTest(name = "beside pods of three hours, one of {0} hours and priority {1}: {2}")
+  @CsvSource({"2.5, 0, large", "3.5, 0, small", "1, 1, small"})
+  void onOneNodeThePriorityDecidesAndThenTheLostWork(double hours, int priority, String victim) {
+    nodes.prepare(BusyNodes.Remedy.PREEMPTION, 1);
+    nodes.runEach("small", OWN, range(0, 1), 2, 2, 3);
+    nodes.add(nodes.running("large", OWN, 0, 4, hours).priority(priority).obj());
+    nodes.submit(1, 4);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys(victim);
+  }
+
+  @Test
+  void aLargeAndASmallPodGoTogetherIfTheyLoseLeast() {
+    nodes.prepare(BusyNodes.Remedy.PREEMPTION, 1);
+    nodes.runEach("small", OWN, range(0, 1), 2, 1, 4);
+    nodes.add(nodes.running("high", OWN, 0, 3, 0.1).priority(1).obj(), nodes.running("large", OWN, 0, 2, 2.5).obj(),
+        nodes.running("least", OWN, 0, 1, 1).obj());
+    nodes.submit(1, 3);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("large", "least");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PREEMPTION, old", "AT_LIMIT, young", "RECLAIM, young"})
+  void aUsersOrderRanksTheVictimsOfAnOrdinaryPreemptionOnly(BusyNodes.Remedy remedy, String victim) {
+    String queue = nodes.prepare(remedy, 1);
+    nodes.rules = PreemptionRules.UPSTREAM.orderedBy((a, b) -> b.name().compareTo(a.name()));
+    nodes.add(nodes.running("old", queue, 0, 4, 9).obj(), nodes.running("young", queue, 0, 4, 1).obj());
+    nodes.submit(1, 4);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys(victim);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RECLAIM, kai", "RECLAIM, leastLostWork", "PREEMPTION, leastLostWork", "AT_LIMIT, kai", "AT_LIMIT, leastLostWork"})
+  void aBudgetCountsAllPodsOfAGang(BusyNodes.Remedy remedy, String policy) {
+    String queue = nodes.prepare(remedy, 1);
+    nodes.fairShare.put("reclaimPolicy", policy);
+    nodes.runGang("guarded", queue, IntStream.of(0, 0), 2, 1);
+    nodes.add(nodes.running("free", queue, 0, 4, 2).obj(), new PodDisruptionBudgetBuilder()
+        .withNewMetadata().withNamespace("default").withName("guard").endMetadata()
+        .withNewSpec().withNewSelector().addToMatchLabels("job", "guarded").endSelector().endSpec()
+        .withNewStatus().withDisruptionsAllowed(1).endStatus().build());
+    nodes.submit(1, 4);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("free");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLargeLastVictimSparesEarlierOnes(BusyNodes.Remedy remedy) {
+    String queue = nodes.prepare(remedy, 48);
+    nodes.runEach("single", queue, range(0, 32), 1, 8, 1);
+    nodes.runGang("wide", queue, range(32, 48), 8, 4);
+    nodes.submit(33, 8);
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("wide", 16L, "single", 17L));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachOfManyWorkersFindsTheYoungJobOfANode(BusyNodes.Remedy remedy) {
+    String queue = nodes.prepare(remedy, 128);
+    nodes.runEach("old", queue, range(0, 128), 7, 1, 24);
+    nodes.runEach("young", queue, range(0, 128), 1, 1, 0.5);
+    nodes.submit(128, 1);
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("young", 128L));
+  }
+
+  @Test
+  void aGangFindsTheCheapestOfManyRacks() {
+    String queue = nodes.prepare(BusyNodes.Remedy.RECLAIM, 512);
+    nodes.runEach("old", queue, range(0, 496), 4, 2, 24);
+    nodes.runEach("young", queue, range(496, 512), 4, 2, 0.5);
+    var racks = new SpecObject.KaiTopology();
+    racks.setMetadata(new ObjectMetaBuilder().withName("racks").build());
+    racks.setSpec(Map.of("levels", List.of(Map.of("nodeLabel", "rack"))));
+    nodes.add(racks, KaiPodGroup.of("default", "urgent", OWN)
+        .withSpec(new KaiPodGroup.Spec(OWN, null, null, 16, null, List.of(), Map.of("topology", "racks", "requiredTopologyLevel", "rack"))));
+    range(0, 16).forEach(i -> nodes.add(nodes.urgent(8).annotation(KaiPodGroup.ANNOTATION, "urgent").obj()));
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("young", 64L));
+  }
+
+  @ParameterizedTest(name = "{0}: {1} nominated")
+  @CsvSource({"kai, 2", "leastLostWork, 0"})
+  void aGangWithoutVictimsTakesTheRoomOfALeavingPodUnlessJobsKeepTheirPlace(String policy, int nominated) {
+    nodes.prepare(BusyNodes.Remedy.PREEMPTION, 1);
+    nodes.fairShare.putAll(Map.of("reclaimPolicy", policy, "reclaim", false));
+    Pod leaving = nodes.running("leaving", "borrower", 0, 8, 1).obj();
+    leaving.getMetadata().setDeletionTimestamp(nodes.ago(-0.1).toString());
+    nodes.add(leaving);
+    nodes.submit(2, 4);
+    assertThat(nodes.victims()).containsOnlyKeys("leaving");
+    assertThat(nodes.podsOf("urgent")).filteredOn(pod -> "n0".equals(pod.getStatus().getNominatedNodeName())).hasSize(nominated);
+  }
+
+  @Test
+  void aBurstOfOwnersIsServedWithinSeconds() {
+    nodes.runEach("small", nodes.prepare(BusyNodes.Remedy.RECLAIM, 100), range(0, 100), 8, 1, 1);
+    range(0, 100).forEach(i -> nodes.submit(1, 1));
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("small", 100L));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLauncherAndItsWorkersEvictOnlyWhatTheyNeed(BusyNodes.Remedy remedy) {
+    nodes.runEach("small", nodes.prepare(remedy, 12), range(0, 12), 8, 1, 1);
+    nodes.submit(IntStream.of(1, 6, 6, 6).mapToObj(nodes::urgent).toList());
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("small", 19L));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RECLAIM", "PREEMPTION"})
+  void aPortThatNoTableCountsDecidesTheVictims(BusyNodes.Remedy remedy) {
+    String queue = nodes.prepare(remedy, 20);
+    nodes.runEach("young", queue, range(0, 20), 7, 1, 1);
+    range(0, 20).forEach(node -> nodes.add(nodes.running("listener", queue, node, 1, 9).hostPort(80).obj()));
+    nodes.submit(range(0, 5).mapToObj(i -> nodes.urgent(1).hostPort(80)).toList());
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("listener", 5L));
+  }
+
+  @Test
+  void aGangThatAvoidsItselfByRackTakesOneNodeFromEachOfTwoQueues() {
+    nodes.addNodes(18);
+    nodes.add(queue("a", "", 8), queue("b", "", 8), queue("steady", "", 112), queue(OWN, "", 16));
+    nodes.runEach("steady", "steady", range(2, 16), 1, 8, 1);
+    nodes.add(nodes.running("a", "a", 0, 8, 1).obj(), nodes.running("b", "b", 1, 8, 2).obj(),
+        nodes.running("a", "a", 16, 8, 3).obj(), nodes.running("b", "b", 17, 8, 4).obj());
+    nodes.submit(range(0, 2).mapToObj(i -> nodes.urgent(8).label("apart", "").podAntiAffinityExists("apart", "rack", AffinityKind.REQUIRED)).toList());
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("a", 1L, "b", 1L));
+  }
+
+  @Test
+  void theCheapNodesAreLeftIfTheyUseUpWhatAQueueCanGive() {
+    nodes.addNodes(16);
+    nodes.add(queue("a", "", 56), queue("b", "", 8), queue(OWN, "", 64));
+    nodes.runEach("young", "a", range(0, 6), 1, 8, 1);
+    nodes.runEach("a", "a", range(6, 16), 1, 4, 2);
+    nodes.runEach("b", "b", range(6, 16), 1, 4, 2);
+    nodes.submit(8, 8);
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("a", 8L, "b", 8L));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 60})
+  void aWideGangGoesIfItsQueueCannotGiveEnoughSingleJobs(int singles) {
+    nodes.addNodes(singles + 4);
+    nodes.add(queue("a", "", 8 * (singles + 1)), queue(OWN, "", 32));
+    nodes.runGang("wide", "a", range(0, 4), 8, 2);
+    nodes.runEach("single", "a", range(4, singles + 4), 1, 8, 1);
+    nodes.submit(4, 8);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("wide");
+  }
+
+  /** Each node has a job of both queues, and b can give only four. Proving that would take all sets of 80 jobs. */
+  @Test
+  void aSearchThatGivesUpSaysSoAndIsCounted() {
+    nodes.addNodes(40);
+    nodes.add(queue("a", "", 0), queue("b", "", 144), queue(OWN, "", 176));
+    nodes.runEach("a", "a", range(0, 40), 1, 4, 1);
+    nodes.runEach("b", "b", range(0, 40), 1, 4, 1);
+    nodes.submit(5, 8);
+    assertThat(nodes.victims()).isEmpty();
+    assertThat(BusyNodes.messageOf(nodes.podsOf("urgent").get(0))).startsWith("The search for victims has given up");
+    assertThat(nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim")).isPositive();
+  }
+
+  @Test
+  void aHopelessGangIsRefusedWithoutGivingUp() {
+    nodes.runEach("small", nodes.prepare(BusyNodes.Remedy.RECLAIM, 20), range(0, 20), 7, 1, 1);
+    nodes.add(queue("steady", "", 20));
+    nodes.runEach("steady", "steady", range(1, 20), 1, 1, 1);
+    nodes.submit(2, 8);
+    assertThat(nodes.victims()).isEmpty();
+    assertThat(BusyNodes.messageOf(nodes.podsOf("urgent").get(0))).contains("make room on no node").doesNotContain("given up");
+  }
+
+  @ParameterizedTest(name = "the borrower has run for {0} hours")
+  @ValueSource(ints = {1, 20})
+  void aMixedChoiceComesBeforeAPreemptionWhoseVictimWouldReclaim(int hours) {
+    String borrower = nodes.prepare(BusyNodes.Remedy.RECLAIM, 3);
+    nodes.add(nodes.running("old", OWN, 0, 8, 7).ownerReference("example.com/v1", "Run", "old").obj(),
+        nodes.running("young", OWN, 1, 8, 1).obj(), nodes.running("borrower", borrower, 2, 8, hours).obj());
+    nodes.submit(2, 8);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("young", "borrower");
+  }
+
+  @Test
+  void aVictimThatWouldReclaimInTurnCostsBothLosses() {
+    nodes.addNodes(5);
+    nodes.add(queue("a", "", 8), queue("c", "", 8), queue(OWN, "", 8));
+    nodes.runEach("a", "a", range(0, 2), 1, 8, 0.1);
+    nodes.runEach("c", "c", range(2, 5), 1, 8, 0.2);
+    nodes.submit(1, 8);
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("c", 1L));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPodThatHasNeverStartedLosesNothing(BusyNodes.Remedy remedy) {
+    String queue = nodes.prepare(remedy, 2);
+    nodes.add(nodes.running("stuck", queue, 0, 8, 10).phase("Pending").obj(), nodes.running("working", queue, 1, 8, 8).obj());
+    nodes.submit(1, 8);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("stuck");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.5, quick", "1.5, slow"})
+  void aGracePeriodCountsUpToAnHour(double hoursOfQuick, String victim) {
+    String queue = nodes.prepare(BusyNodes.Remedy.RECLAIM, 2);
+    nodes.add(nodes.running("slow", queue, 0, 8, 0.4).terminationGracePeriodSeconds(86_400).obj(),
+        nodes.running("quick", queue, 1, 8, hoursOfQuick).obj());
+    nodes.submit(1, 8);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys(victim);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReplacedWorkerRenewsNoMinimumRunTime(BusyNodes.Remedy remedy) {
+    String queue = nodes.prepare(remedy, 2);
+    nodes.fairShare.putAll(Map.of("defaultReclaimMinRuntime", "1h", "defaultPreemptMinRuntime", "1h"));
+    nodes.addGang("gang", queue, List.of(nodes.running("gang", queue, 0, 8, 2), nodes.running("gang", queue, 1, 8, 0.1)));
+    nodes.submit(1, 8);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("gang");
+  }
+
+  @ParameterizedTest(name = "bound {0} hours ago, and {1} by the node''s clock")
+  @CsvSource({"2, 0.5, 1", "0.5, 2, 0"})
+  void aNodesClockDoesNotDecideAMinimumRunTime(double bound, double byNode, int victims) {
+    Pod pod = nodes.running("job", nodes.prepare(BusyNodes.Remedy.RECLAIM, 1), 0, 8, byNode).condition("PodScheduled", "True", null).obj();
+    pod.getStatus().getConditions().get(0).setLastTransitionTime(nodes.ago(bound).toString());
+    nodes.add(pod);
+    nodes.fairShare.put("defaultReclaimMinRuntime", "1h");
+    nodes.submit(1, 8);
+    assertThat(nodes.victims()).hasSize(victims);
+  }
+
+  /** The other job would lose 20 hours and the pause. */
+  @ParameterizedTest(name = "{0} hours after its first reclaim: {1}")
+  @CsvSource({"1, first", "21, other"})
+  void anEarnedProtectionYieldsToAFarGreaterLossButNotForEver(int pause, String victim) {
+    String queue = nodes.prepare(BusyNodes.Remedy.RECLAIM, 2);
+    nodes.runGang("first", queue, range(0, 1), 8, 19);
+    nodes.runGang("other", queue, range(1, 2), 8, 20);
+    nodes.submit(1, 1);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys("first");
+
+    nodes.time.advance(Duration.ofHours(pause));
+    nodes.podsOf("urgent").forEach(nodes.cluster::remove);
+    nodes.add(nodes.running("first", queue, 0, 8, 0).annotation(KaiPodGroup.ANNOTATION, "first").obj());
+    nodes.submit(1, 1);
+    assertThat(nodes.victimsOfStart()).containsOnlyKeys(victim);
+  }
+}
