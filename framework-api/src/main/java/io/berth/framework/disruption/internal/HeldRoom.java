@@ -253,6 +253,16 @@ public final class HeldRoom {
     }
   }
 
+  /** Returns whether a reclaim or plan holds room on the node. */
+  public boolean isExclusiveOn(String node) {
+    for (RoomHold hold : exclusive.isEmpty() ? List.<RoomHold>of() : byNode.getOrDefault(node, List.of())) {
+      if (hold instanceof OpenReservation.Slot slot && slot.reservation.isExclusive()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns whether any request holds more than its nominations do. */
   public boolean exceedsNominations() {
     return !exclusive.isEmpty() || !raised.isEmpty();

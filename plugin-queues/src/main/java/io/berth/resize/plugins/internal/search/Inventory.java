@@ -7,6 +7,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.Budget;
 import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.Groups;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,8 +48,13 @@ public final class Inventory {
   private final Map<String, List<PricedUnit>> jobs = new HashMap<>();
   private final Map<String, List<String>> paths = new HashMap<>();
   private final Map<String, Double> freeGpus = new HashMap<>();
-  private Groups groups;
+  private final Map<PodInfo, Optional<PodRoom>> leaving = new HashMap<>();
+  private final Map<Reservation, List<PodRoom>> winners = new HashMap<>();
   private final RunningJobs running;
+  private Groups groups;
+
+  /** A pod on the node that it leaves, or that it has won. */
+  record PodRoom(PodInfo pod, QueueAmounts charge) {}
 
   /**
    * Creates an empty inventory.
@@ -168,6 +175,27 @@ public final class Inventory {
   QueueAmounts chargeOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
     return queues.accounting().demand(counted == null ? QueuePod.of(pod) : counted, pod.nodeName());
+  }
+
+  /** Returns the room of a leaving pod, unless a trial has taken the pod off its node already. */
+  Optional<PodRoom> roomOfLeaving(PodInfo pod) {
+    return leaving.computeIfAbsent(pod, unused -> Optional.of(pod).filter(this::isOnItsNode).map(this::roomOf));
+  }
+
+  /** Returns the room of a request's winners that have no node yet. */
+  List<PodRoom> roomOfWinners(Reservation reservation) {
+    return winners.computeIfAbsent(reservation, unused -> reservation.placements().stream()
+        .map(winner -> winner.pod().withNodeName(winner.node()))
+        .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed)).map(this::roomOf).toList());
+  }
+
+  private PodRoom roomOf(PodInfo pod) {
+    return new PodRoom(pod, chargeOf(pod));
+  }
+
+  private boolean isOnItsNode(PodInfo pod) {
+    NodeInfo node = snapshot.node(pod.nodeName());
+    return node != null && node.pod(pod.uid()) != null;
   }
 
   /** Returns the node's GPUs of any kind that no pod uses, together with all GPUs that are local to no node. */

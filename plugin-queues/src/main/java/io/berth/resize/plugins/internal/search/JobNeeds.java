@@ -3,7 +3,6 @@ package io.berth.resize.plugins.internal.search;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.disruption.Reservation;
-import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -106,28 +105,20 @@ final class JobNeeds {
   }
 
   private void countChanges(Trials trials) {
-    trials.leaving().stream().filter(this::isOnItsNode).forEach(pod -> countChange(pod, 1));
+    trials.leaving().forEach(pod -> inventory.roomOfLeaving(pod).ifPresent(room -> countChange(room, 1)));
     Set<String> members = job.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
     for (Reservation reservation : inventory.handle.room().reservations()) {
-      for (RoomRequest.Placement winner : reservation.placements()) {
-        PodInfo arriving = winner.pod().withNodeName(winner.node());
-        QueuePod counted = inventory.queues.counted(arriving);
-        boolean hasNode = isOnItsNode(arriving) || (counted != null && counted.placed());
-        if (!hasNode && !members.contains(arriving.uid()) && trials.leavesRoomOf(winner.pod())) {
-          countChange(arriving, -1);
+      for (Inventory.PodRoom winner : inventory.roomOfWinners(reservation)) {
+        if (!members.contains(winner.pod().uid()) && trials.leavesRoomOf(winner.pod())) {
+          countChange(winner, -1);
         }
       }
     }
   }
 
-  private boolean isOnItsNode(PodInfo pod) {
-    NodeInfo node = inventory.snapshot.node(pod.nodeName());
-    return node != null && node.pod(pod.uid()) != null;
-  }
-
-  private void countChange(PodInfo pod, int sign) {
-    double[] change = changes.computeIfAbsent(pod.nodeName(), unused -> new double[resources.size() + 1]);
-    add(change, amounts(pod.resources().onNode(), inventory.chargeOf(pod)), sign);
+  private void countChange(Inventory.PodRoom room, int sign) {
+    double[] change = changes.computeIfAbsent(room.pod().nodeName(), unused -> new double[resources.size() + 1]);
+    add(change, amounts(room.pod().resources().onNode(), room.charge()), sign);
   }
 
   private void countExcesses(List<PodInfo> leaving) {
@@ -139,8 +130,8 @@ final class JobNeeds {
       QueuePod first = requireNonNull(queues.counted(uncharged.get(0)));
       QueueAmounts demand = job.isSingle() ? queues.planned().demandBesideWinners(first, "")
           : queues.demandOf(uncharged.stream().filter(isBelow).toList());
-      QueueAmounts released = leaving.stream().filter(this::isOnItsNode).filter(isBelow).map(inventory::chargeOf)
-          .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+      QueueAmounts released = leaving.stream().filter(isBelow).flatMap(pod -> inventory.roomOfLeaving(pod).stream())
+          .map(Inventory.PodRoom::charge).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
       QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reserved(queue.name()))
           .plus(queues.jobRoom().keptFrom(first, queue.name())).minus(QueueUsage.placed(released, true));
       for (Breach breach : Breach.ofPlacement(queue, used, demand, true)) {

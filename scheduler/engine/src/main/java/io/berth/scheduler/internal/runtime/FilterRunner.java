@@ -71,9 +71,9 @@ final class FilterRunner {
     return Stream.of(names).filter(name -> name.equals(a.plugin()) || name.equals(b.plugin())).findFirst().orElse("(unknown)");
   }
 
-  /** Returns whether a request holds more of the node against the pod than its nomination does. */
+  /** Returns whether a request may hold more of the node against the pod than its nomination does. */
   boolean isHeld(PodInfo pod, NodeInfo node) {
-    return !room.beyond(List.of(), pod, node).isEmpty();
+    return room.held().isExclusiveOn(node.name()) || !room.beyond(List.of(), pod, node).isEmpty();
   }
 
   /** The plugins that this state does not skip. */
@@ -129,6 +129,11 @@ final class FilterRunner {
    */
   Status runWithNominatedPods(
       Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
+    // The nodes of a large reclaim are full until its victims are gone, and each victim's replacement visits all of them.
+    Status alone = room.held().isExclusiveOn(node.name()) ? run(selection, state, pod, node) : Status.SUCCESS;
+    if (!alone.isSuccess()) {
+      return alone;
+    }
     List<PodInfo> nominated = nominatedBeside(nominator, pod, node);
     List<RoomHold> holds = room.beyond(nominated, pod, node);
     Status status = runBeside(nominated, holds, selection, state, pod, node);
