@@ -196,6 +196,11 @@ public final class QueuePod {
     return job;
   }
 
+  /** Returns the {@code namespace/name} of each resource claim that the pod names, or that was generated for it. */
+  public List<String> claims() {
+    return gpus.claims();
+  }
+
   /** Returns whether the pod uses resource claims. */
   public boolean hasClaims() {
     return !gpus.claims().isEmpty();

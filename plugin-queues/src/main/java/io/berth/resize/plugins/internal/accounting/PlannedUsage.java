@@ -18,9 +18,11 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueUsage;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -41,9 +43,11 @@ public final class PlannedUsage {
   private final Map<String, Correction> byPodKey = new HashMap<>();
   private final Map<String, QueueUsage> corrections = new HashMap<>();
   private final Map<String, QueueUsage> reservations = new HashMap<>();
+  /** The keys of the winners that use each claim, and are not placed yet. */
+  private final Map<String, Set<String>> winnersByClaim = new HashMap<>();
   private Consumer<String> queueListener = queue -> {};
 
-  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, boolean reservesClaims) {}
+  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, List<String> reservedClaims) {}
 
   PlannedUsage(Handle handle, QueueAccounting accounting, JobRoomInQueues jobs, Predicate<PodInfo> isLost) {
     this.handle = handle;
@@ -85,13 +89,17 @@ public final class PlannedUsage {
 
   /** A claim that several winners of a queue share is reserved once, for the first of them. */
   private QueueUsage sharedWithEarlierWinners(QueuePod pod, String node) {
-    if (!pod.hasClaims() || winners.isEmpty()) {
+    if (winnersByClaim.isEmpty() || winnersWithAnyOf(pod.claims()).allMatch(pod.key()::equals)) {
       return QueueUsage.ZERO;
     }
     List<QueuePod> earlier = earlierWinners(pod).toList();
     List<QueuePod> guaranteed = earlier.stream().filter(other -> !accounting.membership(other).preemptible()).toList();
     return new QueueUsage(accounting.sharedDemand(pod, node, earlier),
         accounting.membership(pod).preemptible() ? QueueAmounts.ZERO : accounting.sharedDemand(pod, node, guaranteed), QueueAmounts.ZERO);
+  }
+
+  private Stream<String> winnersWithAnyOf(List<String> claims) {
+    return claims.stream().flatMap(claim -> winnersByClaim.getOrDefault(claim, Set.of()).stream());
   }
 
   public QueueAmounts demandBesideWinners(QueuePod pod, String node) {
@@ -159,13 +167,15 @@ public final class PlannedUsage {
     }
     if (before != null) {
       rollUp(before, QueueUsage.ZERO.minus(before.amount));
+      before.reservedClaims.forEach(
+          claim -> winnersByClaim.computeIfPresent(claim, (unused, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys));
     }
     if (after != null) {
       rollUp(after, after.amount);
+      after.reservedClaims.forEach(claim -> winnersByClaim.computeIfAbsent(claim, unused -> new LinkedHashSet<>()).add(key));
     }
-    if (before != null && before.reservesClaims && (after == null || !after.reservesClaims || !after.path.equals(before.path))) {
-      winners.keySet().stream().flatMap(other -> Stream.ofNullable(counted(other))).filter(QueuePod::hasClaims)
-          .forEach(winner -> podChanged(winner.key()));
+    if (before != null && (after == null || after.reservedClaims.isEmpty() || !after.path.equals(before.path))) {
+      winnersWithAnyOf(before.reservedClaims).toList().forEach(this::podChanged); // the next of them pays for a shared claim
     }
   }
 
@@ -189,8 +199,8 @@ public final class PlannedUsage {
     var amount = new QueueUsage(taken, member.preemptible() ? QueueAmounts.ZERO : taken, withdrawn ? demand : QueueAmounts.ZERO);
     List<QueueInfo> path = accounting.tree().path(member.queue());
     return reservedNode == null
-        ? new Correction(path, QueueUsage.ZERO.minus(amount), false, false)
-        : new Correction(path, amount.minus(sharedWithEarlierWinners(pod, reservedNode)), true, pod.hasClaims());
+        ? new Correction(path, QueueUsage.ZERO.minus(amount), false, List.of())
+        : new Correction(path, amount.minus(sharedWithEarlierWinners(pod, reservedNode)), true, pod.claims());
   }
 
   private void rollUp(Correction correction, QueueUsage difference) {
