@@ -39,8 +39,8 @@
     <module>simulation/scenario-runner</module>
     <module>simulation/testkit-scenario</module>
     <module>packaging/scenario-core</module>
-    <module>test-helpers/sweep</module>
-    <module>test-helpers/gangs</module>
+    <module>simulation/test-sweep</module>
+    <module>simulation/test-gangs</module>
     <module>integrations/cluster-fabric8</module>
     <module>integrations/admission-webhook</module>
     <module>integrations/metrics-micrometer</module>
