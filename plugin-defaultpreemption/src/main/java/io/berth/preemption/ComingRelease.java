@@ -4,8 +4,10 @@ import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NodeToStatus;
+import io.berth.framework.Plugin;
 import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -13,7 +15,9 @@ import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,19 @@ final class ComingRelease {
       }
     }
     return List.of();
+  }
+
+  /**
+   * Returns the plugins whose events may help a pod without candidates: those that refused victims, and those that failed its dry run while
+   * ended pods have yet to release something. A device of several nodes may come free for any of them.
+   */
+  Set<String> pluginsToAwait(Attempt attempt, List<Status> rejections) {
+    Set<String> plugins = new TreeSet<>(attempt.rules.refusedBy());
+    if (!room.followsUpstream(attempt.preemptor) && !room.unreleased().exceptVictims().isEmpty()) {
+      handle.runner().victimExtensions().stream().map(Plugin::name)
+          .filter(name -> rejections.stream().anyMatch(status -> name.equals(status.plugin()))).forEach(plugins::add);
+    }
+    return plugins;
   }
 
   private boolean helps(List<PodInfo> ended, NodeInfo node, CycleState state, Attempt attempt, Predicate<PreemptionCost> isBetter) {

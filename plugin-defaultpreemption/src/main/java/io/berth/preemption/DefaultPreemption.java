@@ -18,6 +18,7 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.internal.FailureSigner;
@@ -160,7 +161,7 @@ public final class DefaultPreemption
 
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
-    return gangs.preempt(group, members);
+    return HeldRoom.of(handle).byPriority(() -> gangs.preempt(group, members));
   }
 
   @Override

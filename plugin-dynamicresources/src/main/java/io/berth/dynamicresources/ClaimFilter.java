@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ClaimFilter {
   static final String OPTIONAL_NODE_OPERATIONS = "DRAOptionalNodeOperations";
   private static final Status NOT_AVAILABLE = unresolvable("resourceclaim not available on the node");
-  private static final Status PREEMPTED = unresolvable("resourceclaim of preempted pods is being deallocated");
+  static final Status PREEMPTED = unresolvable("resourceclaim of preempted pods is being deallocated");
   private static final String CANNOT_ALLOCATE = "cannot allocate all claims";
   private static final Status NOT_ENOUGH = unresolvable(CANNOT_ALLOCATE);
   /** Preemption may help. */

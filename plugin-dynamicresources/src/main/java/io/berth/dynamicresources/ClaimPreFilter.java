@@ -2,6 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
+import io.berth.dynamicresources.allocator.TakenDevices;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.claims.PendingAllocation;
@@ -9,6 +10,7 @@ import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.dynamicresources.internal.PodDemand;
+import io.berth.dynamicresources.internal.WideHold;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
@@ -22,8 +24,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,6 +86,12 @@ final class ClaimPreFilter {
     if (claims.isEmpty() && special == null) {
       return new Outcome(ClaimsState.EMPTY, null);
     }
+    List<WideHold> wide = manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
+    // The end of a hold wakes the lower priorities by itself.
+    wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> jobHolds.retryAfter(holder, pod));
+    if (claims.stream().anyMatch(claim -> manager.preemption().awaitsDeallocation(pod, claim))) {
+      return Outcome.rejected(ClaimFilter.PREEMPTED);
+    }
     BitSet blocked = new BitSet();
     List<ClaimToAllocate> wanting = new ArrayList<>(claims.size());
     for (int i = 0; i < claims.size(); i++) {
@@ -101,10 +111,17 @@ final class ClaimPreFilter {
       blocked.set(claims.size());
     }
     DeviceSearch search = wanting.isEmpty() && !specialWants ? null : searchFor(pod);
-    KeptDevices kept = search == null ? KeptDevices.NONE : KeptDevices.from(pod, jobHolds);
+    KeptDevices kept = search == null ? KeptDevices.NONE : KeptDevices.from(pod, jobHolds, heldForOtherClaims(wide, claims));
     var demand = new PodDemand(claims, special, node -> trial.specialClaimOn(special, !claims.isEmpty(), pod, node), wanting, search,
         kept.addTo(trial.allocated()), trial.booked());
     return new Outcome(new ClaimsState(demand, blocked, kept), null);
+  }
+
+  private static List<TakenDevices> heldForOtherClaims(List<WideHold> holds, List<ClaimInfo> own) {
+    Map<String, TakenDevices> byClaim = new LinkedHashMap<>();
+    holds.forEach(hold -> byClaim.putAll(hold.devices()));
+    own.forEach(claim -> byClaim.remove(claim.uid()));
+    return List.copyOf(byClaim.values());
   }
 
   private DeviceSearch searchFor(PodInfo pod) {

@@ -52,6 +52,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -119,6 +120,7 @@ public final class DynamicResources
   private final ClaimPreFilter preFilter;
   private final ClaimFilter filter;
   private final GateAdvice gateAdvice;
+  private final WideDeviceAdvice wideAdvice;
   private final FilterSignatures signatures;
   private final ClaimPostFilter postFilter;
   private final ClaimReserve reserve;
@@ -151,6 +153,7 @@ public final class DynamicResources
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption);
     gateAdvice = new GateAdvice(handle, manager, filter);
+    wideAdvice = new WideDeviceAdvice(handle, manager, filter);
     signatures = new FilterSignatures(manager, extendedResources);
     postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter);
     reserve = new ClaimReserve(manager, extendedResources, handle.publisher());
@@ -293,7 +296,8 @@ public final class DynamicResources
       return CompletableFuture.completedFuture(new PostFilterResult(NO_STATE, NominatingInfo.NOOP));
     }
     gateAdvice.warnOnce(pod, () -> claims, node -> mayYieldToEvictions(statuses.get(node.name())));
-    return postFilter.giveUp(claims, pod);
+    Optional<PostFilterResult> advice = wideAdvice.of(claims, pod, statuses);
+    return postFilter.giveUp(claims, pod).thenApply(result -> result.status().reasons().isEmpty() ? advice.orElse(result) : result);
   }
 
   private static boolean mayYieldToEvictions(Status status) {

@@ -1,6 +1,7 @@
 package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.allocator.AllocatedState;
+import io.berth.dynamicresources.allocator.TakenDevices;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.model.PodInfo;
@@ -11,26 +12,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The devices that the {@link HeldRoom} of jobs keeps from one pod. They count as allocated in its whole cycle, so that it finds others or none, with
- * and without victims.
+ * The devices that the {@link HeldRoom} of jobs, and {@link WideHold}s, keep from one pod. They count as allocated in its whole cycle, so that
+ * it finds others or none, with and without victims.
  *
  * @param holds the holds that have devices and apply to the pod
  * @param ownNode the node on which the pod has won room, where no hold applies
+ * @param ofWinners the devices of several nodes that are held for nominated pods
  */
-record KeptDevices(List<JobRoom> holds, String ownNode) {
-  static final KeptDevices NONE = new KeptDevices(List.of(), "");
+record KeptDevices(List<JobRoom> holds, String ownNode, List<TakenDevices> ofWinners) {
+  static final KeptDevices NONE = new KeptDevices(List.of(), "", List.of());
 
   /** Returns the devices that are kept from the pod, and has it retried when they change. */
-  static KeptDevices from(PodInfo pod, HeldRoom all) {
+  static KeptDevices from(PodInfo pod, HeldRoom all, List<TakenDevices> ofWinners) {
     List<JobRoom> holds = all.jobsAgainst(pod).stream().filter(hold -> !hold.devices().isEmpty()).toList();
     holds.forEach(hold -> hold.retryLater(pod));
-    return holds.isEmpty() ? NONE : new KeptDevices(holds, all.ownNode(pod));
+    return holds.isEmpty() && ofWinners.isEmpty() ? NONE : new KeptDevices(holds, all.ownNode(pod), ofWinners);
   }
 
   AllocatedState addTo(AllocatedState allocated) {
     AllocatedState sum = allocated;
     for (AllocationResult allocation : allocations().toList()) {
       sum = sum.with(allocation);
+    }
+    for (TakenDevices held : ofWinners) {
+      sum = sum.with(held);
     }
     return sum;
   }

@@ -49,6 +49,10 @@ final class TrialClaims {
     return booked == null ? manager.claims().booked() : booked;
   }
 
+  boolean hasPlaced(PodInfo pod) {
+    return claimsOfPlacedPods.containsKey(pod.uid());
+  }
+
   List<ClaimInfo> current(List<ClaimInfo> claims) {
     return changedClaims.isEmpty() ? claims : claims.stream().map(claim -> changedClaims.getOrDefault(claim.uid(), claim)).toList();
   }

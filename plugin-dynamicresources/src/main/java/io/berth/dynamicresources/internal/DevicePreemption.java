@@ -32,6 +32,16 @@ public interface DevicePreemption {
   /** The gate is off. */
   DevicePreemption DISABLED = new DevicePreemption() {};
 
+  /** PreFilter: returns the holds that apply to the pod on every node. */
+  default List<WideHold> wideHoldsAgainst(PodInfo pod) {
+    return List.of();
+  }
+
+  /** PreFilter: returns whether the pod must not use its allocated claim, because a nominated pod waits for its deallocation. */
+  default boolean awaitsDeallocation(PodInfo pod, ClaimInfo claim) {
+    return false;
+  }
+
   /** PreFilter has accepted a pod with claims. */
   default void preFilter(CycleState cycle, PodDemand demand) {}
 

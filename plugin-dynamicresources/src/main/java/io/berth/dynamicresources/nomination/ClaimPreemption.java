@@ -8,6 +8,7 @@ import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.DeviceState;
 import io.berth.dynamicresources.internal.PodDemand;
+import io.berth.dynamicresources.internal.WideHold;
 import io.berth.framework.CycleState;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PostFilterResult;
@@ -27,17 +28,31 @@ final class ClaimPreemption implements DevicePreemption {
 
   private final DeviceState devices;
   private final NominationLifecycle lifecycle;
+  private final WideHolds wide;
   private final DeviceSimulator simulator;
   private final PendingReleases releases;
   private final WakeUps wakeUps;
 
   ClaimPreemption(
-      DeviceState devices, NominationLifecycle lifecycle, DeviceSimulator simulator, PendingReleases releases, WakeUps wakeUps) {
+      DeviceState devices, NominationLifecycle lifecycle, WideHolds wide, DeviceSimulator simulator, PendingReleases releases,
+      WakeUps wakeUps) {
     this.devices = devices;
     this.lifecycle = lifecycle;
+    this.wide = wide;
     this.simulator = simulator;
     this.releases = releases;
     this.wakeUps = wakeUps;
+  }
+
+  @Override
+  public List<WideHold> wideHoldsAgainst(PodInfo pod) {
+    return wide.against(pod);
+  }
+
+  @Override
+  public boolean awaitsDeallocation(PodInfo pod, ClaimInfo claim) {
+    return lifecycle.isHeldAnew(claim, pod)
+        || (claim.isAllocated() && wide.against(pod).stream().anyMatch(hold -> hold.awaitedClaims().contains(claim.uid())));
   }
 
   @Override
@@ -84,6 +99,9 @@ final class ClaimPreemption implements DevicePreemption {
   @Override
   public PostFilterResult afterNoClaimFreed(PodInfo pod) {
     for (ClaimInfo claim : devices.release().namedBy(pod).toList()) {
+      if (awaitsDeallocation(pod, claim)) {
+        return skipPreemption("ResourceClaim " + claim.key() + " is being reallocated for a nominated pod");
+      }
       if (!claim.isAllocated() && (devices.claims().pending(claim.uid()) != null || lifecycle.waitsForHoldOfAnother(pod, claim))) {
         return skipPreemption("ResourceClaim is being allocated for another pod");
       }

@@ -97,6 +97,10 @@ final class DeviceSimulator implements PreFilterExtensions {
 
   private void addNominatedPod(Simulation simulation, PodInfo pod, String node) {
     simulation.addNominatedPod(holds.find(pod.uid(), node), victims.settling(node));
+    if (!simulation.releasedClaims().isEmpty()) { // a claim that the nominated pod shares with a victim frees nothing
+      release.namedBy(pod).filter(claim -> holds.holders(claim.uid()).findAny().isEmpty() && !victims.isSettling(node, claim.uid()))
+          .forEach(claim -> simulation.keep(claim.uid()));
+    }
   }
 
   /** The released claims follow from the set of removed pods alone, so adding a pod undoes its removal in any order. */

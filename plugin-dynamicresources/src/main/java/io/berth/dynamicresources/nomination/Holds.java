@@ -82,6 +82,13 @@ final class Holds {
     return byClaim.getOrDefault(claimUid, List.of()).stream().map(ClaimNomination::pod);
   }
 
+  /** Returns those of them whose hold replaces an allocation that the claim had then. */
+  List<PodInfo> holdersOfNewAllocation(String claimUid) {
+    return !byClaim.containsKey(claimUid) ? List.of() : byClaim.get(claimUid).stream()
+        .filter(hold -> hold.claims().stream().anyMatch(claim -> claim.uid().equals(claimUid) && claim.isAllocated()))
+        .map(ClaimNomination::pod).toList();
+  }
+
   /** Returns the number of holds that have devices. A pod whose claims are all allocated has a hold without devices. */
   int withDevices() {
     return withDevices;

@@ -29,8 +29,9 @@ public final class NominationFeature {
     devices.claims().addListener(victims);
     devices.claims().addListener(releases);
     measure(holds, handle.metrics());
-    NominationLifecycle lifecycle = new NominationLifecycle(handle, devices, holds, victims, simulator, releases, wakeUps);
-    return new ClaimPreemption(devices, lifecycle, simulator, releases, wakeUps);
+    var wide = new WideHolds(handle, devices, holds);
+    NominationLifecycle lifecycle = new NominationLifecycle(handle, devices, holds, wide, victims, simulator, releases, wakeUps);
+    return new ClaimPreemption(devices, lifecycle, wide, simulator, releases, wakeUps);
   }
 
   private static void measure(Holds holds, SchedulerMetrics metrics) {

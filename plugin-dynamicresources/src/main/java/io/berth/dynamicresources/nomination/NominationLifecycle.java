@@ -1,12 +1,16 @@
 package io.berth.dynamicresources.nomination;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.dynamicresources.allocator.Allocated;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.allocator.TakenDevices;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
+import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DevicePreemption;
+import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.DeviceState;
 import io.berth.dynamicresources.internal.PodDemand;
 import io.berth.framework.CycleState;
@@ -21,7 +25,9 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,10 +48,12 @@ import org.jspecify.annotations.Nullable;
 final class NominationLifecycle implements DevicePreemption.Lifecycle {
 
   private static final int CLAIMS_IN_MESSAGE = 3;
+  private static final Duration SEARCH_LIMIT = Duration.ofSeconds(1);
 
   private final Handle handle;
   private final DeviceState devices;
   private final Holds holds;
+  private final WideHolds wide;
   private final VictimClaims victimClaims;
   private final DeviceSimulator simulator;
   private final PendingReleases releases;
@@ -55,11 +63,12 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   private @Nullable CycleState preparedCycle;
 
   NominationLifecycle(
-      Handle handle, DeviceState devices, Holds holds, VictimClaims victimClaims, DeviceSimulator simulator, PendingReleases releases,
-      WakeUps wakeUps) {
+      Handle handle, DeviceState devices, Holds holds, WideHolds wide, VictimClaims victimClaims, DeviceSimulator simulator,
+      PendingReleases releases, WakeUps wakeUps) {
     this.handle = handle;
     this.devices = devices;
     this.holds = holds;
+    this.wide = wide;
     this.victimClaims = victimClaims;
     this.simulator = simulator;
     this.releases = releases;
@@ -73,7 +82,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
 
   /** Victims' claims are recorded already here: an unbound victim is unreserved before its eviction is reported. */
   @Override
-  public @Nullable ClaimNomination prepareNomination(CycleState cycle, PodInfo pod, String nodeName, List<PodInfo> victims) {
+  public @Nullable Object prepareNomination(CycleState cycle, PodInfo pod, String nodeName, List<PodInfo> victims) {
     preparedCycle = cycle;
     Simulation start = cycle.find(Simulation.KEY);
     NodeInfo node = handle.snapshot().node(nodeName);
@@ -85,7 +94,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     for (PodInfo victim : unbound) {
       devices.release().heldBy(victim).forEach(claim -> releases.scheduleIfSettling(victim, nodeName, claim.uid(), true));
     }
-    return prepared.hold;
+    return prepared.hold == null ? null : prepared;
   }
 
   private boolean isResumed(PodInfo pod) {
@@ -118,25 +127,69 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   /**
    * A preemption counts only on claims whose devices all belong to the node. The trial of a reclaim, a plan or a gang frees every claim,
    * such as one with a device that has failed and is no longer published. So the others are freed too if the pod needs them.
+   * Devices of several nodes are chosen as in that trial: without the victims on all nodes, and beside the holds of the earlier siblings.
    */
   private Prepared computeHold(@Nullable Simulation start, PodInfo pod, @Nullable NodeInfo node, List<PodInfo> victims) {
     if (start == null || node == null || !devices.release().takesPart(pod)) {
       return new Prepared(null, Set.of());
     }
-    List<ClaimInfo> claims = Stream.concat(start.demand().claims().stream().filter(claim -> !claim.isAllocated()),
-        Stream.ofNullable(start.demand().extendedResourcesOn().apply(node))).toList();
+    List<PodInfo> onAnyNode = wide.victimsOf(pod);
+    List<ClaimInfo> lapsing = 
+        start.demand().claims().stream().filter(claim -> claim.isAllocated() && lapses(claim, leavingFor(pod, victims))).toList();
+    Stream<ClaimInfo> named = start.demand().claims().stream().filter(claim -> !claim.isAllocated() || lapsing.contains(claim))
+        .filter(claim -> holds.holders(claim.uid()).noneMatch(holder -> wide.areSiblings(holder, pod)));
+    List<ClaimInfo> claims = Stream.concat(named, Stream.ofNullable(start.demand().extendedResourcesOn().apply(node))).toList();
     List<ClaimToAllocate> wanting = claims.stream().map(claim -> claim.toAllocate(devices.allocator())).toList();
     List<PodInfo> nominated =
         handle.nominator().nominatedPodsForNode(node.name()).stream().filter(other -> handle.room().isHeldAgainst(other, pod)).toList();
     if (claims.isEmpty()) {
       return new Prepared(new ClaimNomination(pod, node.name(), claims, null), Set.of());
     }
-    Simulation freed = simulator.without(victims, start, node.name());
+    Simulation freed = simulator.without(Stream.concat(victims.stream(), onAnyNode.stream()).toList(), searching(start), node.name());
+    simulator.releaseNonLocalClaims(freed, onAnyNode, node.name());
+    lapsing.forEach(claim -> freed.setReleased(claim.uid(), requireNonNull(claim.allocation()).taken(), true));
+    wide.ofSiblings(pod).forEach(freed::take);
     Allocated found = simulator.allocateBeside(nominated, freed, pod, node, wanting);
     if (found == null && simulator.releaseNonLocalClaims(freed, victims, node.name())) {
       found = simulator.allocateBeside(nominated, freed, pod, node, wanting);
     }
     return new Prepared(new ClaimNomination(pod, node.name(), claims, found), found == null ? Set.of() : freed.releasedClaims());
+  }
+
+  private List<PodInfo> leavingFor(PodInfo pod, List<PodInfo> onItsNode) {
+    RoomTracker room = RoomTracker.of(handle);
+    return room.isManaged(pod) ? room.leavingFor(requireNonNull(room.reservationOf(pod))) : onItsNode;
+  }
+
+  /** Returns whether an allocated claim of the preemptor will be deallocated, because all pods that use it are leaving or gone. */
+  private boolean lapses(ClaimInfo claim, List<PodInfo> victims) {
+    return claim.isAllocated() && !claim.reservedFor().isEmpty() && claim.reservedFor().stream().allMatch(consumer -> {
+      PodInfo user = devices.release().known(claim, consumer);
+      return ClaimInfo.isPod(consumer) && (user == null || handle.room().isLeaving(user)
+          || victims.stream().anyMatch(victim -> victim.uid().equals(user.uid())));
+    });
+  }
+
+  /**
+   * Returns whether the pod must wait for the new allocation that is held for a claim which {@link #lapses}. Another pod would keep the old one
+   * alive, or make one elsewhere. Once the claim's users are gone, the holder itself would race the claim controller, and could lose its hold.
+   */
+  boolean isHeldAnew(ClaimInfo claim, PodInfo pod) {
+    List<PodInfo> holders = holds.holdersOfNewAllocation(claim.uid());
+    if (holders.isEmpty() || (claim.isAllocated() && !lapses(claim, List.of()))) {
+      return false;
+    }
+    return holders.stream().anyMatch(holder -> holder.uid().equals(pod.uid()) || wide.areSiblings(holder, pod))
+        ? claim.isAllocated() && claim.reservedFor().stream().allMatch(consumer -> devices.release().known(claim, consumer) == null)
+        : holders.stream().anyMatch(holder -> handle.room().isHeldAgainst(holder, pod));
+  }
+
+  /** A pod whose claims are all allocated has no search in its cycle, but needs one for a claim that {@link #lapses}. */
+  private Simulation searching(Simulation start) {
+    PodDemand demand = start.demand();
+    return demand.search() != null ? start
+        : new Simulation(new PodDemand(demand.claims(), demand.extendedResourceClaim(), demand.extendedResourcesOn(), demand.wanting(),
+            new DeviceSearch(devices.allocator(), devices.pools(), handle.timers(), SEARCH_LIMIT), demand.allocated(), demand.booked()));
   }
 
   /** Holds devices for a greater demand of a nominated pod. The earlier hold stays if its node cannot meet that demand. */
@@ -151,9 +204,9 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     List<PodInfo> leaving = Stream.ofNullable(handle.room().reservationOf(pod)).map(Reservation::request)
         .flatMap(request -> Stream.concat(request.victims().stream().map(RoomRequest.Victim::pod), request.awaited().stream()))
         .filter(other -> other.nodeName().equals(node) && !staying.contains(other.uid())).toList();
-    ClaimNomination hold = computeHold(new Simulation(demand.get()), pod, info, leaving).hold;
-    if (Holds.hasDevices(hold)) {
-      addNomination(pod, node, hold);
+    Prepared prepared = computeHold(new Simulation(demand.get()), pod, info, leaving);
+    if (Holds.hasDevices(prepared.hold)) {
+      addNomination(pod, node, prepared);
     }
   }
 
@@ -176,8 +229,10 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
 
   @Override
   public void addNomination(PodInfo pod, String nodeName, @Nullable Object data) {
-    if (data instanceof ClaimNomination hold) {
+    if (data instanceof Prepared prepared && prepared.hold != null) {
+      ClaimNomination hold = prepared.hold;
       ClaimNomination replaced = holds.put(hold);
+      wide.add(hold, prepared.released);
       if (replaced != null) {
         wakeUps.holdEnded(replaced, hold.taken());
       }
@@ -211,6 +266,19 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
       List<ClaimInfo> kept = handle.nominator().nominatedPodsForNode(node).stream().flatMap(devices.release()::namedBy).toList();
       recordClaims(List.of(victim), node, victim.uid(), claim -> !victimClaims.isSettling(node, claim.uid()) && !kept.contains(claim),
           Set.of());
+      if (!Collections.disjoint(kept, devices.release().heldBy(victim))) {
+        handle.nominator().nominatedPodsForNode(node).forEach(pod -> holdLapsingClaims(pod, node));
+      }
+    }
+  }
+
+  /** Renews the hold of a pod that counts on a claim whose last user is now evicted for another pod. */
+  private void holdLapsingClaims(PodInfo pod, String node) {
+    ClaimNomination hold = holds.find(pod.uid(), node);
+    List<ClaimInfo> named = devices.release().namedBy(pod).toList();
+    if (hold != null && named.stream().anyMatch(claim -> lapses(claim, List.of()) && holds.holders(claim.uid()).findAny().isEmpty())) {
+      ClaimInfo extended = hold.claims().stream().filter(ClaimRelease::isUnwritten).findAny().orElse(null);
+      renewHold(pod, () -> new PodDemand(named, extended, any -> extended, List.of(), null, devices.allocated(), devices.claims().booked()));
     }
   }
 

@@ -5,6 +5,7 @@ import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.TakenDevices;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.internal.PodDemand;
+import io.berth.dynamicresources.internal.WideHold;
 import io.berth.framework.StateData;
 import io.berth.framework.StateKey;
 import java.util.ArrayList;
@@ -117,10 +118,25 @@ final class Simulation implements StateData<Simulation> {
     if (demand.search() != null && Holds.hasDevices(hold)) {
       settlingClaims.forEach(this::releaseSettling);
       for (TakenDevices devices : hold.taken()) {
-        held = plus(held, devices);
-        allocated = allocated.with(devices);
+        if (!WideHold.isWide(devices, demand.search().pools())) { // PreFilter has counted the others
+          held = plus(held, devices);
+          take(devices);
+        }
       }
     }
+  }
+
+  /** Takes the devices of a released claim again, for a nominated pod. */
+  void keep(String claimUid) {
+    ClaimAllocation booked = demand.booked().get(claimUid);
+    if (booked != null && releasedClaims.contains(claimUid) && !demand.names(claimUid)) {
+      setReleased(claimUid, booked.taken(), false);
+      held = plus(held, booked.taken());
+    }
+  }
+
+  void take(TakenDevices devices) {
+    allocated = allocated.with(devices);
   }
 
   /** Keeps all devices of the node from the pod. */

@@ -16,12 +16,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The published devices, numbered, with a cache of the requests that they match. Valid while the slices are the same objects. */
 final class DeviceCatalog {
@@ -37,6 +40,10 @@ final class DeviceCatalog {
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, Integer> numbers = new HashMap<>();
   private final Map<String, List<Integer>> byNode = new HashMap<>();
+  /** The amount of each shared counter, by its pool, set and name. */
+  private final Map<List<String>, ExactQuantity> counterTotals = new HashMap<>();
+  /** The share of each counter that each device draws, by node. */
+  private final Map<String, Map<List<String>, Map<Integer, Integer>>> drawsByNode = new HashMap<>();
   private final Map<String, BitSet> selected = new HashMap<>();
   private final Map<List<Alternative>, Optional<Demand>> demands = new HashMap<>();
 
@@ -44,10 +51,15 @@ final class DeviceCatalog {
     this.selectors = selectors;
     slices.addAll(published);
     Map<String, Long> newest = published.stream().collect(Collectors.toMap(DeviceCatalog::pool, DeviceCatalog::generation, Math::max));
-    published.stream()
+    List<ResourceSlice> current = published.stream()
         .filter(slice -> generation(slice) == newest.getOrDefault(pool(slice), 0L))
         .sorted(Comparator.comparing(DeviceCatalog::pool).thenComparing(slice -> slice.getMetadata().getName()))
-        .forEach(slice -> slice.getSpec().getDevices().forEach(device -> add(slice, device)));
+        .toList();
+    for (ResourceSlice slice : current) {
+      slice.getSpec().getSharedCounters().forEach(set -> set.getCounters()
+          .forEach((name, counter) -> counterTotals.put(Arrays.asList(pool(slice), set.getName(), name), ExactQuantity.of(counter.getValue()))));
+    }
+    current.forEach(slice -> slice.getSpec().getDevices().forEach(device -> add(slice, device)));
   }
 
   private void add(ResourceSlice slice, Device device) {
@@ -56,11 +68,34 @@ final class DeviceCatalog {
     if (local) {
       numbers.put(pool(slice) + "/" + device.getName(), entries.size());
       byNode.computeIfAbsent(node, name -> new ArrayList<>()).add(entries.size());
+      device.getConsumesCounters().forEach(use -> use.getCounters()
+          .forEach((name, counter) -> addDraw(node, Arrays.asList(pool(slice), use.getCounterSet(), name), counter.getValue())));
     }
     String driver = slice.getSpec().getDriver();
     Map<String, ExactQuantity> capacity = new HashMap<>();
     device.getCapacity().forEach((name, amount) -> capacity.put(qualified(driver, name), ExactQuantity.of(amount.getValue())));
     entries.add(new Entry(driver, device, local, capacity));
+  }
+
+  /** Adds the draw of the device that gets the next number. A counter that is not published is left to validation. */
+  private void addDraw(String node, List<String> counter, @Nullable Quantity amount) {
+    ExactQuantity total = counterTotals.get(counter);
+    if (amount != null && total != null && total.signum() > 0) {
+      ExactQuantity drawn = ExactQuantity.of(amount);
+      drawsByNode.computeIfAbsent(node, name -> new LinkedHashMap<>()).computeIfAbsent(counter, key -> new TreeMap<>())
+          .put(entries.size(), drawn.compareTo(total) > 0 ? PodDevices.WHOLE + 1 : fraction(drawn, total));
+    }
+  }
+
+  /** Returns {@link SnapshotNode#counters}, without those that repeat another or suffice for all devices at once. */
+  List<Map<Integer, Integer>> countersOf(String node) {
+    return drawsByNode.getOrDefault(node, Map.of()).values().stream().distinct()
+        .filter(draws -> draws.values().stream().mapToLong(Integer::longValue).sum() > PodDevices.WHOLE).map(Collections::unmodifiableMap)
+        .toList();
+  }
+
+  private static int fraction(ExactQuantity amount, ExactQuantity total) {
+    return amount.exactMilliValueCeil().multiply(BigInteger.valueOf(PodDevices.WHOLE)).divide(total.exactMilliValueCeil()).intValue();
   }
 
   boolean isReusableFor(List<ResourceSlice> published) {
@@ -130,8 +165,7 @@ final class DeviceCatalog {
         return Demand.UNSUITABLE;
       }
       if (!total.isZero()) {
-        BigInteger scaled = amount.getValue().exactMilliValueCeil().multiply(BigInteger.valueOf(PodDevices.WHOLE));
-        share = Math.max(share, scaled.divide(total.exactMilliValueCeil()).intValue());
+        share = Math.max(share, fraction(amount.getValue(), total));
       }
     }
     return Boolean.TRUE.equals(entry.device().getAllowMultipleAllocations()) ? share : PodDevices.WHOLE;

@@ -70,6 +70,10 @@ final class DeviceReader {
     return free;
   }
 
+  List<Map<Integer, Integer>> counters(String node) {
+    return catalog.countersOf(node);
+  }
+
   /** Returns the node's allocatable resources, with those of the given extended resources that devices provide there. */
   Resources allocatable(NodeInfo node, Set<ResourceName> requested) {
     Resources allocatable = node.allocatable();

@@ -66,7 +66,7 @@ final class OrderedSets {
     });
   }
 
-  private static boolean isReady(PodInfo pod) {
+  static boolean isReady(PodInfo pod) {
     var status = pod.pod().getStatus();
     return !pod.terminating() && status != null
         && status.getConditions().stream().anyMatch(each -> "Ready".equals(each.getType()) && "True".equals(each.getStatus()));

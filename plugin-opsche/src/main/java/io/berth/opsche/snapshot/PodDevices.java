@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 /**
  * The node-local DRA devices of a pod, reduced to numbers. Devices are numbered within a snapshot, and amounts are shares of a device in
- * millionths. Constraints between devices, shared counters and device taints are left to validation.
+ * millionths. Constraints between devices and device taints are left to validation; for counters, see {@link SnapshotNode#counters}.
  *
  * @param held the share by device number that becomes free when the pod leaves its node
  * @param demands what the pod needs on a new node

@@ -27,8 +27,6 @@ public final class Pods {
   private static final Set<String> FALSE = Set.of("false", "False", "FALSE", "f", "F", "0");
 
   private static final int SYSTEM_CRITICAL_PRIORITY = 2_000_000_000;
-  private static final int NEW_POD_COST = 1000;
-  private static final int COST_PER_LOG_SECOND = 55;
 
   private Pods() {}
 
@@ -158,13 +156,6 @@ public final class Pods {
   /** Returns whether the Vertical Pod Autoscaler's webhook sets the requests of the workload's new pods. */
   static boolean isSizedByAutoscaler(PodInfo pod) {
     return !annotation(pod, AnnotationKeys.VPA_UPDATES).isEmpty() || !annotation(pod, AnnotationKeys.VPA_IN_PLACE_UPDATED).isEmpty();
-  }
-
-  /** Returns a cost that grows with the logarithm of the running time and stays below that of two new pods. */
-  static int moveCost(PodInfo pod, Instant now) {
-    Instant start = pod.startTime();
-    long seconds = start == null ? 0 : Math.max(0, now.getEpochSecond() - start.getEpochSecond());
-    return NEW_POD_COST + (int) Math.min(NEW_POD_COST - 1, COST_PER_LOG_SECOND * StrictMath.log1p((double) seconds));
   }
 
   private static boolean isLocal(Volume volume) {

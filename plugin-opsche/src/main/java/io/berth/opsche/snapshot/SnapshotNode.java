@@ -14,12 +14,14 @@ public final class SnapshotNode {
   private final Resources allocatable;
   private final List<SnapshotPod> pods;
   private final Map<Integer, Integer> devices;
+  private final List<Map<Integer, Integer>> counters;
   private final @Nullable String unusable;
   private final boolean undisrupted;
   private final List<String> localVolumes;
 
-  SnapshotNode(NodeInfo info, Resources allocatable, List<SnapshotPod> pods, Map<Integer, Integer> devices, boolean undisrupted,
-      List<String> localVolumes) {
+  SnapshotNode(NodeInfo info, Resources allocatable, List<SnapshotPod> pods, Map<Integer, Integer> devices,
+      List<Map<Integer, Integer>> counters, boolean undisrupted, List<String> localVolumes) {
+    this.counters = counters;
     this.localVolumes = localVolumes;
     this.info = info;
     this.undisrupted = undisrupted;
@@ -58,6 +60,14 @@ public final class SnapshotNode {
   /** Returns the free share of each of the node's own devices, by ascending device number; see {@link PodDevices}. */
   public Map<Integer, Integer> devices() {
     return devices;
+  }
+
+  /**
+   * Returns the shared counters of the node's own devices, such as the memory of a partitioned GPU. Each gives, by device number, the share of
+   * the counter that a device draws while any of it is in use. The draws on a counter must not exceed {@link PodDevices#WHOLE}.
+   */
+  public List<Map<Integer, Integer>> counters() {
+    return counters;
   }
 
   /** Returns why no pod may be placed here, as a phrase that follows the node's name, or {@code null} if the node is usable. */

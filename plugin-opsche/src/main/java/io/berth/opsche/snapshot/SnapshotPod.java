@@ -148,7 +148,10 @@ public final class SnapshotPod {
     return budget;
   }
 
-  /** Returns the cost of a move: 1000 for a pod that has just started, growing with its running time up to 1999. */
+  /**
+   * Returns the cost of a move: 1000 for a replica that has just started, growing up to 1999 with its running time and with a long grace
+   * period. The last ready pod of a workload is close to the maximum.
+   */
   public int moveCost() {
     return moveCost;
   }

@@ -158,8 +158,8 @@ public final class SnapshotReader {
     for (NodeInfo node : infos) {
       Resources allocatable =
           devices.allocatable(node, requested).plus(attachLimits.map(limits -> limits.allocatable(node)).orElse(Resources.EMPTY));
-      nodes.add(new SnapshotNode(node, allocatable, pods.get(nodes.size()), devices.freeShares(node.name()), isUndisrupted(node),
-          localVolumes.getOrDefault(node.name(), List.of())));
+      nodes.add(new SnapshotNode(node, allocatable, pods.get(nodes.size()), devices.freeShares(node.name()), devices.counters(node.name()),
+          isUndisrupted(node), localVolumes.getOrDefault(node.name(), List.of())));
     }
     Set<String> placed = nodes.stream().flatMap(node -> node.pods().stream()).map(SnapshotPod::uid).collect(Collectors.toSet());
     owners.retain(placed);
@@ -206,6 +206,7 @@ public final class SnapshotReader {
   private final class Reading {
     private final Instant now;
     private final OrderedSets orderedSets;
+    private final MoveCosts moveCosts;
     private final VolumeReader volumes;
     private final Map<String, Pin> blocked;
     private final Set<String> holders = new HashSet<>();
@@ -220,6 +221,7 @@ public final class SnapshotReader {
       budgets.all().forEach(budget -> allowed.put(budget.key(), account.left(budget)));
       volumes = new VolumeReader(storageByProfile, nodes);
       List<PodInfo> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
+      moveCosts = new MoveCosts(running, now);
       orderedSets = new OrderedSets(owners, facts, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
       Stream<PodInfo> candidates = nodes.stream().flatMap(node -> node.pods().stream().filter(pod -> ownPin(pod, node) == null));
       blocked = BlockedReplacements.among(candidates, owners, handle);
@@ -292,7 +294,7 @@ public final class SnapshotReader {
           allowed.put(job, retriesLeft);
         }
       }
-      return new SnapshotPod(pod, next.replacement(), null, budget, Pods.moveCost(pod, now), orderedSets.position(pod),
+      return new SnapshotPod(pod, next.replacement(), null, budget, moveCosts.of(pod), orderedSets.position(pod),
           system || pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod),
           volumes.refine(facts.of(pod).pins(), pod).contains(Pin.VOLUME_CLAIM));
     }

@@ -64,6 +64,9 @@ final class ProblemJson {
     out.put("name", node.name()).put("usable", node.unusable() == null).put("wantedEmpty", goal.wantsEmpty(node));
     out.put("saving", goal.savingOf(node));
     out.putPOJO("labels", node.info().labels()).putPOJO("allocatable", amounts(node.allocatable())).putPOJO("freeDevices", node.devices());
+    if (!node.counters().isEmpty()) {
+      out.putPOJO("counters", node.counters());
+    }
   }
 
   private void pod(SnapshotPod pod, ObjectNode out) {

@@ -95,8 +95,20 @@ class SnapshotReaderTest {
   @Test
   void moveCostGrowsWithRunningTimeAndStaysBelowTwoMoves() {
     PodInfo pod = p().startTime(Instant.EPOCH).info();
-    assertThat(Stream.of(0L, 60L, 3600L, 86_400L, 1_000_000_000L).map(age -> Pods.moveCost(pod, Instant.ofEpochSecond(age))).toList())
+    assertThat(Stream.of(0L, 60L, 3600L, 86_400L, 1_000_000_000L)
+        .map(age -> new MoveCosts(List.of(), Instant.ofEpochSecond(age)).of(pod)).toList())
         .isSorted().doesNotHaveDuplicates().startsWith(1000).endsWith(1999);
+  }
+
+  @Test
+  void aSlowPodAndTheLastReadyPodCostMoreThanAnOldReplica() {
+    Instant now = Instant.ofEpochSecond(86_400);
+    PodInfo ready = p().startTime(now).condition("Ready", "True", null).info();
+    var costs = new MoveCosts(List.of(ready), now);
+
+    assertThat(Stream.of(p().startTime(Instant.EPOCH).info(), p().startTime(now).terminationGracePeriodSeconds(3600).info(), ready))
+        .map(costs::of).containsExactly(1625, 1899, 1949);
+    assertThat(new MoveCosts(List.of(ready, ready), now).of(ready)).isEqualTo(1000);
   }
 
   @Test

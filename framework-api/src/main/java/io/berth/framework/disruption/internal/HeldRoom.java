@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>No room is held against a system-critical pod, or against a winner of the same request. A resize holds none: its node counts it.
- *   <li>A search for a reclaim or plan leaves all held room alone.
+ *   <li>A search for a reclaim or plan leaves all held room alone. A search {@link #byPriority} does so only with that of reclaims and plans.
  *   <li>A preemptor ignores later requests on its node, and the winner of a later reclaim or plan leaves the preemptor's room alone.
  *   <li>A reclaim or plan holds its room against every other pod.
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
@@ -71,6 +71,7 @@ public final class HeldRoom {
   private @Nullable TurnGiver turns;
   private boolean lastResortClosed;
   private boolean turnsIgnored;
+  private boolean byPriority;
   private boolean reviewingTurns;
 
   /** The plugin that holds room for waiting jobs. */
@@ -219,6 +220,27 @@ public final class HeldRoom {
     }
   }
 
+  /** Runs the search of a preemption. Its trials may take the room of lower preemptors, and the end of a hold in their way retries the pod. */
+  public <T> T byPriority(Supplier<T> search) {
+    boolean before = byPriority;
+    byPriority = true;
+    try {
+      return search.get();
+    } finally {
+      byPriority = before;
+    }
+  }
+
+  /** Returns whether {@link #byPriority} is running. */
+  public boolean isSearchingByPriority() {
+    return byPriority;
+  }
+
+  /** Has a pod retried when room is no longer held for a winner. */
+  public void retryAfter(PodInfo winner, PodInfo pod) {
+    Optional.ofNullable(room.slotOf(winner)).ifPresent(slot -> slot.retryLater(pod));
+  }
+
   /** Runs a review of the turns. Its trials are about a later time, so a plugin that blocks all pods for a moment lets them pass. */
   public boolean reviewTurns(BooleanSupplier review) {
     reviewingTurns = true;
@@ -278,7 +300,7 @@ public final class HeldRoom {
     if (pod.isSystemCritical() || slot.isResize() || (own != null && own.reservation.equals(slot.reservation))) {
       return false;
     }
-    if (searching) {
+    if (searching && (!byPriority || slot.reservation.isExclusive())) {
       return true;
     }
     if (own != null && goesFirst(own, slot) && own.placement.node().equals(slot.placement.node())) {

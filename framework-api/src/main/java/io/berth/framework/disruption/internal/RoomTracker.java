@@ -423,7 +423,7 @@ public final class RoomTracker implements RoomService {
   }
 
   /** Returns whether the pod has room that no other search may replace. */
-  boolean isManaged(PodInfo pod) {
+  public boolean isManaged(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
     return slot != null && slot.reservation.owner != Owner.POD;
   }
@@ -476,6 +476,11 @@ public final class RoomTracker implements RoomService {
   public List<PodInfo> leavingFor(PodInfo winner) {
     OpenReservation.Slot slot = slotOf(winner);
     return slot == null ? List.of() : slot.reservation.leavingFrom(slot);
+  }
+
+  /** Returns the pods that leave or have left any node for a request. */
+  public List<PodInfo> leavingFor(Reservation reservation) {
+    return reservation instanceof OpenReservation own ? own.leaving().stream().filter(pod -> !isBack(pod, own)).toList() : List.of();
   }
 
   @Override

@@ -125,6 +125,11 @@ public final class Takeover {
     List<PodInfo> placed = job.stream().map(nominee -> nominee.pod.withNodeName(nominee.node.name())).toList();
     List<PodInfo> awaited = new ArrayList<>(leaving);
     boolean fits = StartCheck.wouldStartAfterLeaving(handle, placed, leaving, awaited::add).isSuccess();
+    if (!fits && job.size() > 1) { // a device of several nodes may be awaited from a pod that has left any of them
+      List<PodInfo> gone = Stream.concat(leaving.stream(), room.unreleased().all().stream()).distinct().toList();
+      fits = gone.size() > leaving.size() && StartCheck.wouldStartAfterLeaving(handle, placed, gone, awaited::add).isSuccess();
+      awaited.addAll(gone);
+    }
     List<PodInfo> preempted = job.stream().flatMap(this::preemptedFor).distinct().toList();
     List<Nominee> rest = fits && preempted.isEmpty() ? notResumedByPlugins(job, leaving) : job;
     if (rest.isEmpty()) {
@@ -138,9 +143,9 @@ public final class Takeover {
     rest.forEach(nominee -> request.place(nominee.pod, nominee.node.name()));
     victims.forEach(victim -> request.evict(victim, ""));
     boolean evictedByService = !victims.isEmpty() && (preempted.isEmpty() || rest.size() > 1);
-    boolean awaitsRelease = rest.size() > 1 && rest.stream().anyMatch(nominee -> !nominee.departed.isEmpty());
+    boolean gangWaits = rest.size() > 1 && awaited.stream().anyMatch(pod -> RoomTracker.latest(handle, pod) == null || Evictor.isEvicted(pod));
     boolean kept =
-        fits && (evictedByService || awaitsRelease || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
+        fits && (evictedByService || gangWaits || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
     (kept ? awaited : leaving).stream().distinct().forEach(request::await);
     room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Owner.SERVICE : Owner.POD);
   }

@@ -204,7 +204,7 @@ final class WinnerBrake {
   private void measure() {
     room.handle().metrics()
         .gauge("berth_eviction_stopped_winners", "Workloads for which no pod is evicted after futile or refused evictions.")
-        .set(byWorkload.values().stream().filter(failures -> now().isBefore(failures.until)).count());
+        .set((double) byWorkload.values().stream().filter(failures -> now().isBefore(failures.until)).count());
   }
 
   private String workloadOf(PodInfo pod) {

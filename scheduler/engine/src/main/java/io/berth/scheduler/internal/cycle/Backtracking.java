@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -125,8 +126,11 @@ final class Backtracking {
 
   /** Seats members until a node of the tree has its minimum within the domain. Returns false, and seats none, if it finds no way. */
   boolean reachMinimum(PodGroupInfo top, Domain domain) {
-    findKinds(top, domain);
     var bound = new RoomBound(trial.snapshot());
+    if (isTooFullToCompareMembers(top, domain, bound)) {
+      return false;
+    }
+    findKinds(top, domain);
     int mark = seating.size();
     return bound.allows(List.of(demand(top, domain, fewestMissing(top))))
         && bound.allows(neededLeaves(top).map(leaf -> demand(leaf, domain, missing(leaf))).toList())
@@ -139,9 +143,25 @@ final class Backtracking {
     top.tree().forEach(leaf -> {
       Map<Integer, List<PodInfo>> byShape =
           seating.waiting(leaf).stream().collect(Collectors.groupingBy(seating::shapeOf, TreeMap::new, Collectors.toList()));
-      byShape.forEach((shape, pods) -> kindsByLeaf.computeIfAbsent(leaf, unused -> new ArrayList<>())
-          .add(new Kind(leaf, pods, possible.computeIfAbsent(shape, unused -> seating.possibleNodes(pods.get(0), domain)))));
+      byShape.forEach((shape, pods) -> {
+        Function<PodInfo, BitSet> nodesOf = pod -> seating.mayHaveOwnNodes(pod)
+            ? seating.possibleNodes(pod, domain)
+            : possible.computeIfAbsent(shape, unused -> seating.possibleNodes(pod, domain));
+        pods.stream().collect(Collectors.groupingBy(nodesOf, LinkedHashMap::new, Collectors.toList()))
+            .forEach((nodes, equal) -> kindsByLeaf.computeIfAbsent(leaf, unused -> new ArrayList<>()).add(new Kind(leaf, equal, nodes)));
+      });
     });
+  }
+
+  /** Members with nodes of their own are filtered one by one. A gang that waits on a full cluster is spared that. */
+  private boolean isTooFullToCompareMembers(PodGroupInfo top, Domain domain, RoomBound bound) {
+    List<PodInfo> members = top.tree().flatMap(leaf -> seating.waiting(leaf).stream()).toList();
+    if (members.stream().noneMatch(seating::mayHaveOwnNodes)) {
+      return false;
+    }
+    Map<Resources, Integer> requests = new LinkedHashMap<>();
+    members.forEach(pod -> requests.merge(pod.resources().onNode(), 1, Integer::sum));
+    return !bound.allows(List.of(new RoomBound.Demand(fewestMissing(top), requests, domain.bits())));
   }
 
   private List<Kind> kindsOf(PodGroupInfo leaf) {

@@ -128,6 +128,11 @@ final class Seating {
         .filter(volume -> volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null);
   }
 
+  /** Returns whether the member may fit other nodes than the rest of its shape: its volumes may be bound already, or it is tied to a node. */
+  boolean mayHaveOwnNodes(PodInfo pod) {
+    return pinned || volumes(pod).anyMatch(volume -> volume.getEphemeral() != null);
+  }
+
   int shapeOf(PodInfo pod) {
     return requireNonNull(shapes.get(pod.uid()));
   }

@@ -120,6 +120,6 @@ public final class RoomFilter {
 
   private void retryLater(List<? extends RoomHold> holds, PodInfo pod) {
     // A job's hold lasts long, and may be all that stands in the way of a search for victims.
-    holds.stream().filter(hold -> retries || hold instanceof JobRoom).forEach(hold -> hold.retryLater(pod));
+    holds.stream().filter(hold -> retries || held.isSearchingByPriority() || hold instanceof JobRoom).forEach(hold -> hold.retryLater(pod));
   }
 }
