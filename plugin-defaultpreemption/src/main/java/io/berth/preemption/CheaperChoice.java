@@ -43,35 +43,33 @@ final class CheaperChoice {
   private final Handle handle;
   private final VictimRules rules;
   private final DisruptionBudgets budgets;
-  private final Searches searches;
+  private final Search search;
   private final List<VictimUnit> cheapestFirst;
 
-  /** The searches for as many members as the first choice has. Each may evict the pods with these UIDs, and counts on the leaving pods. */
-  interface Searches {
-    boolean fits(Set<String> evictable);
-
-    /** Returns the nodes, and those pods that the members need there; or {@code null} if they do not fit. */
+  /** A search for as many members as the first choice has. It counts on the pods that are leaving anyway. */
+  interface Search {
+    /** Returns the nodes, and those of the pods with these UIDs that the members need there; or {@code null} if they do not fit. */
     @Nullable Choice choose(Set<String> evictable);
   }
 
   /** Takes the pods that may be evicted, the most important first. */
-  CheaperChoice(Handle handle, VictimRules rules, List<PodInfo> possible, Searches searches) {
+  CheaperChoice(Handle handle, VictimRules rules, List<PodInfo> possible, Search search) {
     this.handle = handle;
     this.rules = rules;
     this.budgets = DisruptionBudgets.of(handle);
-    this.searches = searches;
+    this.search = search;
     this.cheapestFirst = sortedByPrice(unitsOf(possible));
   }
 
   Choice improve(Choice first) {
-    List<VictimUnit> enough = Prefixes.shortest(cheapestFirst, units -> searches.fits(uidsOf(units)));
-    Choice best = enough == null ? first : cheaper(first, searches.choose(uidsOf(enough)));
+    List<VictimUnit> enough = Prefixes.shortest(cheapestFirst, units -> search.choose(uidsOf(units)) != null);
+    Choice best = enough == null ? first : cheaper(first, search.choose(uidsOf(enough)));
     List<VictimUnit> victims = victimsOf(best);
     int last = Math.max(0, victims.size() - MOST_PLACEMENTS / first.placed().size());
     for (int i = victims.size() - 1; i >= last; i--) {
       Set<String> others = uidsOf(victimsOf(best));
       if (others.removeAll(uidsOf(List.of(victims.get(i))))) {
-        best = cheaper(best, searches.choose(others));
+        best = cheaper(best, search.choose(others));
       }
     }
     return best;

@@ -137,7 +137,7 @@ final class GangPreemption {
   }
 
   /** The members with their nodes, and the pods that must be gone for them. */
-  private record Choice(List<PodInfo> placed, List<PodInfo> gone) {}
+  record Choice(List<PodInfo> placed, List<PodInfo> gone) {}
 
   /** A search for one group. Its sets of pods hold possible victims, and pods that are leaving anyway. */
   private final class Search {
@@ -176,7 +176,21 @@ final class GangPreemption {
         return noVictims();
       }
       Choice choice = choose(fit, removable);
-      return choice == null ? noVictims() : open(choice);
+      return choice == null ? noVictims() : open(cheapest(choice));
+    }
+
+    /** A group of Kubernetes keeps upstream's choice. */
+    private Choice cheapest(Choice first) {
+      if (!group.root().putsCoreFirst() || first.gone.stream().map(PodInfo::uid).allMatch(leaving::contains)) {
+        return first;
+      }
+      List<PodInfo> possible = pods(removable.stream().filter(unit -> !isLeaving(unit)).toList());
+      return new CheaperChoice(handle, attempt.rules, possible, evictable -> {
+        List<Unit> units = removable.stream()
+            .filter(unit -> isLeaving(unit) || unit.pods().stream().map(PodInfo::uid).allMatch(evictable::contains)).toList();
+        PodGroupFit fit = placeWithout(units);
+        return fit.status().isSuccess() && fit.placed().size() >= first.placed.size() ? choose(fit, units) : null;
+      }).improve(first);
     }
 
     private PodGroupFit placeWithout(List<Unit> units) {

@@ -8,6 +8,7 @@ import static io.berth.testkit.DeviceFixtures.claim;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static io.berth.testkit.Fixtures.podGroup;
+import static io.berth.testkit.Fixtures.priorityClass;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +25,7 @@ import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -153,6 +155,21 @@ final class FaultsScenarioTest {
 
   private static PodFixture ofJob(String job, String name) {
     return FullCluster.urgent(name, "8").podResourceClaims(new PodResourceClaim("gpu", null, "gpu")).ownerReference("batch/v1", "Job", job);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GANG_PREEMPTION", "GANG_PREEMPTION_IN_QUEUE"})
+  void aGangThatLosesItsRoomToAHigherPriorityIsNotStopped(Remedy remedy) {
+    var cluster = new FullCluster(remedy);
+    cluster.scenario.with(priorityClass("top", 95)).when("the controller stops", Stage::stopClaimController).when("the winner asks", cluster::ask);
+    for (String name : List.of("top-0", "top-1")) {
+      cluster.scenario.after(ofMinutes(5)).arrives(FullCluster.urgent(name, "8").priority(95).priorityClassName("top"));
+    }
+    cluster.scenario.after(ofMinutes(5)).when("the controller is back", Stage::startClaimController).after(ofMinutes(1)).then(stage -> {
+      assertThat(Stream.of("top-0", "top-1", "winner-0")).allMatch(name -> hasStarted(stage, name));
+      assertThat(victims(stage)).isEqualTo(8);
+      assertThat(events(stage, "EvictedInVain")).isEmpty();
+    }).run();
   }
 
   @Test

@@ -1,2 +1,3 @@
-/** Scenarios in which another part of the cluster fails while a job evicts. */
+/** Scenarios in which a job could evict more pods than it needs. */
 package io.berth.conformance.harm;
+

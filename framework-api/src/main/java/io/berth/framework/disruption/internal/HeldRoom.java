@@ -236,6 +236,11 @@ public final class HeldRoom {
     return byPriority;
   }
 
+  /** Returns whether the present search may give the pod the room of this winner. */
+  public boolean yieldsTo(PodInfo winner, PodInfo pod) {
+    return byPriority && !room.isHeldAgainst(winner, pod);
+  }
+
   /** Has a pod retried when room is no longer held for a winner. */
   public void retryAfter(PodInfo winner, PodInfo pod) {
     Optional.ofNullable(room.slotOf(winner)).ifPresent(slot -> slot.retryLater(pod));

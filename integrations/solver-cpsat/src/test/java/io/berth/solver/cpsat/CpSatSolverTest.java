@@ -5,7 +5,9 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Cancellation;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.PodWait;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Refusal;
@@ -13,11 +15,16 @@ import io.berth.opsche.snapshot.SnapshotReader;
 import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.StopSignal;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.resource.v1.Counter;
+import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -26,7 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CpSatSolverTest {
-  private final FakeHandle handle = new FakeHandle();
+  private final FakeHandle handle = new FakeHandle().featureGates(FeatureGates.defaults().with(FeatureGates.DRA_PREEMPTION, true));
   private final SnapshotReader reader = new SnapshotReader(handle, name -> true, Set.of());
   private final CpSatSolver solver = new CpSatSolver().withDeterministicTime();
 
@@ -76,6 +83,33 @@ class CpSatSolverTest {
     assertThat(proven(problem.plusCuts(List.of(new Cut("pod4", "n2", List.of()))))).isEmpty();
     assertThat(proven(problem.plusCuts(List.of(new Cut("pod4", "n2", List.of("pod2")))))).hasSize(4).contains("pod2>n1");
     assertThat(proven(pending(replica("pod4", 7).priority(-1)))).as("a higher tier is not moved").isEmpty();
+  }
+
+  @Test
+  void bothSolversKnowThatPartitionsShareTheirGpu() {
+    for (String node : List.of("n1", "n2")) {
+      handle.objects(ResourceKind.RESOURCE_SLICES).add(DeviceFixtures.slice(node, partition("half-0", 1), partition("half-1", 1), partition("whole", 2))
+          .edit().editSpec().addNewSharedCounter().withName("gpu").withCounters(memory(2)).endSharedCounter().endSpec().build());
+      handle.objects(ResourceKind.RESOURCE_CLAIMS).add(DeviceFixtures.claim(node, "gpu", 1).edit().withNewStatus().withNewAllocation()
+          .withNewDevices().addNewResult().withDriver(DeviceFixtures.DRIVER).withPool(node).withDevice("half-0").endResult().endDevices()
+          .endAllocation().endStatus().build());
+      addNode(node, 10, replica("on-" + node, 1).claims(node));
+    }
+    handle.objects(ResourceKind.RESOURCE_CLAIMS).add(DeviceFixtures.claim("two", "gpu", 2));
+    Problem problem = pending(replica("p", 1).claims("two"));
+
+    assertThat(proven(problem)).hasSize(2);
+    assertThat(proven(problem.withMaxMoves(0))).isEmpty();
+    assertThat(new LocalSearch().search(problem, Cancellation.NEVER).moves()).hasSize(1);
+  }
+
+  private static Device partition(String name, int memory) {
+    return DeviceFixtures.device(name).edit().addNewConsumesCounter().withCounterSet("gpu").withCounters(memory(memory)).endConsumesCounter()
+        .build();
+  }
+
+  private static Map<String, Counter> memory(int amount) {
+    return Map.of("memory", new Counter(new Quantity("" + amount)));
   }
 
   @Test

@@ -123,7 +123,7 @@ public final class PlannedUsage {
   /** Returns the requests on a node without its leaving pods, and with the winners of its room other than the pod. */
   public Resources requestedOn(NodeInfo node, PodInfo pod) {
     Stream<PodInfo> arriving = room.placementsOn(node.name()).stream().map(RoomRequest.Placement::pod)
-        .filter(other -> node.pod(other.uid()) == null && !other.uid().equals(pod.uid()));
+        .filter(other -> node.pod(other.uid()) == null && !other.uid().equals(pod.uid()) && !room.held().yieldsTo(other, pod));
     return node.requested().plus(requests(arriving)).minus(requests(node.pods().stream().filter(this::isLeaving)));
   }
 
