@@ -44,6 +44,12 @@ public final class PodStates {
         && !isEnded(pod);
   }
 
+  /** Returns whether the pod's policy lets it evict, and it does not report that the brake has stopped it. No history outlasts that pause. */
+  static boolean mayEvict(Pod pod) {
+    return !"Never".equals(pod.getSpec().getPreemptionPolicy()) && pod.getStatus().getConditions().stream()
+        .map(condition -> String.valueOf(condition.getMessage())).noneMatch(text -> text.matches("(?s).*(were in vain|the brake stops).*"));
+  }
+
   /** Returns whether the pod's profile has the plugin. */
   static boolean isServedBy(World world, Pod pod, String plugin) {
     return world.profiles().stream()

@@ -273,6 +273,6 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
 
   /** Not those with rules about other pods: such rules may be about the victims. */
   private static boolean waits(World here, Pod pod) {
-    return PodStates.waits(here, pod) && !"Never".equals(pod.getSpec().getPreemptionPolicy()) && !PodRules.dependOnOthers(pod);
+    return PodStates.waits(here, pod) && PodStates.mayEvict(pod) && !PodRules.dependOnOthers(pod);
   }
 }

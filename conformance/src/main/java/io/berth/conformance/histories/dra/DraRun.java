@@ -48,6 +48,7 @@ final class DraRun implements ThemeRun {
   private final Map<String, Long> counts = new TreeMap<>();
   private final LostSlices lost = new LostSlices();
   private final NominationChecks nominations = new NominationChecks(this);
+  private final LapsingClaims lapsing = new LapsingClaims(this);
   private final HeldChecks held = new HeldChecks(this);
   private List<ThemeRun> others = List.of();
   private @Nullable Handle handle;
@@ -114,13 +115,15 @@ final class DraRun implements ThemeRun {
     begun.observe(new ClaimChecks(this));
     begun.observe(new DeviceChecks(this));
     begun.observe(lost);
+    begun.observe(lapsing);
     begun.observe(nominations);
     begun.observe(held);
   }
 
   @Override
   public void unfit(World here, PodInfo pod) {
-    nominations.unfit(here, pod, node -> others.stream().anyMatch(theme -> theme.mayHoldBack(pod.pod(), node)));
+    nominations.unfit(here, pod,
+        node -> lapsing.areNamedBy(pod.pod()) || others.stream().anyMatch(theme -> theme.mayHoldBack(pod.pod(), node)));
   }
 
   @Override
@@ -182,6 +185,9 @@ final class DraRun implements ThemeRun {
     if (!usesDevices(question.pod())) {
       return null;
     }
+    if (question.surely() && question.seen().isSchedulers() && lapsing.areNamedBy(question.pod())) {
+      return "its claim may be about to be allocated anew";
+    }
     Situation situation = situation(question);
     if (question.surely() && situation.mayFail()) {
       return "the attempt may fail";
@@ -211,7 +217,7 @@ final class DraRun implements ThemeRun {
             .flatMap(slice -> slice.getSpec().getDevices().stream()).anyMatch(device -> !controllers().getsReadySoon(device.getName())));
   }
 
-  /** As in KEP-5690, holds leave out devices that several nodes reach, and a claim's users decide its fate. */
+  /** Holds of devices that several nodes reach, and of claims that others use, are left to the judge of devices. */
   @Override
   public boolean mayLoseHold(World here, PodInfo winner) {
     return winner.pod().getSpec().getResourceClaims().stream().anyMatch(claim -> claim.getResourceClaimName() != null)

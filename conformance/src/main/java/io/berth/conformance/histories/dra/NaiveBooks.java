@@ -7,6 +7,7 @@ import io.berth.dynamicresources.DynamicResourcesInvariants.Held;
 import io.berth.dynamicresources.DynamicResourcesInvariants.InFlight;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,7 +125,19 @@ final class NaiveBooks {
     }
     all.values().forEach(held::addAll);
     holds.forEach(allocation -> held.addAll(Devices.of(allocation)));
+    if (handle != null && question.surely()) {
+      heldOnOtherNodes(handle).forEach(allocation -> held.addAll(Devices.of(allocation)));
+    }
     return held;
+  }
+
+  /** Such a hold matters if this node reaches its devices too. */
+  private Stream<AllocationResult> heldOnOtherNodes(Handle handle) {
+    PodInfo asking = PodInfo.of(question.pod(), handle.effectiveRequests());
+    return DynamicResourcesInvariants.held(handle).stream().filter(hold -> !hold.node().equals(node))
+        .filter(hold -> handle.nominator().nominatedPodsForNode(hold.node()).stream()
+            .anyMatch(holder -> holder.uid().equals(hold.podUid()) && handle.room().isHeldAgainst(holder, asking)))
+        .flatMap(hold -> hold.allocations().values().stream());
   }
 
   /** Whether a claim of the pod's own is to be released for one of the nominated pods. */
