@@ -55,7 +55,8 @@ final class WideDeviceAdvice implements ClaimListener {
     AllocatedState freed = without(lower, state.demand().allocated());
     boolean wouldHelp = !lower.isEmpty() && handle.snapshot().nodes().stream()
         .filter(node -> DynamicResources.NAME.equals(statuses.get(node.name()).plugin())).limit(MOST_SEARCHES)
-        .anyMatch(node -> filter.findsDevices(state, pod, node, freed) && !filter.findsDevices(state, pod, node, state.demand().allocated()));
+        .anyMatch(
+            node -> filter.findsDevices(state, pod, node, freed) && !filter.findsDevices(state, pod, node, state.demand().allocated()));
     return wouldHelp ? Optional.of(ADVICE) : Optional.empty();
   }
 

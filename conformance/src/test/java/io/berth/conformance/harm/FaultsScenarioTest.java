@@ -162,7 +162,8 @@ final class FaultsScenarioTest {
   @EnumSource(names = {"GANG_PREEMPTION", "GANG_PREEMPTION_IN_QUEUE"})
   void aGangThatLosesItsRoomToAHigherPriorityIsNotStopped(Remedy remedy) {
     var cluster = new FullCluster(remedy);
-    cluster.scenario.with(priorityClass("top", 95)).when("the controller stops", Stage::stopClaimController).when("the winner asks", cluster::ask);
+    cluster.scenario.with(priorityClass("top", 95)).when("the controller stops", Stage::stopClaimController).when("the winner asks",
+        cluster::ask);
     for (String name : List.of("top-0", "top-1")) {
       cluster.scenario.after(ofMinutes(5)).arrives(FullCluster.urgent(name, "8").priority(95).priorityClassName("top"));
     }

@@ -30,7 +30,8 @@ record Story(Map<String, Integer> starts, List<String> victims) {
 
   static Story play(String name, String... options) {
     List<String> args = new ArrayList<>(
-        List.of("simulate", FOLDER + name + "/cluster.yaml", "--timeline", "-o", "json", "--feature-gates=DRAPreemption=true,GenericWorkload=true"));
+        List.of("simulate", FOLDER + name + "/cluster.yaml", "--timeline", "-o", "json",
+            "--feature-gates=DRAPreemption=true,GenericWorkload=true"));
     Stream.of(Path.of(FOLDER, name, "script.yaml")).filter(Files::exists).forEach(script -> args.add("--script=" + script));
     args.addAll(List.of(options));
     JsonNode report = JsonMapper.shared().readTree(berth(args.toArray(String[]::new)));

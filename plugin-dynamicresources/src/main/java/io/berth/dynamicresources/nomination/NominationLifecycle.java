@@ -134,7 +134,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
       return new Prepared(null, Set.of());
     }
     List<PodInfo> onAnyNode = wide.victimsOf(pod);
-    List<ClaimInfo> lapsing = 
+    List<ClaimInfo> lapsing =
         start.demand().claims().stream().filter(claim -> claim.isAllocated() && lapses(claim, leavingFor(pod, victims))).toList();
     Stream<ClaimInfo> named = start.demand().claims().stream().filter(claim -> !claim.isAllocated() || lapsing.contains(claim))
         .filter(claim -> holds.holders(claim.uid()).noneMatch(holder -> wide.areSiblings(holder, pod)));
@@ -278,7 +278,8 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     List<ClaimInfo> named = devices.release().namedBy(pod).toList();
     if (hold != null && named.stream().anyMatch(claim -> lapses(claim, List.of()) && holds.holders(claim.uid()).findAny().isEmpty())) {
       ClaimInfo extended = hold.claims().stream().filter(ClaimRelease::isUnwritten).findAny().orElse(null);
-      renewHold(pod, () -> new PodDemand(named, extended, any -> extended, List.of(), null, devices.allocated(), devices.claims().booked()));
+      renewHold(pod,
+          () -> new PodDemand(named, extended, any -> extended, List.of(), null, devices.allocated(), devices.claims().booked()));
     }
   }
 

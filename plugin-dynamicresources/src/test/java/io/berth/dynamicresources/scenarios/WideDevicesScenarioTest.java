@@ -41,7 +41,8 @@ final class WideDevicesScenarioTest {
   @ValueSource(ints = {10, 100})
   void aGangsDevicesStayHeldOnAllNodesAfterARestart(int seconds) {
     oneDeviceInUse().when("the claim controller stops", Stage::stopClaimController).arrives(member("a"), member("b")).after(ofSeconds(1))
-        .arrives(onFarNode("rival")).after(ofSeconds(seconds)).when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler())
+        .arrives(onFarNode("rival")).after(ofSeconds(seconds))
+        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler())
         .after(ofSeconds(600)).then(stage -> assertThat(stage.devicesAllocatedTo("rival")).isEmpty())
         .when("the controller is back", Stage::startClaimController).after(ofSeconds(15))
         .then(stage -> assertThat(stage.pod("a")).isScheduled().evictsExactly("low")).run();

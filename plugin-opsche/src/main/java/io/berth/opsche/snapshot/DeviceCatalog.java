@@ -57,7 +57,8 @@ final class DeviceCatalog {
         .toList();
     for (ResourceSlice slice : current) {
       slice.getSpec().getSharedCounters().forEach(set -> set.getCounters()
-          .forEach((name, counter) -> counterTotals.put(Arrays.asList(pool(slice), set.getName(), name), ExactQuantity.of(counter.getValue()))));
+          .forEach(
+              (name, counter) -> counterTotals.put(Arrays.asList(pool(slice), set.getName(), name), ExactQuantity.of(counter.getValue()))));
     }
     current.forEach(slice -> slice.getSpec().getDevices().forEach(device -> add(slice, device)));
   }

@@ -32,7 +32,8 @@ final class LapsingClaims implements WorldObserver {
     Handle handle = run.handle();
     Set<String> before = held;
     held = handle == null ? Set.of()
-        : DynamicResourcesInvariants.held(handle).stream().flatMap(hold -> hold.allocations().keySet().stream()).collect(Collectors.toSet());
+        : DynamicResourcesInvariants.held(handle).stream().flatMap(hold -> hold.allocations().keySet().stream())
+            .collect(Collectors.toSet());
     lapsing.keySet().retainAll(held);
     if (!before.containsAll(held)) {
       Stream.concat(world.cluster().list(ResourceKind.RESOURCE_CLAIMS).stream(),

@@ -54,7 +54,8 @@ final class DeviceConstraints {
       draws.forEach((device, share) -> drawn.addTerm(
           inUse.computeIfAbsent(device, key -> isInUse(model, requireNonNull(growth.get(key)), free(host, key))), share));
       // A counter that is overdrawn already must not make the model infeasible.
-      long now = draws.entrySet().stream().filter(draw -> free(host, draw.getKey()) < PodDevices.WHOLE).mapToLong(Map.Entry::getValue).sum();
+      long now =
+          draws.entrySet().stream().filter(draw -> free(host, draw.getKey()) < PodDevices.WHOLE).mapToLong(Map.Entry::getValue).sum();
       model.addLessOrEqual(drawn, Math.max(now, PodDevices.WHOLE));
     }
   }

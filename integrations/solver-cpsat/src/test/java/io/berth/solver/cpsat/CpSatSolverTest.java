@@ -88,8 +88,9 @@ class CpSatSolverTest {
   @Test
   void bothSolversKnowThatPartitionsShareTheirGpu() {
     for (String node : List.of("n1", "n2")) {
-      handle.objects(ResourceKind.RESOURCE_SLICES).add(DeviceFixtures.slice(node, partition("half-0", 1), partition("half-1", 1), partition("whole", 2))
-          .edit().editSpec().addNewSharedCounter().withName("gpu").withCounters(memory(2)).endSharedCounter().endSpec().build());
+      handle.objects(ResourceKind.RESOURCE_SLICES)
+          .add(DeviceFixtures.slice(node, partition("half-0", 1), partition("half-1", 1), partition("whole", 2))
+              .edit().editSpec().addNewSharedCounter().withName("gpu").withCounters(memory(2)).endSharedCounter().endSpec().build());
       handle.objects(ResourceKind.RESOURCE_CLAIMS).add(DeviceFixtures.claim(node, "gpu", 1).edit().withNewStatus().withNewAllocation()
           .withNewDevices().addNewResult().withDriver(DeviceFixtures.DRIVER).withPool(node).withDevice("half-0").endResult().endDevices()
           .endAllocation().endStatus().build());
@@ -104,7 +105,8 @@ class CpSatSolverTest {
   }
 
   private static Device partition(String name, int memory) {
-    return DeviceFixtures.device(name).edit().addNewConsumesCounter().withCounterSet("gpu").withCounters(memory(memory)).endConsumesCounter()
+    return DeviceFixtures.device(name).edit().addNewConsumesCounter().withCounterSet("gpu").withCounters(memory(memory))
+        .endConsumesCounter()
         .build();
   }
 
