@@ -260,10 +260,16 @@ final class DraRun implements ThemeRun {
       return !Objects.equals(before.getMetadata().getLabels(), after.getMetadata().getLabels())
           || !Objects.equals(before.getStatus().getAllocatable(), after.getStatus().getAllocatable());
     }
-    if (told.before() instanceof Pod gone && PodStates.hasNode(gone) && gone.getSpec().getNodeName().equals(pod.nominatedNodeName())) {
+    if (told.before() instanceof Pod gone && PodStates.hasNode(gone) && isNominatedTo(gone.getSpec().getNodeName(), pod)) {
       return !(told.after() instanceof Pod after) || PodStates.isEnded(after); // a pod has left the nominated node
     }
     boolean own = told.object() instanceof Pod other && other.getMetadata().getUid().equals(pod.uid());
     return own || told.object() instanceof Node && told.before() == null;
+  }
+
+  /** The status of the pod may lag behind the scheduler. */
+  private boolean isNominatedTo(String node, PodInfo pod) {
+    Handle running = handle();
+    return node.equals(pod.nominatedNodeName()) || (running != null && node.equals(running.nominator().nominatedNode(pod.uid())));
   }
 }

@@ -75,8 +75,14 @@ final class NaiveBooks {
       ResourceClaim claim, List<DeviceRequestAllocationResult> devices, Collection<InFlight> inFlight) {
     Set<String> gone = question.gone();
     return users(claim, inFlight).stream().anyMatch(gone::contains)
+        && !(question.surely() && isNamedByNominatedPod(claim))
         && isLeft(question.seen(), claim, inFlight, node, gone)
         && isLocal(question.seen(), devices, node);
+  }
+
+  private boolean isNamedByNominatedPod(ResourceClaim claim) {
+    return question.beside().stream().flatMap(pod -> pod.pod().getSpec().getResourceClaims().stream())
+        .anyMatch(named -> claim.getMetadata().getName().equals(named.getResourceClaimName()));
   }
 
   /** Who uses the claim, or is about to. */
