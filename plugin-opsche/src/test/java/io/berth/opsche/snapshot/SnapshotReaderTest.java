@@ -103,12 +103,12 @@ class SnapshotReaderTest {
   @Test
   void aSlowPodAndTheLastReadyPodCostMoreThanAnOldReplica() {
     Instant now = Instant.ofEpochSecond(86_400);
-    PodInfo ready = p().startTime(now).condition("Ready", "True", null).info();
-    var costs = new MoveCosts(List.of(ready), now);
+    PodInfo ready = p().startTime(now).info();
+    var costs = new MoveCosts(List.of(ready, ready), now);
 
     assertThat(Stream.of(p().startTime(Instant.EPOCH).info(), p().startTime(now).terminationGracePeriodSeconds(3600).info(), ready))
-        .map(costs::of).containsExactly(1625, 1899, 1949);
-    assertThat(new MoveCosts(List.of(ready, ready), now).of(ready)).isEqualTo(1000);
+        .map(costs::of).containsExactly(1625, 1899, 1000);
+    assertThat(new MoveCosts(List.of(ready), now).of(ready)).isEqualTo(1949);
   }
 
   @Test
