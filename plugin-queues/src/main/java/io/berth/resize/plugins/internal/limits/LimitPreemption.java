@@ -47,7 +47,7 @@ public final class LimitPreemption implements QueueListener {
   /** By queue, a priority that none of its waiting pods exceeds. */
   private final Map<String, Integer> highest = new HashMap<>();
   /** The kinds of pod whose search has failed since the last change. */
-  private final Set<Object> refused = new HashSet<>();
+  private final Set<WaitingJob.Shape> refused = new HashSet<>();
   /** Whether a task has spent its budget. The next one goes on with the jobs that are not refused yet. */
   private boolean isPassUnfinished;
   private boolean hasMissedChange;
@@ -162,7 +162,7 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     String queue = queues.job(pod).membership().queue();
-    Object shape = job.shape(queues);
+    WaitingJob.Shape shape = job.shape(queues);
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     if (refused.contains(shape) || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return;

@@ -187,7 +187,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Leaves the other pods to a later task once the budget is spent. */
   private void checkAll(Set<String> keys) {
-    Map<Object, Optional<Refusal>> objectionsByShape = new HashMap<>();
+    Map<WaitingJob.Shape, Optional<Refusal>> objectionsByShape = new HashMap<>();
     StepBudget steps = StepBudget.ofTask(queues);
     for (String key : keys) {
       if (steps.isSpent()) {
@@ -198,7 +198,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
   }
 
-  private void check(String key, Map<Object, Optional<Refusal>> objectionsByShape, StepBudget steps) {
+  private void check(String key, Map<WaitingJob.Shape, Optional<Refusal>> objectionsByShape, StepBudget steps) {
     PodInfo pod = uncleared.remove(key) ? handle.pod(key) : null;
     if (pod == null) {
       return;
