@@ -124,7 +124,8 @@ final class VictimSearchScenarioTest {
     racks.setMetadata(new ObjectMetaBuilder().withName("racks").build());
     racks.setSpec(Map.of("levels", List.of(Map.of("nodeLabel", "rack"))));
     nodes.add(racks, KaiPodGroup.of("default", "urgent", OWN)
-        .withSpec(new KaiPodGroup.Spec(OWN, null, null, 16, null, List.of(), Map.of("topology", "racks", "requiredTopologyLevel", "rack"))));
+        .withSpec(
+            new KaiPodGroup.Spec(OWN, null, null, 16, null, List.of(), Map.of("topology", "racks", "requiredTopologyLevel", "rack"))));
     range(0, 16).forEach(i -> nodes.add(nodes.urgent(8).annotation(KaiPodGroup.ANNOTATION, "urgent").obj()));
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("young", 64L));
   }
@@ -174,7 +175,8 @@ final class VictimSearchScenarioTest {
     nodes.runEach("steady", "steady", range(2, 16), 1, 8, 1);
     nodes.add(nodes.running("a", "a", 0, 8, 1).obj(), nodes.running("b", "b", 1, 8, 2).obj(),
         nodes.running("a", "a", 16, 8, 3).obj(), nodes.running("b", "b", 17, 8, 4).obj());
-    nodes.submit(range(0, 2).mapToObj(i -> nodes.urgent(8).label("apart", "").podAntiAffinityExists("apart", "rack", AffinityKind.REQUIRED)).toList());
+    nodes.submit(range(0, 2).mapToObj(i -> nodes.urgent(8).label("apart", "").podAntiAffinityExists("apart", "rack", AffinityKind.REQUIRED))
+        .toList());
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("a", 1L, "b", 1L));
   }
 

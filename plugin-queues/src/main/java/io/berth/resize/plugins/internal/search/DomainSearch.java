@@ -84,7 +84,8 @@ final class DomainSearch {
     if (new GreedyChoice(draft, preference).complete()) {
       best.spareAndCompare(draft);
     } else {
-      draft.victims.queues().stream().filter(queue -> surplusLeftIn(queue) <= 0).forEach(queue -> timesUsedUp.merge(queue, 1, Integer::sum));
+      draft.victims.queues().stream().filter(queue -> surplusLeftIn(queue) <= 0)
+          .forEach(queue -> timesUsedUp.merge(queue, 1, Integer::sum));
     }
     draft.clear();
   }

@@ -209,7 +209,8 @@ final class GreedyChoice {
     QueueResource scarce = offer.needs.scarce();
     PricedUnit cheapest = Collections.min(units, PricedUnit.CHEAPEST_FIRST);
     double lacking = draft.table.lackingOn(node, kind);
-    Loss loss = lacking == 0 ? cheapest.price().loss().dividedBy(cheapest.nodes().size()) : new Loss(0, 0, cheapest.price().loss().effect());
+    Loss loss =
+        lacking == 0 ? cheapest.price().loss().dividedBy(cheapest.nodes().size()) : new Loss(0, 0, cheapest.price().loss().effect());
     Comparator<PricedUnit> byLossForItsSize = Comparator.comparing(unit -> unit.priceForItsSize(scarce).loss());
     units.removeIf(unit -> unit.size(scarce) == 0);
     while (lacking > 0 && !units.isEmpty()) {

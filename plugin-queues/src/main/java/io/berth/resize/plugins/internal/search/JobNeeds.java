@@ -76,7 +76,8 @@ final class JobNeeds {
     resources = arriving.stream().flatMap(pod -> pod.resources().incoming().names().stream()).distinct().toList();
     boolean hasGpus = arriving.stream().anyMatch(pod -> gpus(inventory.chargeOf(pod)) > 0);
     countsGpus = hasGpus && takeWholeGpusOfTheirOwn(arriving);
-    mayNeedOtherPods = arriving.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty() || !pod.topologySpreadConstraints().isEmpty());
+    mayNeedOtherPods =
+        arriving.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty() || !pod.topologySpreadConstraints().isEmpty());
     scarce = hasGpus ? QueueResource.GPU : QueueResource.CPU;
     if (!job.isResize()) {
       countChanges(trials);

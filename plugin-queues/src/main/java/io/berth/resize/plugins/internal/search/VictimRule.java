@@ -42,7 +42,7 @@ public interface VictimRule {
 
   /** Returns the order in which queues give their next victim. The comparator follows the changes of the set. */
   default Comparator<String> giverOrder(VictimSet victims) {
-    return (a, b) -> 0;
+    return Comparator.comparingInt(anyQueue -> 0);
   }
 
   /** Returns whether that order comes before priority and loss, as in KAI. Otherwise it only breaks their ties. */
