@@ -156,7 +156,8 @@ public final class PreemptionEvaluator {
       return new PostFilterResult(found.error(), NominatingInfo.NOOP);
     }
     String message = NoCandidates.message(latest, handle.snapshot().nodes().size(), found.reasons());
-    return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR, comingRelease.pluginsToAwait(attempt, found.reasons()));
+    return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR,
+        comingRelease.pluginsToAwait(attempt, found.reasons()));
   }
 
   /** Returns the candidates with the chosen one in the place of its node's. */

@@ -86,7 +86,8 @@ class DryRunTest {
       }
 
       @Override
-      public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns runs, DisruptionBudgets budgets) {
+      public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns runs,
+          DisruptionBudgets budgets) {
         return Optional.of(new QueueVictims.Found(List.of(pod.withNodeName("n1")), possible, List.of()))
             .filter(all -> runs.fits("n1", all.victims()));
       }

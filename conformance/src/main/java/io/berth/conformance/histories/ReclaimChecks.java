@@ -165,7 +165,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     require(PodStates.hasNode(asker) || naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
     for (Pod victim : victims) {
       List<Pod> job = membersOfJob(victim, running);
-      boolean endsJob = ThemeRun.gangOf(others, victim) == null && !job.isEmpty() && PodStates.uids(victims).containsAll(PodStates.uids(job));
+      boolean endsJob =
+          ThemeRun.gangOf(others, victim) == null && !job.isEmpty() && PodStates.uids(victims).containsAll(PodStates.uids(job));
       Instant latestStart = world.time().now().minus(naive.minRuntime(asker, victim));
       require(!endsJob || job.stream().anyMatch(pod -> !Instant.parse(pod.getMetadata().getCreationTimestamp()).isAfter(latestStart)),
           "reclaim", reclaim + ", which ends a job that has not even existed for its minimum run time");
@@ -334,7 +335,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
             && membersOfJob(victim, running).size() == 1 && naive.minRuntime(pod, victim).isZero() && !mayBeProtected(victim);
         if (mayGo && makesRoom(List.of(victim), preempted, pod, node, naive) && !makesRoom(List.of(), preempted, pod, node, naive)) {
           world.violated("reclaim missed", "pod " + pod.getMetadata().getName() + " waits, and could reclaim "
-              + victim.getMetadata().getName() + " on node " + node.name() + (preempted.isEmpty() ? "" : " after a preemption in its queue"));
+              + victim.getMetadata().getName() + " on node " + node.name()
+              + (preempted.isEmpty() ? "" : " after a preemption in its queue"));
         }
       }
     }

@@ -26,7 +26,8 @@ public record Loss(double gpuSeconds, double cpuSeconds, Effect effect) implemen
   }
 
   public Loss plus(Loss other) {
-    return new Loss(gpuSeconds + other.gpuSeconds, cpuSeconds + other.cpuSeconds, effect.compareTo(other.effect) > 0 ? effect : other.effect);
+    return new Loss(gpuSeconds + other.gpuSeconds, cpuSeconds + other.cpuSeconds,
+        effect.compareTo(other.effect) > 0 ? effect : other.effect);
   }
 
   public Loss dividedBy(double parts) {

@@ -143,7 +143,8 @@ public final class Takeover {
     rest.forEach(nominee -> request.place(nominee.pod, nominee.node.name()));
     victims.forEach(victim -> request.evict(victim, ""));
     boolean evictedByService = !victims.isEmpty() && (preempted.isEmpty() || rest.size() > 1);
-    boolean gangWaits = rest.size() > 1 && awaited.stream().anyMatch(pod -> RoomTracker.latest(handle, pod) == null || Evictor.isEvicted(pod));
+    boolean gangWaits =
+        rest.size() > 1 && awaited.stream().anyMatch(pod -> RoomTracker.latest(handle, pod) == null || Evictor.isEvicted(pod));
     boolean kept =
         fits && (evictedByService || gangWaits || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
     (kept ? awaited : leaving).stream().distinct().forEach(request::await);

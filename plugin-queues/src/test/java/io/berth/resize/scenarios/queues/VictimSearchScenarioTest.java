@@ -144,6 +144,15 @@ final class VictimSearchScenarioTest {
   }
 
   @Test
+  void aGangTakesTheRoomThatALowerPreemptorHasWon() {
+    nodes.runEach("low", nodes.prepare(BusyNodes.Remedy.PREEMPTION, 2), range(0, 2), 1, 8, 1);
+    nodes.add(SharedCluster.in(OWN, "middle", 8).priority(10).obj());
+    assertThat(nodes.victims()).isEqualTo(Map.of("low", 1L));
+    nodes.submit(2, 8);
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("low", 2L));
+  }
+
+  @Test
   void aBurstOfOwnersIsServedWithinSeconds() {
     nodes.runEach("small", nodes.prepare(BusyNodes.Remedy.RECLAIM, 100), range(0, 100), 8, 1, 1);
     range(0, 100).forEach(i -> nodes.submit(1, 1));

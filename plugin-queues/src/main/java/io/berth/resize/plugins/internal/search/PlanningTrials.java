@@ -4,6 +4,7 @@ import io.berth.framework.Code;
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -49,7 +51,7 @@ public final class PlanningTrials implements Trials {
 
   @Override
   public boolean leavesRoomOf(PodInfo winner) {
-    return !job.head().isSystemCritical();
+    return !job.head().isSystemCritical() && !HeldRoom.of(handle).yieldsTo(winner, job.head());
   }
 
   /** Returns the member's status on each node, with all pods in place. */
@@ -89,7 +91,7 @@ public final class PlanningTrials implements Trials {
   public List<PodInfo> confirm(List<PodInfo> proposed, List<PodInfo> victims) {
     Set<String> nodes = proposed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
     if (!job.isSingle()) {
-      return placeAnywhere(victims, node -> nodes.contains(node) ? 0 : 1);
+      return handle.planning().trial(trial -> search(trial, victims, node -> nodes.contains(node) ? 0 : 1));
     }
     // Many pods may be leaving, and those of other nodes matter only under a limit or a rule about other pods.
     String node = proposed.get(0).nodeName();
@@ -109,16 +111,26 @@ public final class PlanningTrials implements Trials {
     });
   }
 
+  /**
+   * A job passes the turn of a borrower if its own victims bring it within its quota. No other queue loses a pod only for that, so the usage
+   * of queues does not follow a trial without own victims.
+   */
   @Override
   public List<PodInfo> placeAnywhere(List<PodInfo> victims, ToLongFunction<String> nodeCost) {
     if (job.isResize()) {
       return confirm(job.core(), victims);
     }
+    String own = queues.job(job.head()).membership().queue();
+    Function<Trial, List<PodInfo>> search = trial -> search(trial, victims, nodeCost);
+    return victims.stream().anyMatch(victim -> queues.job(victim).membership().queue().equals(own))
+        ? handle.planning().trial(search)
+        : queues.nodeTrial(search);
+  }
+
+  private List<PodInfo> search(Trial trial, List<PodInfo> victims, ToLongFunction<String> nodeCost) {
     steps.spend((long) StepBudget.TO_PLACE_IN_TRIAL * job.core().size() + snapshot.nodes().size());
-    return handle.planning().trial(trial -> {
-      List.of(queues.ended().all(), leaving, victims).forEach(pods -> vacate(trial, pods));
-      return job.search(trial, nodeCost);
-    });
+    List.of(queues.ended().all(), leaving, victims).forEach(pods -> vacate(trial, pods));
+    return job.search(trial, nodeCost);
   }
 
   private void vacate(Trial trial, List<PodInfo> pods) {

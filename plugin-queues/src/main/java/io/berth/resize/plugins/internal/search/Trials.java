@@ -26,6 +26,6 @@ public interface Trials {
    */
   List<PodInfo> confirm(List<PodInfo> proposed, List<PodInfo> victims);
 
-  /** As {@link #confirm}, on the cheapest of all nodes. */
+  /** Returns the job's pods on the cheapest nodes that fit them without the victims, or none. The result has yet to be confirmed. */
   List<PodInfo> placeAnywhere(List<PodInfo> victims, ToLongFunction<String> nodeCost);
 }

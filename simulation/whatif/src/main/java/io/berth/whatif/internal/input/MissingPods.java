@@ -3,6 +3,7 @@ package io.berth.whatif.internal.input;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +27,9 @@ public final class MissingPods {
   public static Optional<Problem> in(SimulationInput input) {
     boolean dumped = input.nodes().stream().map(node -> node.object().getMetadata())
         .anyMatch(node -> node.getUid() != null || node.getResourceVersion() != null);
-    Set<String> withPods = namespaces(Stream.concat(input.running().stream(), input.omitted().stream()));
+    Stream<Manifest> stored = input.manifests().stream()
+        .filter(manifest -> manifest.object() instanceof Pod pod && pod.getMetadata().getUid() != null); // pending ones too
+    Set<String> withPods = namespaces(Stream.concat(stored, Stream.concat(input.running().stream(), input.omitted().stream())));
     if (!dumped || !DUMPED_BY_DEFAULT.containsAll(withPods)) {
       return Optional.empty();
     }
