@@ -13,6 +13,7 @@ import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanObserver;
+import io.berth.opsche.snapshot.internal.Outages;
 import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.Solver;
 import io.berth.profile.DefaultProfile;
@@ -101,6 +102,7 @@ public final class Experiment {
       if (mode == Mode.PERIODIC && parameters.is(Parameter.TICKS, "unchanged")) {
         SkippedTicks.start(handle, args.periodicInterval());
       }
+      Outages.IGNORED.unlessSet(handle);
       return Opsche.factory(args, new FixedCostSolver(solver, handle.timers(), cost), observer).create(handle);
     };
   }

@@ -19,6 +19,7 @@ import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.snapshot.internal.Outages;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ public final class SnapshotReader {
   private final Owners owners;
   private final MissingReplacements missingReplacements;
   private final SearchFailures failures;
+  private final Outages outages;
   private final Map<String, Storage> storageByProfile;
 
   /**
@@ -90,6 +92,7 @@ public final class SnapshotReader {
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
     failures = SearchFailures.of(handle);
+    outages = Outages.COUNTED.unlessSet(handle);
     devices = new DeviceReader(handle);
     storageByProfile = Storage.byProfile(handle);
     missingReplacements = MissingReplacements.of(handle);
@@ -221,7 +224,7 @@ public final class SnapshotReader {
       budgets.all().forEach(budget -> allowed.put(budget.key(), account.left(budget)));
       volumes = new VolumeReader(storageByProfile, nodes);
       List<PodInfo> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
-      moveCosts = new MoveCosts(running, now);
+      moveCosts = new MoveCosts(outages == Outages.COUNTED ? running : List.of(), now);
       orderedSets = new OrderedSets(owners, facts, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
       Stream<PodInfo> candidates = nodes.stream().flatMap(node -> node.pods().stream().filter(pod -> ownPin(pod, node) == null));
       blocked = BlockedReplacements.among(candidates, owners, handle);

@@ -1,0 +1,16 @@
+package io.berth.opsche.snapshot.internal;
+
+import io.berth.framework.Handle;
+
+/** Whether the move of a workload's last ready pod costs more than another move. */
+public enum Outages {
+  /** The rule of the plugin. */
+  COUNTED,
+  /** The rule of the paper's experiment, whose workloads serve nobody. */
+  IGNORED;
+
+  /** Sets this rule for a scheduler that has none yet, and returns the rule in force. */
+  public Outages unlessSet(Handle handle) {
+    return handle.shared(Outages.class, () -> this);
+  }
+}
