@@ -42,7 +42,7 @@ final class Draft {
     add(unit);
     VictimGroup job = unit.unit().group();
     steps.read(job.composite() ? job.members().size() : 0); // its tree is walked
-    boolean possible = !victims.breaksJobOf(unit) && offer.rule.mayGive(victims, unit);
+    boolean possible = !victims.breaksJobOf(unit) && !victims.endsJobByPart(unit) && offer.rule.mayGive(victims, unit);
     if (!possible) {
       remove(unit);
     }

@@ -143,6 +143,12 @@ public final class VictimSet {
     return lost != null && !VictimUnit.mayLeaveTogether(inventory.handle, unit.unit().group(), lost);
   }
 
+  /** Returns whether the unit is a spare part of a job that has no pod left. Only the job's own unit has the price and vetoes for that. */
+  boolean endsJobByPart(PricedUnit unit) {
+    VictimGroup job = unit.unit().group();
+    return !unit.unit().endsJob() && byGroup.getOrDefault(job, Set.of()).size() == job.members().size();
+  }
+
   /** Returns the queues that the victims name. */
   public Set<String> queues() {
     return podsByQueue.keySet();
