@@ -18,6 +18,7 @@ import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -201,13 +202,20 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     Set<String> lower = new HashSet<>();
     for (Pod pod : known.podsOn(node)) {
       Integer priority = pod.getSpec().getPriority();
-      if ((priority == null ? 0 : priority) < preemptor.priority()) {
+      if ((priority == null ? 0 : priority) < preemptor.priority() && !isRightlySaidToHang(here, pod, status)) {
         lower.add(pod.getMetadata().getUid());
       }
     }
     if (!lower.isEmpty() && fit.surelyFitsWithout(here, known, preemptor.pod(), node, lower)) {
       here.violated("preemption", "pod " + preemptor.key() + " could preempt " + lower + " on node " + node + ", but: " + status);
     }
+  }
+
+  /** A pod that has outstayed its grace period is deleted already, and a second deletion would not free its room. */
+  private static boolean isRightlySaidToHang(World here, Pod pod, Status status) {
+    String due = pod.getMetadata().getDeletionTimestamp();
+    return due != null && Instant.parse(due).isBefore(here.time().now())
+        && status.reasons().stream().anyMatch(reason -> reason.endsWith("hangs in Terminating"));
   }
 
   private void onlyOneSetOfVictims(World here, KnownCluster known, PodInfo preemptor, Candidate before) {
