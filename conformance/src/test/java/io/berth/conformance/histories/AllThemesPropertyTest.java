@@ -12,7 +12,8 @@ final class AllThemesPropertyTest {
   @Test
   void everyRuleHoldsWhileTheMechanismsEvictTogether() {
     Set<String> cases = new TreeSet<>();
-    for (long seed = 1; seed <= Sweep.share(10); seed++) {
+    // Few of these histories reach a reclaim with victims, so the whole sweep goes on until one has.
+    for (long seed = 1; seed <= Sweep.share(10) || (Sweep.isWhole() && seed <= 30 && !cases.contains("victims: reclaim")); seed++) {
       HistoryRun.Result result = run(seed, "all");
       assertThat(result.message()).as("conformance/histories --with all --count 1 --seed %d", seed).isEmpty();
       cases.addAll(result.counts().keySet());
