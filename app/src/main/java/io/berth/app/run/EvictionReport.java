@@ -30,6 +30,8 @@ final class EvictionReport implements RoomListener {
     evictions = metrics.counter("berth_evictions_total", "Pods that the scheduler has evicted.", "cause");
     brakes = metrics.gauge("berth_eviction_braked_workloads", "Workloads that reclaims and plans leave alone after futile evictions.");
     brakes.set(0);
+    // The room service sets this one. Its alert needs the series from the start.
+    metrics.gauge("berth_eviction_stopped_winners", "Workloads for which no pod is evicted after futile or refused evictions.").set(0);
     for (EvictionCause cause : EvictionCause.values()) {
       evictions.add(0, label(cause));
     }

@@ -115,6 +115,7 @@ final class RunningSchedulerTest {
             .contains("scheduler_schedule_attempts_total{profile=\"berth\",result=\"error\"} 0")
             .contains("rest_client_requests_total{code=\"200\",host=\"127.0.0.1:", "berth_events_dropped_total 0")
             .contains("berth_evictions_total{cause=\"reclaim\"} 0", "berth_eviction_braked_workloads 0")
+            .contains("\nberth_eviction_stopped_winners 0")
             .contains("\nprocess_cpu_seconds_total ", "\nprocess_start_time_seconds ", "berth_build_info{", "jvm_threads_live_threads");
       }
     }
