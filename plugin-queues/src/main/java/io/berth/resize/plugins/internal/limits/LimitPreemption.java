@@ -48,7 +48,7 @@ public final class LimitPreemption implements QueueListener {
   private final Map<String, Integer> highest = new HashMap<>();
   /** The kinds of pod whose search has failed since the last change. */
   private final Set<WaitingJob.Shape> refused = new HashSet<>();
-  /** Whether a task has spent its budget. The next one goes on with the jobs that are not refused yet. */
+  /** True if a task has spent its budget. The next one goes on with the jobs that are not refused yet. */
   private boolean isPassUnfinished;
   private boolean hasMissedChange;
 

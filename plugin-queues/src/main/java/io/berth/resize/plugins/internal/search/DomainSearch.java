@@ -25,9 +25,9 @@ final class DomainSearch {
   private final BestChoice best;
   /** By queue, the number of runs that have got stuck with its surplus used up. */
   private final Map<String, Integer> timesUsedUp = new HashMap<>();
-  /** Whether the rule has stopped the run that takes the cheapest places. */
+  /** True if the rule has stopped the run that takes the cheapest places. */
   private boolean cheapestFailed;
-  /** Whether further work can find nothing new. */
+  /** True if further work can find nothing new. */
   private boolean isSettled;
 
   DomainSearch(Offer offer, List<JobNeeds.Kind> kinds, List<NodeInfo> nodes, @Nullable Trials filters, StepBudget steps) {
