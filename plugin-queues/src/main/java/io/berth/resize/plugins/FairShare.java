@@ -27,6 +27,7 @@ import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.MinRuntimeRule;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -317,24 +318,42 @@ public final class FairShare
       return List.of(orphan);
     }
     QueuePod counted = queues.counted(pod);
-    Instant end = counted == null ? null : protectedUntil(new RunningJobs(queues, handle), counted, pod,
+    Instant end = counted == null ? null : protectedUntil(new RunningJobs(queues, handle), counted, pod, Instant.MIN,
         queue -> Optional.ofNullable(queue.consolidationMinRuntime()).orElse(queue.preemptMinRuntime()));
     Optional.ofNullable(end).ifPresent(ProtectionEnds.of(handle)::reportProtection);
     return end == null ? List.of() : List.of(new PreemptionEligibility.NotEligible("jobs have not reached their minimum run time", NAME));
   }
 
   private @Nullable Instant protectedUntil(
-      RunningJobs jobs, QueuePod counted, PodInfo pod, Function<QueueInfo, @Nullable Duration> setting) {
+      RunningJobs jobs, QueuePod counted, PodInfo pod, Instant horizon, Function<QueueInfo, @Nullable Duration> setting) {
     String queue = accounting.membership(counted).queue();
     Duration minimum = jobs.minRuntime(queue, setting, shared.args.defaultPreemptMinRuntime());
-    Instant end = minimum.isZero() ? null : jobs.protectedUntil(jobs.startOfJob(counted), minimum);
+    Instant end = minimum.isZero() ? null : jobs.protectedUntil(jobs.startOfJob(counted), minimum, horizon);
     return end == null || jobs.of(counted).isElastic(pod) ? null : end;
   }
 
   @Override
   public VictimEligibility victimsOf(PodInfo preemptor) {
-    var jobs = new RunningJobs(queues, handle);
-    return (unused, victim, node) -> {
+    return new PreemptionRule(new RunningJobs(queues, handle), Instant.MIN);
+  }
+
+  /** Protects young jobs, and the winners of a reclaim. */
+  private final class PreemptionRule implements MinRuntimeRule {
+    private final RunningJobs jobs;
+    private final Instant horizon;
+
+    PreemptionRule(RunningJobs jobs, Instant horizon) {
+      this.jobs = jobs;
+      this.horizon = horizon;
+    }
+
+    @Override
+    public VictimEligibility lookingAheadTo(Instant later) {
+      return new PreemptionRule(jobs, later);
+    }
+
+    @Override
+    public PreemptionEligibility eligibleAsVictim(PodInfo preemptor, PodInfo victim, NodeInfo node) {
       QueuePod counted = queues.counted(victim);
       if (counted == null || victim.terminating() || preemptor.isSystemCritical()) {
         return PreemptionEligibility.ELIGIBLE;
@@ -343,13 +362,13 @@ public final class FairShare
         shared.replaced.refusedToPreempt(preemptor);
         return JUST_WON;
       }
-      Instant end = protectedUntil(jobs, counted, victim, QueueInfo::preemptMinRuntime);
+      Instant end = protectedUntil(jobs, counted, victim, horizon, QueueInfo::preemptMinRuntime);
       if (end == null) {
         return PreemptionEligibility.ELIGIBLE;
       }
       shared.limits.remedies().refuseForNow(preemptor, PreemptionRefusals.minRuntime(end));
       return TOO_YOUNG;
-    };
+    }
   }
 
   private boolean asksForMore(QueuePod preemptor, QueuePod victim) {

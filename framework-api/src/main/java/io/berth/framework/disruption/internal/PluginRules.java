@@ -15,6 +15,7 @@ import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,7 +51,7 @@ final class PluginRules implements VictimRules {
   private record Rule(PreemptionExtensions plugin, VictimEligibility victims) {}
 
   /** The caller is the plugin that asks, if it has rules of its own. A pod does not wait for that plugin's events. */
-  PluginRules(RoomTracker room, List<PreemptionExtensions> plugins, String caller, EvictionCause cause, PodInfo preemptor) {
+  PluginRules(RoomTracker room, List<PreemptionExtensions> plugins, String caller, EvictionCause cause, PodInfo preemptor, Instant horizon) {
     this.room = room;
     this.plugins = plugins;
     this.caller = caller;
@@ -61,7 +62,7 @@ final class PluginRules implements VictimRules {
     this.groups = new Groups(room.handle(), plugins);
     this.signatures = SignatureCheck.of(room.handle());
     for (PreemptionExtensions plugin : plugins) {
-      VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin),
+      VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin, horizon),
           failure -> (pod, victim, node) -> failed(failure));
       if (victims != VictimEligibility.ALL) {
         rules.add(new Rule(plugin, victims));
@@ -69,8 +70,9 @@ final class PluginRules implements VictimRules {
     }
   }
 
-  private VictimEligibility victimsOf(PreemptionExtensions plugin) {
-    return requireNonNull(plugin.victimsOf(preemptor, cause), "victimsOf returned null").forCause(cause);
+  private VictimEligibility victimsOf(PreemptionExtensions plugin, Instant horizon) {
+    VictimEligibility rule = requireNonNull(plugin.victimsOf(preemptor, cause), "victimsOf returned null");
+    return (rule instanceof MinRuntimeRule timed ? timed.lookingAheadTo(horizon) : rule).forCause(cause);
   }
 
   private PreemptionEligibility.NotEligible failed(PluginExceptions.Failure failure) {

@@ -29,6 +29,7 @@ import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -163,14 +164,19 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public VictimRules victimRules(EvictionCause cause, PodInfo preemptor) {
-    return new PluginRules(this, pluginsOf(preemptor), "", cause, preemptor);
+    return victimRulesAt(Instant.MIN, cause, preemptor);
   }
 
   @Override
   public VictimRules victimRules(EvictionCause cause, PodInfo preemptor, PreemptionExtensions own) {
     List<PreemptionExtensions> plugins = new ArrayList<>(List.of(own));
     pluginsOf(preemptor).stream().filter(plugin -> !plugin.name().equals(own.name())).forEach(plugins::add);
-    return new PluginRules(this, plugins, own.name(), cause, preemptor);
+    return new PluginRules(this, plugins, own.name(), cause, preemptor, Instant.MIN);
+  }
+
+  /** Returns the victim rules without the minimum run times that end by the horizon. */
+  public VictimRules victimRulesAt(Instant horizon, EvictionCause cause, PodInfo preemptor) {
+    return new PluginRules(this, pluginsOf(preemptor), "", cause, preemptor, horizon);
   }
 
   @Override

@@ -83,10 +83,10 @@ public final class RunningJobs {
     return queues.accounting().tree().path(queue).stream().map(setting).filter(Objects::nonNull).findFirst().orElse(fallback);
   }
 
-  /** Returns the end of a minimum run time, or {@code null} if that is over. */
-  public @Nullable Instant protectedUntil(Instant started, Duration minimum) {
+  /** Returns the end of a minimum run time, or {@code null} if that is over now or by the horizon. */
+  public @Nullable Instant protectedUntil(Instant started, Duration minimum, Instant horizon) {
     Instant end = started.plus(minimum);
-    return minimum.compareTo(Duration.ZERO) > 0 && end.isAfter(now) && end.isAfter(queues.horizon()) ? end : null;
+    return minimum.compareTo(Duration.ZERO) > 0 && end.isAfter(now) && end.isAfter(horizon) ? end : null;
   }
 
   public Duration runTime(PodInfo pod) {

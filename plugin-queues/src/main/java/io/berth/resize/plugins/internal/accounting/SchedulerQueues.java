@@ -52,7 +52,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,7 +89,6 @@ public final class SchedulerQueues implements QueueListener {
   private long version;
   private boolean suspended;
   private boolean savesWork;
-  private Instant horizon = Instant.MIN;
 
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
@@ -289,22 +287,6 @@ public final class SchedulerQueues implements QueueListener {
 
   public boolean savesWork() {
     return savesWork;
-  }
-
-  /** Runs a search that ignores the minimum run times which end by this time. */
-  public <T> T lookingAheadTo(Instant time, Supplier<T> search) {
-    Instant outer = horizon;
-    horizon = time;
-    try {
-      return search.get();
-    } finally {
-      horizon = outer;
-    }
-  }
-
-  /** Returns the time to which the present search looks ahead, or {@link Instant#MIN}. */
-  public Instant horizon() {
-    return horizon;
   }
 
   /** Returns whether the pod yields to all pods of queues, like those with which an autoscaler keeps spare nodes. */

@@ -12,7 +12,7 @@ import io.berth.resize.plugins.internal.search.Choice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +28,9 @@ public final class CheaperVictims {
   private static final long GPU_SECONDS = Duration.ofHours(1).toSeconds();
   private static final long CPU_SECONDS = Duration.ofHours(10).toSeconds();
 
-  private final SchedulerQueues queues;
   private final Instant deadline;
 
-  private CheaperVictims(SchedulerQueues queues, Instant deadline) {
-    this.queues = queues;
+  private CheaperVictims(Instant deadline) {
     this.deadline = deadline;
   }
 
@@ -42,22 +40,22 @@ public final class CheaperVictims {
       return Optional.empty();
     }
     return RunningJobs.parseTime(pod.pod().getMetadata().getCreationTimestamp()).map(created -> created.plus(LONGEST_WAIT))
-        .filter(handle.timers().now()::isBefore).map(deadline -> new CheaperVictims(queues, deadline));
+        .filter(handle.timers().now()::isBefore).map(CheaperVictims::new);
   }
 
-  /** Runs a search as of the end of the wait. */
-  <T> T atDeadline(Supplier<T> search) {
-    return queues.lookingAheadTo(deadline, search);
+  /** Returns the end of the wait. */
+  Instant deadline() {
+    return deadline;
   }
 
   /**
    * Returns why the job waits instead of evicting these victims, or {@code null}.
    *
-   * @param search repeats the search that has found them
+   * @param search repeats the search that has found them, without the minimum run times that end by the given time
    */
-  public @Nullable Refusal insteadOf(Choice choice, Supplier<Optional<Choice>> search) {
+  public @Nullable Refusal insteadOf(Choice choice, Function<Instant, Optional<Choice>> search) {
     VictimPrice now = choice.price();
-    Optional<Choice> later = isMuchLess(Loss.NONE, now.loss()) ? atDeadline(search) : Optional.empty();
+    Optional<Choice> later = isMuchLess(Loss.NONE, now.loss()) ? search.apply(deadline) : Optional.empty();
     return later.filter(other -> !other.units().isEmpty() && other.price().isBelow(now) && isMuchLess(other.price().loss(), now.loss()))
         .map(other -> PreemptionRefusals.cheaperVictims(deadline)).orElse(null);
   }

@@ -9,6 +9,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.NodeInfo;
@@ -25,6 +26,7 @@ import io.berth.resize.plugins.internal.search.Trials;
 import io.berth.resize.plugins.internal.search.VictimRule;
 import io.berth.resize.plugins.internal.search.VictimSearch;
 import io.berth.resize.plugins.internal.search.WaitingJob;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,9 +46,9 @@ public final class QueuePreemption implements QueueVictims.Search {
     this.queues = queues;
   }
 
-  /** Returns the running pods of the member's queue that it may preempt. */
-  public static List<PodInfo> possibleVictims(PodInfo member, Handle handle, StepBudget steps) {
-    VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, member);
+  /** Returns the running pods of the member's queue that it may preempt now, or by the horizon. */
+  public static List<PodInfo> possibleVictims(PodInfo member, Instant horizon, Handle handle, StepBudget steps) {
+    VictimRules rules = RoomTracker.of(handle).victimRulesAt(horizon, EvictionCause.PREEMPTION, member);
     Snapshot snapshot = handle.planning().currentSnapshot();
     int priority = rules.rankOf(member).priority();
     return SchedulerQueues.of(handle).lowerInQueueOf(member).stream().filter(pod -> {
@@ -58,13 +60,13 @@ public final class QueuePreemption implements QueueVictims.Search {
   }
 
   /** Searches in a task of its own. The job counts on the lower priorities of its queue that are leaving, however long they take. */
-  Optional<Choice> find(WaitingJob job, PodInfo member, @Nullable DisruptionBudgets budgets, StepBudget steps) {
+  Optional<Choice> find(WaitingJob job, PodInfo member, Instant horizon, @Nullable DisruptionBudgets budgets, StepBudget steps) {
     Map<String, PodInfo> leaving = new LinkedHashMap<>();
     Remedies.leavingSoon(handle).forEach(pod -> leaving.put(pod.uid(), pod));
     queues.lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
     Inventory inventory = newInventory(member, handle.planning().currentSnapshot(), budgets, steps);
     var trials = new PlanningTrials(inventory, job, List.copyOf(leaving.values()), steps);
-    return search(inventory, job, possibleVictims(member, handle, steps), trials, steps);
+    return search(inventory, job, possibleVictims(member, horizon, handle, steps), trials, steps);
   }
 
   @Override

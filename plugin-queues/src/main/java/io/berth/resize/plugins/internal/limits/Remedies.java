@@ -42,7 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -260,19 +260,19 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Searches among the pods of the job's queue that have a lower priority than this member. */
   Optional<Choice> searchInQueue(WaitingJob job, PodInfo member, StepBudget steps) {
-    return preemption.find(job, member, budgets, steps);
+    return preemption.find(job, member, Instant.MIN, budgets, steps);
   }
 
   /** Returns the rule for a new job, if a minimum run time in its queue ends while it may wait. */
   private Optional<CheaperVictims> waitForMoreVictims(PodInfo member, StepBudget steps) {
-    Supplier<Integer> possible = () -> QueuePreemption.possibleVictims(member, handle, steps).size();
-    return CheaperVictims.of(member, queues, handle).filter(rule -> rule.atDeadline(possible) > possible.get());
+    ToIntFunction<Instant> possible = horizon -> QueuePreemption.possibleVictims(member, horizon, handle, steps).size();
+    return CheaperVictims.of(member, queues, handle).filter(rule -> possible.applyAsInt(rule.deadline()) > possible.applyAsInt(Instant.MIN));
   }
 
   /** Returns a refusal if the job should wait for cheaper victims, or if an owner would take its room. */
   @Nullable Refusal objectionToVictims(WaitingJob job, PodInfo member, Choice found, StepBudget steps) {
-    Refusal wait =
-        waitForMoreVictims(member, steps).map(rule -> rule.insteadOf(found, () -> searchInQueue(job, member, steps))).orElse(null);
+    Refusal wait = waitForMoreVictims(member, steps)
+        .map(rule -> rule.insteadOf(found, horizon -> preemption.find(job, member, horizon, budgets, steps))).orElse(null);
     return wait != null || owners == null ? wait : owners.objectionTo(found.placed(), found.placed(), found.victims());
   }
 

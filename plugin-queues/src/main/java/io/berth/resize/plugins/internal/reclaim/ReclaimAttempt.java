@@ -43,6 +43,7 @@ final class ReclaimAttempt {
   private final Givers givers;
   private final StartingJobs starting;
   private final AskingJob job;
+  private final Instant horizon;
   private final StepBudget steps;
 
   /** The result of an attempt. */
@@ -66,13 +67,19 @@ final class ReclaimAttempt {
     }
   }
 
-  ReclaimAttempt(SharedFairShare shared, Givers givers, StartingJobs starting, AskingJob job, StepBudget steps) {
+  ReclaimAttempt(SharedFairShare shared, Givers givers, StartingJobs starting, AskingJob job, Instant horizon, StepBudget steps) {
     this.shared = shared;
     this.queues = shared.queues;
     this.givers = givers;
     this.starting = starting;
     this.job = job;
+    this.horizon = horizon;
     this.steps = steps;
+  }
+
+  /** Returns an attempt that ignores the minimum run times which end by this time. It spends the same budget. */
+  ReclaimAttempt lookingAheadTo(Instant time) {
+    return new ReclaimAttempt(shared, givers, starting, job, time, steps);
   }
 
   Outcome run() {
@@ -140,7 +147,7 @@ final class ReclaimAttempt {
         .mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return List.of();
     }
-    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest.pod(), lowest.handle(), steps);
+    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest.pod(), horizon, lowest.handle(), steps);
     return givers.inventory.unitsWithin(possible.stream().filter(pod -> !shared.reclaims.failedToEvict(pod)).toList()).stream()
         .filter(unit -> unit.queue().equals(job.first().queue().name())).toList();
   }
@@ -178,7 +185,7 @@ final class ReclaimAttempt {
       return new Refused(atEntry.get());
     }
     steps.spend(shared.shares.byName().size());
-    var offer = new ReclaimOffer(shared, givers, job.first(), atBest);
+    var offer = new ReclaimOffer(shared, givers, job.first(), atBest, horizon);
     offer.firstEnd().ifPresent(this::retryAt);
     var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, steps);
     List<PricedUnit> units = offer.units();

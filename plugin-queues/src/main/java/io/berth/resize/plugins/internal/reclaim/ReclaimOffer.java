@@ -37,6 +37,7 @@ final class ReclaimOffer {
   private final SharedFairShare shared;
   private final Givers givers;
   private final Asker asker;
+  private final Instant horizon;
   private final ChainedReclaims chains;
   private final Set<Obstacle> obstacles = new LinkedHashSet<>();
   private final Map<QueueShare, List<PricedUnit>> unprotected = new LinkedHashMap<>();
@@ -47,11 +48,13 @@ final class ReclaimOffer {
    * Lists the units.
    *
    * @param check the rules in the best case for the job
+   * @param horizon a protection that ends by this time is ignored
    */
-  ReclaimOffer(SharedFairShare shared, Givers givers, Asker asker, ReclaimCheck check) {
+  ReclaimOffer(SharedFairShare shared, Givers givers, Asker asker, ReclaimCheck check, Instant horizon) {
     this.shared = shared;
     this.givers = givers;
     this.asker = asker;
+    this.horizon = horizon;
     chains = new ChainedReclaims(shared, givers, unprotected);
     givers.allowedBy(check).forEach(queue -> unprotected.put(queue, unprotectedIn(queue, check)));
   }
@@ -66,7 +69,7 @@ final class ReclaimOffer {
     RunningJobs running = givers.inventory.running();
     List<PricedUnit> units = new ArrayList<>();
     for (Givers.Entry entry : stock.entries()) {
-      Instant endInQueue = running.protectedUntil(entry.started(), ofQueue);
+      Instant endInQueue = running.protectedUntil(entry.started(), ofQueue, horizon);
       if (endInQueue != null && !endInQueue.isBefore(firstEnd)) {
         break; // the other jobs are younger still
       }
@@ -82,8 +85,8 @@ final class ReclaimOffer {
     RunningJobs running = givers.inventory.running();
     Duration configured = entry.unit().queues().size() == 1 ? ofQueue
         : Collections.max(entry.unit().queues().stream().map(givers::shareOf).map(this::minRuntimeIn).toList());
-    Instant configuredEnd = running.protectedUntil(entry.started(), configured);
-    Instant earnedEnd = entry.earned().compareTo(configured) > 0 ? running.protectedUntil(entry.started(), entry.earned()) : null;
+    Instant configuredEnd = running.protectedUntil(entry.started(), configured, horizon);
+    Instant earnedEnd = entry.earned().compareTo(configured) > 0 ? running.protectedUntil(entry.started(), entry.earned(), horizon) : null;
     Instant end = earnedEnd != null ? earnedEnd : configuredEnd;
     if (end == null) {
       return false;

@@ -104,14 +104,14 @@ final class ReclaimRound {
     return turns.isEmpty() ? End.COMPLETE : End.EXHAUSTED;
   }
 
-  /** Returns the first pod that would reclaim from a job which a trial has just started. Opens no request. */
-  Optional<PodInfo> firstToTake(List<PodInfo> winners, Deque<Asker> askers) {
+  /** Returns the first pod that would, by the horizon, reclaim from a job which a trial has just started. Opens no request. */
+  Optional<PodInfo> firstToTake(List<PodInfo> winners, Deque<Asker> askers, Instant horizon) {
     Set<String> started = winners.stream().map(PodInfo::uid).collect(Collectors.toSet());
     QueueShare queue = shared.shares.byName().get(shared.queues.job(winners.get(0)).membership().queue());
     askers.stream().map(this::giversFor).distinct().forEach(each -> each.inventory.addJob(new VictimGroup("", winners, winners.size(), 0)));
     while (queue != null && !askers.isEmpty() && !steps.isSpent()) {
       AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
-      ReclaimAttempt attempt = newAttempt(job);
+      ReclaimAttempt attempt = newAttempt(job).lookingAheadTo(horizon);
       boolean mayTake = !job.first().queue().equals(queue)
           && !attempt.entitlement(Entitlement.Scope.NONE).check().isGuaranteed(queue, ShareAmounts.ZERO);
       if (mayTake && outcomeOf(attempt, job) instanceof ReclaimAttempt.Found found
@@ -168,7 +168,7 @@ final class ReclaimRound {
   }
 
   private ReclaimAttempt newAttempt(AskingJob job) {
-    return new ReclaimAttempt(shared, giversFor(job.first()), starting, job, steps.forNextJob());
+    return new ReclaimAttempt(shared, giversFor(job.first()), starting, job, Instant.MIN, steps.forNextJob());
   }
 
   private Givers giversFor(Asker asker) {
@@ -200,8 +200,8 @@ final class ReclaimRound {
   /** Refuses and charges a job that waits for {@link CheaperVictims}, and returns whether it does. */
   private boolean awaitsCheaperVictims(ReclaimAttempt attempt, AskingJob job, Choice choice) {
     Refusal wait = CheaperVictims.of(job.members().get(0).pod(), shared.queues, handle)
-        .map(rule -> rule.insteadOf(choice,
-            () -> attempt.run() instanceof ReclaimAttempt.Found later ? Optional.of(later.choice()) : Optional.empty()))
+        .map(rule -> rule.insteadOf(choice, horizon -> attempt.lookingAheadTo(horizon).run() instanceof ReclaimAttempt.Found later
+            ? Optional.of(later.choice()) : Optional.empty()))
         .orElse(null);
     if (wait != null) {
       starting.charge(job);

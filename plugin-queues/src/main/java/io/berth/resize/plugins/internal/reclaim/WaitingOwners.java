@@ -69,8 +69,7 @@ final class WaitingOwners implements Remedies.Owners {
       startOtherWinners(trial, winners);
       arriving.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
       Instant soon = handle.timers().now().plus(SOON);
-      return trial instanceof StartCheck.EngineTrial engine
-          ? engine.host(() -> shared.queues.lookingAheadTo(soon, () -> firstToReclaim(winners))) : Optional.empty();
+      return trial instanceof StartCheck.EngineTrial engine ? engine.host(() -> firstToReclaim(winners, soon)) : Optional.empty();
     }).map(owner -> PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue())).orElse(null);
   }
 
@@ -83,10 +82,10 @@ final class WaitingOwners implements Remedies.Owners {
         .forEach(other -> trial.place(other.pod(), other.node()));
   }
 
-  private Optional<PodInfo> firstToReclaim(List<PodInfo> winners) {
+  private Optional<PodInfo> firstToReclaim(List<PodInfo> winners, Instant horizon) {
     List<Asker> owners = byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(pod -> !shared.backlog.awaitsRoom(pod))
         .flatMap(pod -> Stream.ofNullable(shared.queues.counted(pod))).filter(counted -> !counted.placed())
         .flatMap(counted -> shared.backlog.askerInItsQueue(counted).stream()).toList();
-    return new ReclaimRound(shared, handle, (pod, reason) -> {}).firstToTake(winners, new ArrayDeque<>(owners));
+    return new ReclaimRound(shared, handle, (pod, reason) -> {}).firstToTake(winners, new ArrayDeque<>(owners), horizon);
   }
 }
