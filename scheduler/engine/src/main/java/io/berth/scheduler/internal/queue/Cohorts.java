@@ -1,5 +1,7 @@
 package io.berth.scheduler.internal.queue;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Timers;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,8 +19,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
-import static java.util.Objects.requireNonNull;
 
 /**
  * Lets one pod be retried for all waiting pods that are equal to it.
@@ -90,6 +90,10 @@ final class Cohorts {
 
     @Nullable QueuedPod leader() {
       return leader;
+    }
+
+    Object signature() {
+      return key.failure.signature;
     }
 
     boolean isLedBy(QueuedPod pod) {
@@ -166,6 +170,7 @@ final class Cohorts {
     Cohort own = pod.cohort == null ? new Cohort(key, pod) : pod.cohort;
     pod.cohort = own;
     own.key = key;
+    own.active = false;
     woken.remove(own);
     resting.merge(key, own, (a, b) -> a.followers.size() < b.followers.size() ? merge(a, b) : merge(b, a));
   }

@@ -40,6 +40,7 @@ final class Places {
   final UnschedulablePods pool;
   final InFlightEvents inFlight = new InFlightEvents();
   final Cohorts cohorts;
+  final WokenByDepartures byDepartures = new WokenByDepartures();
   final Map<QueuePlace, Integer> resizeCounts = new EnumMap<>(QueuePlace.class);
 
   private final Timers timers;
@@ -281,6 +282,7 @@ final class Places {
   }
 
   private void addToPool(QueuedPod pod, String event) {
+    byDepartures.remove(pod.uid());
     number(pod);
     pool.add(pod);
     metrics.incoming(QueueMetrics.UNSCHEDULABLE, event);
@@ -325,6 +327,17 @@ final class Places {
     }
   }
 
+  /** Returns a polled pod to the pool if it was {@linkplain WokenByDepartures woken in vain}, and returns whether it has done so. */
+  boolean restAgainIfInVain(QueuedPod pod) {
+    Object signature = byDepartures.take(pod);
+    if (signature != null) {
+      remember(pod);
+      addToPool(pod, QueueEvents.FREED_ROOM_TOO_SMALL);
+      cohorts.rest(pod, signature);
+    }
+    return signature != null;
+  }
+
   /** The pod is about to be put somewhere. */
   void remember(QueuedPod pod) {
     QueuedPod replaced = known.put(pod);
@@ -350,6 +363,7 @@ final class Places {
   }
 
   private void takeOut(QueuedPod pod) {
+    byDepartures.remove(pod.uid());
     if (!active.remove(pod) && !backoff.remove(pod)) {
       pool.remove(pod);
     }

@@ -24,6 +24,9 @@ public final class QueueEvents {
   /** The pod that was retried for this one has been placed, or has left in another way. */
   static final String EQUAL_POD_LEFT = "EqualPodLeft";
 
+  /** The pod was woken by the end of other pods, but their nodes have no room for it. */
+  static final String FREED_ROOM_TOO_SMALL = "FreedRoomTooSmall";
+
   /** A pod was taken out of its backoff, since nobody else was waiting. */
   public static final String POP_FROM_BACKOFF_Q = "PopFromBackoffQ";
 

@@ -7,6 +7,7 @@ import io.berth.framework.PodActivator;
 import io.berth.framework.QueueOrder;
 import io.berth.framework.Timers;
 import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
@@ -192,6 +193,10 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
    */
   public @Nullable QueuedPod pop() {
     QueuedPod pod = places.poll();
+    while (pod != null && places.restAgainIfInVain(pod)) {
+      settle();
+      pod = places.poll();
+    }
     if (pod != null) {
       metrics.unblocked(pod);
       headIsExtra = pod.extraAttempt;
@@ -219,6 +224,11 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   /** Lets equal pods form {@link Cohorts} while at least so many pods are queued. */
   public void formCohortsFrom(int queuedPods) {
     places.cohorts.useFrom(queuedPods);
+  }
+
+  /** Sets the rule for the pods that are {@link WokenByDepartures}. */
+  public void judgeDeparturesBy(NeedlessCycles.Rule rule) {
+    places.byDepartures.judgeBy(rule);
   }
 
   /** Returns whether a failed attempt should come with a signature. */
@@ -364,6 +374,12 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     if (!isOfInterest(event)) {
       return;
     }
+    String freedNode = WokenByDepartures.nodeFreedBy(event, oldObject);
+    if (freedNode.isEmpty()) {
+      places.byDepartures.otherEvent(pod -> hintRunner.worthRequeuing(pod, event, oldObject, newObject, Narrowing.NONE) != QueueingStrategy.SKIP);
+    } else {
+      places.byDepartures.departedFrom(freedNode);
+    }
     Narrowing narrowing = Narrowing.NONE;
     List<QueuedPod> candidates = List.of();
     if (event.isWildcard()) {
@@ -377,6 +393,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       if (places.pool.contains(pod) && (preCheck == null || preCheck.test(pod.pod()))) {
         QueueingStrategy strategy = hintRunner.worthRequeuing(pod, event, oldObject, newObject, narrowing);
         if (strategy != QueueingStrategy.SKIP) {
+          places.byDepartures.add(pod, freedNode);
           places.pool.remove(pod);
           places.requeue(pod, strategy, event.label());
         }
@@ -409,6 +426,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   @Override
   public void activate(Collection<PodInfo> pods) {
     for (PodInfo pod : pods) {
+      places.byDepartures.remove(pod.uid());
       QueuedPod waiting = places.known.find(pod.uid());
       if (waiting == null) {
         if (places.inFlight.contains(pod.uid())) {
@@ -425,6 +443,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   @Override
   public void keysChanged(Collection<String> podUids) {
+    podUids.forEach(places.byDepartures::remove);
     places.repositionAll(podUids);
   }
 
