@@ -86,7 +86,7 @@ final class ClaimPreFilter {
     if (claims.isEmpty() && special == null) {
       return new Outcome(ClaimsState.EMPTY, null);
     }
-    List<WideHold> wide = manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
+    List<WideHold> wide = jobHolds.isAsIfEmpty() ? List.of() : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
     // The end of a hold wakes the lower priorities by itself.
     wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> jobHolds.retryAfter(holder, pod));
     if (claims.stream().anyMatch(claim -> manager.preemption().awaitsDeallocation(pod, claim))) {

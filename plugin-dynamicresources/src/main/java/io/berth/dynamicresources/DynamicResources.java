@@ -146,7 +146,7 @@ public final class DynamicResources
     var writers = new ClaimPreBind.Writers(new ClaimBinder(writes, claims, handle.timers(), conditions), manager.reservations());
     podClaims = new PodClaims(claims);
     departed = new DepartedPods(handle, manager);
-    trial = new TrialClaims(manager, extendedResources);
+    trial = new TrialClaims(manager, extendedResources, handle);
     manager.linkOf(handle.profileName()).follow(trial);
     HeldRoom.of(handle).readDevicesWith(trial::devicesOf);
     hints = new ClaimHints(podClaims, users(handle));

@@ -1,9 +1,14 @@
 package io.berth.dynamicresources;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.PersistentMap;
+import io.berth.framework.FeatureGates;
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -29,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class TrialClaims {
   private final DeviceManager manager;
   private final ExtendedResources extendedResources;
+  private final HeldRoom held;
+  private final AllocatedState none;
   private final Set<String> removedPods = new HashSet<>();
   private final Map<String, ClaimInfo> changedClaims = new HashMap<>();
   private final Map<String, List<ClaimInfo>> claimsOfPlacedPods = new HashMap<>();
@@ -36,17 +43,19 @@ final class TrialClaims {
   private @Nullable AllocatedState allocated;
   private @Nullable PersistentMap<String, ClaimAllocation> booked;
 
-  TrialClaims(DeviceManager manager, ExtendedResources extendedResources) {
+  TrialClaims(DeviceManager manager, ExtendedResources extendedResources, Handle handle) {
+    held = HeldRoom.of(handle);
+    none = AllocatedState.empty(handle.featureGates().enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     this.manager = manager;
     this.extendedResources = extendedResources;
   }
 
   AllocatedState allocated() {
-    return allocated == null ? manager.allocated() : allocated;
+    return requireNonNullElse(allocated, held.isAsIfEmpty() ? none : manager.allocated());
   }
 
   PersistentMap<String, ClaimAllocation> booked() {
-    return booked == null ? manager.claims().booked() : booked;
+    return requireNonNullElse(booked, held.isAsIfEmpty() ? PersistentMap.empty() : manager.claims().booked());
   }
 
   boolean hasPlaced(PodInfo pod) {

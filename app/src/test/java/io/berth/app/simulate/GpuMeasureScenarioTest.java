@@ -103,11 +103,11 @@ final class GpuMeasureScenarioTest {
   }
 
   @Test
-  void aPodThatNeedsTheDeviceOfAPodWithoutAQueueEarnsNoShare() {
+  void aPodThatNeedsTheDeviceOfAPodWithoutAQueueKeepsItsShareSinceThatPodMayEnd() {
     GpuInput input = limitedTo(-1).queue("r", "quota: 0, overQuotaWeight: 1, limit: -1").deviceNode("n0", DRIVER, 4, "")
         .holding("unqueued", "n0", "d0", "", "").claiming("r-0", "count: 4", "");
 
-    assertThat(claims(input, 3, "").simulateQueues().gpuShares()).containsEntry("r", BigDecimal.ZERO).containsEntry("q", new BigDecimal(3));
+    assertThat(claims(input, 3, "").simulateQueues().gpuShares()).containsEntry("r", BigDecimal.ONE).containsEntry("q", new BigDecimal(2));
   }
 
   @Test

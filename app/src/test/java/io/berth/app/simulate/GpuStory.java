@@ -23,6 +23,7 @@ final class GpuStory {
   GpuStory() {
     Map.of("inference", 125, "build", 100, "urgent", 75, "train", 50, "best-effort", 10).forEach((name, value) -> objects
         .add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: %s}, value: %d}".formatted(name, value)));
+    objects.add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: polite}, value: 50, preemptionPolicy: Never}");
     objects.add("{apiVersion: kai.scheduler/v1alpha1, kind: Topology, metadata: {name: racks}, spec: {levels: [{nodeLabel: rack}]}}");
   }
 
@@ -37,15 +38,21 @@ final class GpuStory {
 
   /** Returns a story with one node, whose eight GPUs are given out through claims. */
   static GpuStory nodeWithClaims() {
-    GpuStory story = new GpuStory().node(0, "").add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}");
+    return withClaims().node(8, "");
+  }
+
+  /** Returns a story whose nodes will give out their GPUs through claims. The model of a GPU is the name of its node. */
+  static GpuStory withClaims() {
+    GpuStory story = new GpuStory().add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}");
     story.claims = true;
-    List.of(1, 4, 8).forEach(count -> story.add("""
-        {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: gpu-%1$d},
-         spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, count: %1$d}}]}}}}""".formatted(count)));
-    return story.add("""
-        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: n0}, spec: {driver: gpu.example.com, nodeName: n0,
-         pool: {name: n0, generation: 1, resourceSliceCount: 1}, devices: %s}}"""
-        .formatted(IntStream.range(0, 8).mapToObj(i -> "{name: gpu-" + i + "}").toList()));
+    List.of(1, 4, 8).forEach(count -> story.template("gpu-" + count, "deviceClassName: gpu, count: " + count));
+    return story;
+  }
+
+  GpuStory template(String name, String request) {
+    return add("""
+        {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: %s},
+         spec: {spec: {devices: {requests: [{name: gpu, exactly: {%s}}]}}}}""".formatted(name, request));
   }
 
   GpuStory add(String object) {
@@ -54,8 +61,18 @@ final class GpuStory {
   }
 
   GpuStory node(int gpus, String labels) {
-    return add("{apiVersion: v1, kind: Node, metadata: {name: n%d, labels: {%s}}, status: {allocatable: {cpu: 64, memory: 1Ti, %s}}}"
-        .formatted(nodes++, labels, gpus == 0 ? "" : "nvidia.com/gpu: " + gpus));
+    return node(gpus, labels, "");
+  }
+
+  GpuStory node(int gpus, String labels, String spec) {
+    String name = "n" + nodes++;
+    add("{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {%s}}, spec: {%s}, status: {allocatable: {cpu: 64, memory: 1Ti, %s}}}"
+        .formatted(name, labels, spec, gpus == 0 || claims ? "" : "nvidia.com/gpu: " + gpus));
+    return gpus == 0 || !claims ? this : add("""
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.example.com, nodeName: %1$s,
+         pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: %2$s}}"""
+        .formatted(name,
+            IntStream.range(0, gpus).mapToObj(i -> "{name: gpu-%d, attributes: {model: {string: %s}}}".formatted(i, name)).toList()));
   }
 
   GpuStory queue(String name, int quota) {
@@ -133,6 +150,8 @@ final class GpuStory {
     private final String name;
     private final String queue;
     private final int gpus;
+    private final List<String> templates = new ArrayList<>();
+    private String limits = "";
     private String namespace = "default";
     private String annotations = "";
     private String podAnnotations = "";
@@ -178,6 +197,21 @@ final class GpuStory {
       return this;
     }
 
+    Work inPodGroup(String group) {
+      podAnnotations += ", pod-group-name: " + group;
+      return this;
+    }
+
+    Work limit(String entry) {
+      limits += entry + ", ";
+      return this;
+    }
+
+    Work claim(String template) {
+      templates.add(template);
+      return this;
+    }
+
     Work annotated(String entry) {
       annotations += entry + ", ";
       return this;
@@ -200,13 +234,17 @@ final class GpuStory {
       String size = isJob
           ? "completionMode: Indexed, completions: %1$d, parallelism: %1$d, backoffLimitPerIndex: 20, maxFailedIndexes: 0".formatted(pods)
           : "replicas: %d, selector: {matchLabels: {app: %s}}".formatted(pods, name);
-      String claim = claims ? "resourceClaims: [{name: gpu, resourceClaimTemplateName: gpu-" + gpus + "}], " : "";
+      List<String> all = Stream.concat(Stream.of("gpu-" + gpus).filter(any -> claims && gpus > 0), templates.stream()).toList();
+      String claim = "resourceClaims: " + all.stream().map("{name: %1$s, resourceClaimTemplateName: %1$s}"::formatted).toList() + ", ";
+      String resources = "claims: %s, limits: {%s}"
+          .formatted(all.stream().map("{name: %s}"::formatted).toList(), limits + (claims ? "" : "nvidia.com/gpu: " + gpus));
+      String label = queue.isEmpty() ? "" : "kai.scheduler/queue: " + queue;
       return """
-          {apiVersion: %s, kind: %s, metadata: {name: %s, namespace: %s, labels: {kai.scheduler/queue: %s}, annotations: {%s}},
+          {apiVersion: %s, kind: %s, metadata: {name: %s, namespace: %s, labels: {%s}, annotations: {%s}},
             spec: {%s, template: {metadata: {labels: {app: %s}, annotations: {%s}}, spec: {%s schedulerName: berth,
             priorityClassName: %s, containers: [{name: main, image: app, resources: {requests: {cpu: %d}, %s}}]}}}}"""
-          .formatted(isJob ? "batch/v1" : "apps/v1", kind, name, namespace, queue, annotations, size, name, podAnnotations, podSpec + claim,
-              priority, cpus, claims ? "claims: [{name: gpu}]" : "limits: {nvidia.com/gpu: " + gpus + "}");
+          .formatted(isJob ? "batch/v1" : "apps/v1", kind, name, namespace, label, annotations, size, name, podAnnotations, podSpec + claim,
+              priority, cpus, resources);
     }
   }
 }

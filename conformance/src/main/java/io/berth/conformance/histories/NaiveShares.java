@@ -4,14 +4,20 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,24 +31,67 @@ final class NaiveShares {
   private final QueueReader reader;
   private final Map<String, KaiQueue> queues = new TreeMap<>();
   private final Map<String, Long> shares = new HashMap<>();
-  private final List<Pod> requesting;
+  private final Map<String, Long> requested = new HashMap<>();
   private final Map<String, Long> allocated = new HashMap<>();
 
-  /** Divides the cluster. {@code running} are the pods that count as allocated. */
-  NaiveShares(Seen seen, QueueReader reader, List<Pod> running) {
+  /**
+   * Divides the cluster. Whether a pod could ever run is judged here only by labels, taints and amounts. If that also depends on its gang,
+   * its devices or its volumes, both answers are tried, and the division that the scheduler has made is taken if it is among the results.
+   *
+   * @param running the pods that count as allocated
+   */
+  NaiveShares(Seen seen, QueueReader reader, List<Pod> running, Predicate<Pod> isInGang, Collection<QueueShare> ofScheduler) {
     this.tree = new NaiveQueues(seen, List.copyOf(seen.chosen()), reader);
     this.reader = reader;
     seen.all(KaiQueue.KIND).forEach(queue -> queues.put(queue.getMetadata().getName(), queue));
-    requesting = seen.all(ResourceKind.PODS).stream()
-        .filter(pod -> !pod.isMarkedForDeletion() && (PodStates.hasNode(pod) || pod.getSpec().getSchedulingGates().isEmpty()))
-        .filter(pod -> !reader.savesWork || nodeOf(seen, pod) != null || couldRun(seen, pod)).toList();
+    List<Pod> requesting = seen.all(ResourceKind.PODS).stream()
+        .filter(pod -> !pod.isMarkedForDeletion() && (PodStates.hasNode(pod) || pod.getSpec().getSchedulingGates().isEmpty())).toList();
+    Predicate<Pod> isJudged = pod -> reader.savesWork && nodeOf(seen, pod) == null;
+    Predicate<Pod> isDoubtful = isJudged.and(isInGang.or(NaiveShares::hasDevicesOrVolumes));
+    List<Pod> sure = requesting.stream().filter(isDoubtful.negate()).filter(pod -> !isJudged.test(pod) || couldRun(seen, pod)).toList();
     for (String resource : RESOURCES) {
-      divide("", resource, total(seen, resource));
+      long total = total(seen, resource);
+      for (Map<String, Long> requests : possibleRequests(sure, requesting.stream().filter(isDoubtful).toList(), resource)) {
+        requested.putAll(requests);
+        shares.keySet().removeAll(requests.keySet());
+        divide("", resource, total);
+        if (ofScheduler.stream().allMatch(share -> share(share.name(), resource) == amountOf(share, resource))) {
+          break;
+        }
+      }
       for (String queue : queues.keySet()) {
         allocated.put(queue + resource, sum(running, queue, resource));
         allocated.put(queue + resource + "!", sum(running.stream().filter(tree::isProtected).toList(), queue, resource));
       }
     }
+  }
+
+  private static boolean hasDevicesOrVolumes(Pod pod) {
+    return !pod.getSpec().getResourceClaims().isEmpty() || !pod.getSpec().getVolumes().isEmpty()
+        || NaivePod.of(pod).wants().keySet().stream().anyMatch(name -> name.contains("/"));
+  }
+
+  /** Returns the requests of all queues for each choice among the doubtful pods, beginning with all of them. */
+  private Set<Map<String, Long>> possibleRequests(List<Pod> sure, List<Pod> doubtful, String resource) {
+    Map<String, Long> most = new HashMap<>();
+    queues.keySet().forEach(queue -> most.put(queue + resource, sum(sure, queue, resource) + sum(doubtful, queue, resource)));
+    Set<Map<String, Long>> all = new LinkedHashSet<>(List.of(most));
+    for (Pod pod : doubtful) {
+      List<String> path = path(pod);
+      long amount = takes(pod, resource);
+      for (Map<String, Long> with : List.copyOf(all)) {
+        Map<String, Long> without = new HashMap<>(with);
+        path.forEach(queue -> without.merge(queue + resource, -amount, Long::sum));
+        all.add(without);
+      }
+    }
+    return all;
+  }
+
+  /** Returns a share of the scheduler in the units of this class. */
+  static long amountOf(QueueShare share, String resource) {
+    return share.fairShare().get(QueueResource.valueOf(resource.toUpperCase(Locale.ROOT))).movePointRight(resource.equals("gpu") ? 6 : 0)
+        .longValueExact();
   }
 
   private long total(Seen seen, String resource) {
@@ -54,10 +103,14 @@ final class NaiveShares {
     return seen.all(ResourceKind.NODES).stream().filter(node -> !Boolean.TRUE.equals(node.getSpec().getUnschedulable()));
   }
 
+  private long allocatable(Node node, String resource) {
+    return resource.equals("gpu") ? tree.gpus().on(node) : amount(NaivePod.amounts(node.getStatus().getAllocatable()), resource);
+  }
+
   private long offered(Seen seen, Node node, String resource) {
-    long all = resource.equals("gpu") ? tree.gpus().on(node) : amount(NaivePod.amounts(node.getStatus().getAllocatable()), resource);
-    return all - seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod) && !reader.isPlaceholder(pod))
-        .filter(pod -> node.getMetadata().getName().equals(nodeOf(seen, pod))).mapToLong(pod -> takes(pod, resource)).sum();
+    return allocatable(node, resource)
+        - seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod) && !reader.isPlaceholder(pod))
+            .filter(pod -> node.getMetadata().getName().equals(nodeOf(seen, pod))).mapToLong(pod -> takes(pod, resource)).sum();
   }
 
   private static @Nullable String nodeOf(Seen seen, Pod pod) {
@@ -66,8 +119,7 @@ final class NaiveShares {
   }
 
   private boolean couldRun(Seen seen, Pod pod) {
-    return openNodes(seen)
-        .anyMatch(node -> reader.mayRunOn(pod, node) && all(r -> takes(pod, r) == 0 || takes(pod, r) <= offered(seen, node, r)));
+    return openNodes(seen).anyMatch(node -> reader.mayRunOn(pod, node) && all(r -> takes(pod, r) <= allocatable(node, r)));
   }
 
   private void divide(String parent, String resource, long total) {
@@ -116,7 +168,7 @@ final class NaiveShares {
   }
 
   private long wants(String queue, String resource) {
-    return Math.min(limit(queue, resource), sum(requesting, queue, resource)) - share(queue, resource);
+    return Math.min(limit(queue, resource), requested.getOrDefault(queue + resource, 0L)) - share(queue, resource);
   }
 
   long share(String queue, String resource) {

@@ -256,7 +256,10 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     List<String> own = new ArrayList<>(least.path(pod.pod()));
     List<String> other = new ArrayList<>(most.path(job.get(0).pod()));
     own.removeIf(other::remove);
-    Predicate<String> withinQuota = least.gpus().mayHaveGpus(pod.pod()) ? least::isWithinQuotaOfGpuJobs : least::isWithinQuota;
+    boolean jobMayHaveGpus =
+        Stream.concat(Stream.of(pod.pod()), known.pods().stream().filter(it -> ThemeRun.areSiblings(others, pod.pod(), it)))
+            .anyMatch(least.gpus()::mayHaveGpus);
+    Predicate<String> withinQuota = jobMayHaveGpus ? least::isWithinQuotaOfGpuJobs : least::isWithinQuota;
     if (own.isEmpty() || !withinQuota.test(own.get(own.size() - 1))) {
       return false;
     }

@@ -160,7 +160,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     // A deferred resize is charged already, so its pod asks as a new one of that size would.
     List<Pod> charged =
         staying(known, open.keySet()).stream().filter(pod -> !pod.getMetadata().getUid().equals(reclaim.pod().uid())).toList();
-    var naive = new NaiveShares(Seen.by(known), reader, charged);
+    var naive = divide(Seen.by(known), charged);
     checkShares(naive);
     require(PodStates.hasNode(asker) || naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
     for (Pod victim : victims) {
@@ -236,8 +236,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
           && evictions.held().stream().anyMatch(promise -> promise.room.isFor(uid) && promise.room.isFor(pod.uid()));
       boolean takesNode = !wonTogether && node.equals(reclaim.node())
           && fitsAfterwards(known, reclaim, List.of()) && !fitsAfterwards(known, reclaim, List.of(fit.read(pod.pod())));
-      boolean takesQueue = !new NaiveShares(Seen.by(known), reader, staying(known, Set.of(pod.uid()))).isWithinLimits(asker, List.of())
-          && new NaiveShares(Seen.by(known), reader, staying(known, Set.of())).isWithinLimits(asker, List.of());
+      boolean takesQueue = !divide(Seen.by(known), staying(known, Set.of(pod.uid()))).isWithinLimits(asker, List.of())
+          && divide(Seen.by(known), staying(known, Set.of())).isWithinLimits(asker, List.of());
       require(!takesNode && !takesQueue, "room taken",
           reclaim + ", but pod " + pod.key() + " takes it " + (takesNode ? "there" : "in a queue"));
     }
@@ -269,7 +269,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     Collection<Pod> pods = Seen.in(here).all(ResourceKind.PODS);
     count("rests searched for missed reclaims");
     List<Pod> running = pods.stream().filter(PodStates::hasNode).toList();
-    var naive = new NaiveShares(Seen.in(here), reader, running);
+    var naive = divide(Seen.in(here), running);
     checkShares(naive);
     for (Pod pod : pods) {
       long members = membersOfJob(pod, running).size();
@@ -295,7 +295,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
       return;
     }
     List<Pod> staying = running.stream().filter(other -> !lower.contains(other.getMetadata().getUid())).toList();
-    var without = new NaiveShares(Seen.in(world), reader, staying);
+    var without = divide(Seen.in(world), staying);
     if (without.mayAsk(pod) && without.isWithinQuota(pod)) {
       count("pods that wait at rest within their quota, but for lower priorities");
       checkWaiting(pod, without, staying, lower);
@@ -332,7 +332,8 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     for (NaiveNode node : seen.nodes()) {
       for (Pod victim : running) {
         boolean mayGo = node.name().equals(victim.getSpec().getNodeName()) && naive.borrowsFrom(pod, victim)
-            && membersOfJob(victim, running).size() == 1 && naive.minRuntime(pod, victim).isZero() && !mayBeProtected(victim);
+            && membersOfJob(victim, running).size() == 1 && naive.minRuntime(pod, victim).isZero() && !mayBeProtected(victim)
+            && !(naive.tree().isOrphan(victim) && rest.mayProtectOrphans());
         if (mayGo && makesRoom(List.of(victim), preempted, pod, node, naive) && !makesRoom(List.of(), preempted, pod, node, naive)) {
           world.violated("reclaim missed", "pod " + pod.getMetadata().getName() + " waits, and could reclaim "
               + victim.getMetadata().getName() + " on node " + node.name()
@@ -368,11 +369,15 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     return queues.objection(pod) == null;
   }
 
+  private NaiveShares divide(Seen seen, List<Pod> running) {
+    return new NaiveShares(seen, reader, running, pod -> ThemeRun.gangOf(others, pod) != null, shares.values());
+  }
+
   private void checkShares(NaiveShares naive) {
     for (QueueShare share : shares.values()) {
       for (QueueResource resource : QueueResource.values()) {
         long expected = naive.share(share.name(), resource.key());
-        long actual = share.fairShare().get(resource).movePointRight(resource == QueueResource.GPU ? 6 : 0).longValueExact();
+        long actual = NaiveShares.amountOf(share, resource.key());
         require(actual == expected, "division", share + ", but " + resource + " " + expected);
       }
     }

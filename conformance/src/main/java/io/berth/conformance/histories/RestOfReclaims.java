@@ -7,6 +7,7 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
@@ -22,6 +23,7 @@ final class RestOfReclaims implements WorldObserver {
   private final Set<String> placedSinceChange = new HashSet<>();
   private KnownCluster.@Nullable Told last;
   private Instant lastAt = Instant.MIN;
+  private Instant treeChangedAt = Instant.MIN;
 
   RestOfReclaims(World world) {
     this.world = world;
@@ -43,6 +45,11 @@ final class RestOfReclaims implements WorldObserver {
   /** Returns whether the pod was placed again, and the scheduler has been told of no change since. */
   boolean mayBeProtected(Pod pod) {
     return placedSinceChange.contains(pod.getMetadata().getUid());
+  }
+
+  /** Returns whether a queue may have been deleted, or have lost its parent, within the ten minutes for which that protects its pods. */
+  boolean mayProtectOrphans() {
+    return treeChangedAt.plus(Duration.ofMinutes(10)).plusSeconds(2).isAfter(world.time().now());
   }
 
   boolean mayReplaceAVictim(Pod pod) {
@@ -77,6 +84,7 @@ final class RestOfReclaims implements WorldObserver {
       last = told;
       lastAt = here.time().now();
       if (isChange(told)) {
+        treeChangedAt = told.object() instanceof KaiQueue ? lastAt : treeChangedAt;
         changed();
         if (changesDemand(told)) {
           placedSinceChange.clear();

@@ -6,6 +6,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.Hold;
@@ -94,7 +95,8 @@ final class PlanMachine implements Enforcer {
 
   /** A turn that could not renew its room during a run would lose it to the pods that are released afterwards. */
   private boolean looksAhead() {
-    return planner.isSearching() || (handle.planning().isInTrial() && RoomTracker.of(handle).held().isReviewingTurns());
+    HeldRoom held = HeldRoom.of(handle);
+    return planner.isSearching() || held.isAsIfEmpty() || (handle.planning().isInTrial() && held.isReviewingTurns());
   }
 
   private Restriction byPlan(PodInfo pod) {

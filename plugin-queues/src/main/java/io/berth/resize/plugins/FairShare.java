@@ -7,6 +7,7 @@ import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.GroupSortPlugin;
 import io.berth.framework.Handle;
+import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.NodeToStatus;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PluginFactory;
@@ -76,6 +77,7 @@ import org.jspecify.annotations.Nullable;
 public final class FairShare
     implements
       GroupSortPlugin<QueueRank>,
+      LifecycleExtensions,
       PreFilterPlugin,
       FilterPlugin,
       PostFilterPlugin,
@@ -152,6 +154,12 @@ public final class FairShare
   public boolean less(QueuedPodInfo a, QueuedPodInfo b) {
     int order = Integer.compare(queues.priority(b.pod()), queues.priority(a.pod()));
     return order < 0 || (order == 0 && a.timestamp().isBefore(b.timestamp()));
+  }
+
+  /** Finds the pods that could never run, so that the first division gives them no share. */
+  @Override
+  public void start() {
+    shared.findHopelessPods();
   }
 
   /** Pods without a queue, and pods whose queue is charged for them already, go first. */
@@ -366,7 +374,9 @@ public final class FairShare
       if (end == null) {
         return PreemptionEligibility.ELIGIBLE;
       }
-      shared.limits.remedies().refuseForNow(preemptor, PreemptionRefusals.minRuntime(end));
+      if (horizon.equals(Instant.MIN)) {
+        shared.limits.remedies().refuseForNow(preemptor, PreemptionRefusals.minRuntime(end));
+      }
       return TOO_YOUNG;
     }
   }

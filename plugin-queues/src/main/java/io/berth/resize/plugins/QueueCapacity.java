@@ -47,6 +47,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.OptionalQueues;
+import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.HeldPods;
 import io.berth.resize.plugins.internal.limits.Limits;
@@ -149,7 +150,8 @@ public final class QueueCapacity
     queues = SchedulerQueues.of(handle);
     limits = Limits.of(handle);
     OptionalQueues.of(handle).use(queues, limits);
-    PlacementSurvey.enableFor(handle).use(queues, limits.held()::holdOf);
+    EmptyCluster.of(handle).use(queues);
+    PlacementSurvey.enableFor(handle).use(queues, limits.held()::holdOf, limits.remedies()::liftedSearches);
     queues.addProfile(handle, args.rules);
     if (args.preemptAtLimit) {
       limits.preemption().enableFor(handle);

@@ -19,8 +19,10 @@ import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.internal.Followers;
+import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PeriodicRetries;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PlacementFeasiblePlugin;
@@ -108,12 +110,14 @@ final class Engine {
       handles.addAll(load(profile));
     }
     watchedScopes = parts.stores().scopes();
+    SharedWatches.of(handles.get(0)).connect(parts.stores());
     queue = newQueue();
     PodAges ages = PodAges.of(handles.get(0));
     if (parts.room().held().turnGiver().isPresent() || ages.areInherited()) {
       queue.orderByAge(ages); // or the room that no hold covers would go to the pods that fail fastest
     }
     connect(Followers.of(handles.get(0)));
+    NeedlessCycles.of(handles.get(0)).rule().ifPresent(queue::judgeDeparturesBy);
     PeriodicRetries.of(handles.get(0)).connect(queue.view()::wasFlushed);
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
     PodChanges changes = new PodChanges(parts.featureGates());

@@ -3,15 +3,20 @@ package io.berth.scheduler;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.guard.HandleGuard;
+import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.planning.Planning;
 import io.berth.framework.planning.Trial;
 import io.berth.scheduler.internal.planning.PlanningService;
 import java.util.List;
 import java.util.function.Function;
 
 /** One plugin's view of planning: it answers for the plugin's profile, and checks the thread of each call. */
-record ProfilePlanning(PlanningService service, String profile, HandleGuard guard) implements Planning {
+record ProfilePlanning(PlanningService service, String profile, HandleGuard guard) implements EnginePlanning {
+  @Override
+  public boolean canBeginTrial() {
+    return isSynced() && service.canBeginTrial();
+  }
+
   @Override
   public boolean isSynced() {
     return checked("Planning.isSynced").isSynced(profile);

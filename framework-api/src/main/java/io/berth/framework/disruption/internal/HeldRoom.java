@@ -71,6 +71,7 @@ public final class HeldRoom {
   private @Nullable TurnGiver turns;
   private boolean lastResortClosed;
   private boolean turnsIgnored;
+  private boolean asIfEmpty;
   private boolean byPriority;
   private boolean reviewingTurns;
 
@@ -207,7 +208,22 @@ public final class HeldRoom {
 
   /** Returns whether the pod may use a job's room in the present search. */
   public JobRoom.Access accessTo(JobRoom job, PodInfo pod) {
-    return turnsIgnored && job.kind() == RoomHold.Kind.TURN ? JobRoom.Access.OPEN : job.accessOf(pod);
+    return asIfEmpty || (turnsIgnored && job.kind() == RoomHold.Kind.TURN) ? JobRoom.Access.OPEN : job.accessOf(pod);
+  }
+
+  /** Runs a trial about the empty cluster. No room is held in it, and all devices are free. */
+  public <T> T asIfEmpty(Supplier<T> trial) {
+    asIfEmpty = true;
+    try {
+      return trial.get();
+    } finally {
+      asIfEmpty = false;
+    }
+  }
+
+  /** Returns whether {@link #asIfEmpty} is running. */
+  public boolean isAsIfEmpty() {
+    return asIfEmpty;
   }
 
   /** Runs a search about a time by which the present turns may have ended or moved. */
@@ -347,7 +363,7 @@ public final class HeldRoom {
    */
   public List<RoomHold> requestsOn(String node, PodInfo pod, boolean searching) {
     List<RoomHold> here = byNode.get(node);
-    if (here == null) {
+    if (here == null || asIfEmpty) {
       return List.of();
     }
     List<RoomHold> applying = new ArrayList<>(here.size());

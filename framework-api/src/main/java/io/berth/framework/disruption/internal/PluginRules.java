@@ -51,7 +51,8 @@ final class PluginRules implements VictimRules {
   private record Rule(PreemptionExtensions plugin, VictimEligibility victims) {}
 
   /** The caller is the plugin that asks, if it has rules of its own. A pod does not wait for that plugin's events. */
-  PluginRules(RoomTracker room, List<PreemptionExtensions> plugins, String caller, EvictionCause cause, PodInfo preemptor, Instant horizon) {
+  PluginRules(RoomTracker room, List<PreemptionExtensions> plugins, String caller, EvictionCause cause, PodInfo preemptor,
+      Instant horizon) {
     this.room = room;
     this.plugins = plugins;
     this.caller = caller;

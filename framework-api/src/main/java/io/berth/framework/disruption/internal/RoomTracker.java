@@ -419,7 +419,8 @@ public final class RoomTracker implements RoomService {
     }
   }
 
-  boolean isPlaced(PodInfo pod) {
+  /** Returns whether the pod is bound or reserved. */
+  public boolean isPlaced(PodInfo pod) {
     return placedUids.test(pod.uid());
   }
 

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public record Refusal(RefusalKind kind, String subject, @Nullable Instant until, String sentence, String clause, List<String> details) {
   /** The answer of a remedy that has nothing to do for the job. */
   public static final Refusal NOT_NEEDED = new Refusal(RefusalKind.NOT_NEEDED, "", null, "", "");
+  /** The subject of a reclaim that is refused for its queue's share, although the queue stays within its quota. */
+  public static final String SHARE = "fairShare";
+
   /** Orders by kind, and then by the earliest end. */
   public static final Comparator<Refusal> DECIDING_FIRST =
       Comparator.comparing(Refusal::kind).thenComparing(refusal -> requireNonNullElse(refusal.until, Instant.MAX));

@@ -62,6 +62,16 @@ public enum RefusalKind {
     return this == EVICTIONS_DELAYED || this == VICTIMS_PROTECTED;
   }
 
+  /** Returns whether the job would not fit even the empty cluster. */
+  public boolean isHopeless() {
+    return this == NO_SUITABLE_NODE || this == GANG_TOO_LARGE;
+  }
+
+  /** Returns whether the kind says more about a blocked pod than the limit that holds it. */
+  boolean leadsHold() {
+    return isTimed() || isHopeless();
+  }
+
   /** Returns whether the kind can open a message. That a search has found nothing is no cause of a wait by itself. */
   boolean isCause() {
     return this != NO_VICTIMS && this != NO_PLAN;

@@ -1,5 +1,7 @@
 package io.berth.framework.internal.refusals;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
@@ -14,10 +16,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +42,19 @@ public final class Refusals {
   private UnaryOperator<Refusal> wording = UnaryOperator.identity();
   private Survey survey = new Survey() {};
 
-  /** The facts that only the plugins for queues and backfill have. Its methods change nothing. */
+  /** The facts that only the plugins for queues and backfill have. Its methods change no decision. */
   public interface Survey {
     /** Returns why the room that is free in this snapshot does not do for a pod which these plugins have rejected. */
     default Refusal ofPlacement(PodInfo pod, Set<String> rejectedBy, Snapshot snapshot) {
       return Refusal.NOT_NEEDED;
+    }
+
+    /** Checks the pod's answers before they are published, and may {@linkplain Refusals#correct correct} them. */
+    default void check(PodInfo pod) {}
+
+    /** Returns an answer as users see it while it has not been checked. */
+    default Refusal unchecked(Refusal answer) {
+      return answer;
     }
 
     /** Returns the refusal of a pod that its tenant queue blocks, or {@code null}. */
@@ -65,6 +77,7 @@ public final class Refusals {
   private static final class Answers {
     final Map<Remedy, Refusal> last = new EnumMap<>(Remedy.class);
     final Set<Remedy> asked = EnumSet.noneOf(Remedy.class);
+    @Nullable UnaryOperator<Refusal> correction;
   }
 
   /** Creates the record of an engine, which keeps answers only for the pods that pass this test. */
@@ -131,6 +144,17 @@ public final class Refusals {
     return answers == null || answers.asked.contains(remedy) ? null : answers.last.get(remedy);
   }
 
+  /** Returns the last answers of these remedies, also of those that are asked again. */
+  public List<Refusal> lastAnswers(PodInfo pod, Remedy... remedies) {
+    Answers answers = byUid.get(pod.uid());
+    return answers == null ? List.of() : Stream.of(remedies).filter(answers.last::containsKey).map(answers.last::get).toList();
+  }
+
+  /** Changes the pod's answers for users. Decisions still see them as they were recorded. */
+  public void correct(PodInfo pod, UnaryOperator<Refusal> correction) {
+    Optional.ofNullable(byUid.get(pod.uid())).ifPresent(answers -> answers.correction = correction);
+  }
+
   /** Replaces the remedy's answer. */
   public void record(PodInfo pod, Remedy remedy, Refusal refusal) {
     for (PodInfo member : recipients(pod, remedy)) {
@@ -171,16 +195,22 @@ public final class Refusals {
   /** Returns the pod's last answers as users see them. */
   public WaitReason reasonOf(PodInfo pod) {
     Answers answers = byUid.get(pod.uid());
-    return WaitReason.of(answers == null ? Map.of() : answers.last);
+    if (answers == null) {
+      return WaitReason.NONE;
+    }
+    UnaryOperator<Refusal> correction = requireNonNullElse(answers.correction, survey::unchecked);
+    Map<Remedy, Refusal> shown = new EnumMap<>(answers.last);
+    shown.replaceAll((remedy, answer) -> correction.apply(answer));
+    return WaitReason.of(shown);
   }
 
-  /** Returns the reason of a blocked pod. Its cycles are past, so of its answers only those count that say when it can start. */
+  /** Returns the reason of a blocked pod. Its cycles are past, so of its answers only those count that say whether and when it can start. */
   public WaitReason reasonOf(PodWait blocked) {
     Map<Remedy, Refusal> answers = new EnumMap<>(Remedy.class);
     Refusal ofQueue = survey.ofAdmission(blocked);
     if (ofQueue != null) {
       reasonOf(blocked.pod()).entries().stream()
-          .filter(entry -> entry.refusal().kind().isTimed() || entry.refusal().kind() == RefusalKind.OWN_TURN)
+          .filter(entry -> entry.refusal().kind().leadsHold() || entry.refusal().kind() == RefusalKind.OWN_TURN)
           .forEach(entry -> answers.put(entry.remedy(), entry.refusal()));
     }
     RefusalKind kind = blocked.isHeldBy(PodGroupSource.GANG_SCHEDULING) ? RefusalKind.GANG_INCOMPLETE : RefusalKind.BLOCKED;

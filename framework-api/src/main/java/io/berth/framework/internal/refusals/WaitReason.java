@@ -57,8 +57,10 @@ public record WaitReason(List<Entry> entries) {
   private static boolean voids(Refusal first, Refusal second) {
     return switch (first.kind()) {
       case ROOM_COMING_FREE -> second.kind() != RefusalKind.ROOM_COMING_FREE && second.kind() != RefusalKind.OWN_TURN;
-      case NO_SUITABLE_NODE -> second.kind() == RefusalKind.ABOVE_SHARE || second.kind() == RefusalKind.PASSED_OVER;
-      case GANG_TOO_LARGE, FILTERED -> second.kind() == RefusalKind.PASSED_OVER;
+      case NO_SUITABLE_NODE, GANG_TOO_LARGE ->
+          second.kind() == RefusalKind.ABOVE_SHARE || second.subject().equals(Refusal.SHARE)
+              || second.kind() == RefusalKind.PASSED_OVER || second.kind().isTimed();
+      case FILTERED -> second.kind() == RefusalKind.PASSED_OVER;
       default -> false;
     };
   }
@@ -114,6 +116,11 @@ public record WaitReason(List<Entry> entries) {
   /** Returns the deciding refusal if it ends by time alone. */
   public Optional<Refusal> timedCause() {
     return deciding().filter(first -> first.kind().isTimed());
+  }
+
+  /** Returns the refusal whose sentence comes before the reason of a blocked pod's hold. */
+  public Optional<Refusal> beforeHold() {
+    return deciding().filter(first -> first.kind().leadsHold());
   }
 
   /** Returns the fields {@code kind} and {@code refusals} of a pod in JSON; none if nothing is known. */

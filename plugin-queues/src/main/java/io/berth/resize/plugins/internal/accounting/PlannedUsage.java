@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -151,6 +152,20 @@ public final class PlannedUsage {
       winners.computeIfPresent(pod.key(), (key, known) -> known.pod().uid().equals(pod.uid()) ? null : known);
     }
     podChanged(pod.key());
+  }
+
+  /** Answers a question as if these winners had come and gone. Call it in a trial. */
+  public <T> T without(List<PodInfo> gone, Supplier<T> question) {
+    Map<String, RoomRequest.Placement> all = new LinkedHashMap<>(winners);
+    gone.forEach(pod -> winners.remove(pod.key()));
+    gone.forEach(pod -> podChanged(pod.key()));
+    try {
+      return question.get();
+    } finally {
+      winners.clear();
+      winners.putAll(all);
+      all.keySet().forEach(this::podChanged);
+    }
   }
 
   /** Counts the winners and the leaving pods anew, after an edit of queues or when a pod may be overdue. */

@@ -2,8 +2,10 @@ package io.berth.resize.plugins.internal.backfill;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.PodInfo;
@@ -34,6 +36,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -67,8 +70,11 @@ public final class OptionalQueues {
     fairShare = shares;
   }
 
-  /** Adds callbacks for edits of queues, and for pods whose job changes because of another object. Call it once all plugins exist. */
-  void follow(Runnable onEdit, Consumer<PodInfo> onJobChange) {
+  /** Adds callbacks for edits of queues, for rounds of fair share, and for pods whose job changes. Call it once all plugins exist. */
+  void follow(Runnable onEdit, Runnable onRound, Consumer<PodInfo> onJobChange) {
+    if (fairShare != null) {
+      fairShare.afterEachRound(onRound);
+    }
     if (queues != null) {
       queues.onJobChange(onJobChange);
       queues.subscribe(new QueueListener() {
@@ -106,6 +112,10 @@ public final class OptionalQueues {
   /** Returns whether the pod yields to all pods of queues, so that no room is held for it. */
   boolean isPlaceholder(PodInfo pod) {
     return queues != null && queues.isPlaceholder(pod);
+  }
+
+  boolean savesWork() {
+    return queues != null && queues.savesWork();
   }
 
   @Nullable OwnerRef topOwner(PodInfo pod) {
@@ -200,18 +210,36 @@ public final class OptionalQueues {
   }
 
   /** Returns whether the job fits beside the fair shares of all other queues. Otherwise they would reclaim its room once it runs. */
-  boolean leavesOthersTheirShares(WaitingJob job) {
-    QueueShare own = shareOf(job.head());
+  boolean leavesOthersTheirShares(PodInfo head) {
+    QueueShare own = shareOf(head);
     if (fairShare == null || own == null) {
       return true;
     }
-    if (fairShare.args.savesWork() && standingOf(job.head()).borrowing().isEmpty()) {
+    if (fairShare.args.savesWork() && standingOf(head).borrowing().isEmpty()) {
       return true;
     }
-    ShareAmounts demand = fairShare.demandOf(job.head());
+    ShareAmounts demand = fairShare.demandOf(head);
     Shares shares = fairShare.shares;
     return Stream.of(QueueResource.values()).allMatch(resource -> demand.get(resource).compareTo(own.fairShare().get(resource)) <= 0
         || demand.get(resource).compareTo(shares.leftByOthers(own, resource)) <= 0);
+  }
+
+  /** Returns the first of some waiting pods that would reclaim from a job, once that runs in the place of the pods that are gone. */
+  Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> gone, Predicate<PodInfo> among) {
+    SharedFairShare shares = fairShare;
+    return shares == null ? Optional.empty() : HeldRoom.of(handle).withoutTurns(() -> shares.owners.firstToReclaim(job, job, gone, among));
+  }
+
+  /** Returns whether the first pod still waits for victims, and the job of the second would still borrow. */
+  boolean mayReclaim(PodInfo owner, PodInfo borrower) {
+    return fairShare != null && fairShare.owners.contains(owner) && fairShare.owners.mayObjectTo(borrower);
+  }
+
+  /** Runs trials in which the queues keep no room for these winners. */
+  <T> T withoutWinners(List<PodInfo> winners, Supplier<T> trials) {
+    SchedulerQueues all = queues;
+    return all == null || winners.isEmpty() ? trials.get()
+        : handle.planning().trial(trial -> all.planned().without(winners, () -> ((StartCheck.EngineTrial) trial).host(trials)));
   }
 
   /** Returns the queues that bound the pod, from its own up. */

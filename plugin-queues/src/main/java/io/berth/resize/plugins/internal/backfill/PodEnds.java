@@ -3,13 +3,14 @@ package io.berth.resize.plugins.internal.backfill;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -71,7 +72,16 @@ final class PodEnds {
       boolean longRunning = LongRunning.restartsAlways(pod) || LongRunning.isSession(pod);
       return longRunning && !rayJobs.owns(pod) ? null : UNKNOWN;
     }
+    if (isWinner(pod)) {
+      return UNKNOWN; // it starts when its victims are gone
+    }
     return end.plus(OVERDUE).isAfter(now) ? end : null;
+  }
+
+  /** Returns whether the pod has won room on the node that it names, and is not placed yet. */
+  boolean isWinner(PodInfo pod) {
+    return !pod.nodeName().isEmpty() && handle.room().reservationOf(pod) != null && !RoomTracker.of(handle).isPlaced(pod)
+        && HeldRoom.of(handle).ownNode(pod).equals(pod.nodeName());
   }
 
   /** Returns a value that is equal for pending pods whose known ends are equal whenever they start. */

@@ -8,19 +8,23 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
+import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,11 +40,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Put the pods that end in order: those with a known end by that time, and then the others node by node, beginning with the node
- *       that lacks least.
+ *       that lacks least. A winner whose victims are still leaving counts as running on its node.
+ *   <li>If a bound of the job's queues is in the way, the job must await the first pods under it in any case. Their nodes are preferred
+ *       even to idle ones, which other queues can use meanwhile.
  *   <li>Find the shortest beginning of that list without which the job fits. Each probe is a trial, so devices, volumes, affinities and
  *       the gang's topology all count.
  *   <li>The job waits for those of these pods that are on its nodes. If their ends are unknown, it waits only for the ones that it needs.
- *   <li>Ask the {@link StartCheck}. If a bound of the job's queues is in the way, the job also waits for the first pods under that bound.
+ *   <li>Ask the {@link StartCheck}. If a bound is still in the way, the job also waits for pods on other nodes.
  * </ol>
  *
  * <p>For example, pods on the full nodes a, b, b and c end after 10, 20, 30 and 40 minutes. A gang that needs two whole nodes fits without
@@ -53,8 +59,12 @@ final class SoonestRoom {
   private final WaitingJob job;
   private final Snapshot snapshot;
   private final List<PodInfo> departed;
+  /** The UIDs of the members of the job's gang. */
+  private final Set<String> own;
   /** The placed pods that end, in the order in which the job counts on them. */
   private final List<PodInfo> order;
+  /** The pods that must end before the job's queues admit it, by UID. */
+  private final Map<String, PodInfo> awaitedAnyway = new LinkedHashMap<>();
 
   /**
    * The room on nodes.
@@ -72,27 +82,55 @@ final class SoonestRoom {
     this.queues = queues;
     this.job = job;
     this.snapshot = handle.planning().currentSnapshot();
+    PodGroupState gang = handle.podGroups().of(job.head());
+    own = gang == null ? Set.of()
+        : Stream.concat(gang.placed().stream(), gang.pending().stream()).map(PodInfo::uid).collect(Collectors.toSet());
     this.order = sortEndingPods();
+    if (!queues.boundsOf(job.head()).isEmpty()) {
+      Stream.ofNullable(firstUnderBounds(this::isAdmittedWithout)).flatMap(List::stream).forEach(pod -> awaitedAnyway.put(pod.uid(), pod));
+    }
   }
 
   /** Returns the room, or {@code null} if the job needs that of pods which do not end. */
   @Nullable Room find() {
-    List<PodInfo> gone = Prefixes.shortest(order, pods -> !placeWithout(pods).isEmpty());
-    if (gone == null) {
+    List<PodInfo> further = Prefixes.shortest(beyondBounds(order), pods -> !placeWithout(pods).isEmpty());
+    if (further == null) {
       return null;
     }
-    List<PodInfo> placed = placeWithout(gone);
+    List<PodInfo> placed = placeWithout(further);
+    List<PodInfo> gone = Stream.concat(awaitedAnyway.values().stream(), further.stream()).toList();
     Room room = confirm(placed, neededOnNodes(placed, gone));
     return room != null ? room : confirm(placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
+  }
+
+  private List<PodInfo> beyondBounds(List<PodInfo> pods) {
+    return awaitedAnyway.isEmpty() ? pods : pods.stream().filter(pod -> !awaitedAnyway.containsKey(pod.uid())).toList();
+  }
+
+  /** Returns pods that are not expected to end, and without which the job would find room. They are none if that is not its obstacle. */
+  List<PodInfo> endlessPodsInTheWay() {
+    List<PodInfo> endless =
+        snapshot.nodes().stream().flatMap(this::otherPodsOn).filter(pod -> ends.of(pod) == null && !EmptyCluster.stays(pod)).toList();
+    if (endless.isEmpty() || !placeWithout(order).isEmpty()) {
+      return List.of();
+    }
+    Set<String> nodes = nodesOf(placeWithout(Stream.concat(order.stream(), endless.stream()).toList()));
+    return endless.stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
+  }
+
+  private static Set<String> nodesOf(Collection<PodInfo> pods) {
+    return pods.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
   }
 
   /** Returns the job's pods with their nodes, or none. A node costs as much as the place in the order of its last pod that is gone. */
   private List<PodInfo> placeWithout(List<PodInfo> gone) {
     Map<String, Long> costs = new HashMap<>();
+    awaitedAnyway.values().forEach(pod -> costs.put(pod.nodeName(), -1L));
     for (int i = 0; i < gone.size(); i++) {
       costs.put(gone.get(i).nodeName(), i + 1L);
     }
     return queues.nodeTrial(trial -> {
+      awaitedAnyway.values().forEach(trial::remove);
       gone.forEach(trial::remove);
       return job.search(trial, node -> costs.getOrDefault(node, 0L));
     });
@@ -108,13 +146,11 @@ final class SoonestRoom {
 
   private List<PodInfo> sortEndingPods() {
     record Ending(PodInfo pod, Instant end, double lack, long onNode) {}
-    PodGroupState gang = handle.podGroups().of(job.head());
-    Set<String> own = gang == null ? Set.of() : gang.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
     List<Ending> endings = new ArrayList<>();
     for (NodeInfo node : snapshot.nodes()) {
       double lack = lackOn(node);
-      for (PodInfo pod : node.pods()) {
-        Instant end = own.contains(pod.uid()) ? null : ends.of(pod);
+      for (PodInfo pod : otherPodsOn(node).toList()) {
+        Instant end = ends.of(pod);
         if (end != null) {
           endings.add(new Ending(pod, end, lack, node.pods().size()));
         }
@@ -126,14 +162,32 @@ final class SoonestRoom {
     return endings.stream().map(Ending::pod).toList();
   }
 
-  /** Returns whether a room is free before another: by its known time, then by what its nodes lack, then by the pods to wait for. */
-  boolean isSooner(Room room, Room other) {
-    return Comparator.comparing((Room it) -> ends.ofAll(it.vacating)).thenComparingDouble(this::lackOf)
-        .thenComparingInt(it -> it.vacating.size()).compare(room, other) < 0;
+  /** Returns the pods of other jobs that run on the node, or have won room on it. */
+  private Stream<PodInfo> otherPodsOn(NodeInfo node) {
+    Stream<PodInfo> winners = RoomTracker.of(handle).placementsOn(node.name()).stream().filter(place -> !place.standIn())
+        .map(place -> place.pod().withNodeName(node.name())).filter(ends::isWinner);
+    return Stream.concat(node.pods().stream(), winners).filter(pod -> !own.contains(pod.uid()));
   }
 
-  private double lackOf(Room room) {
-    return room.vacating.stream().map(PodInfo::nodeName).distinct().flatMap(name -> Stream.ofNullable(snapshot.node(name)))
+  /** Returns false for a former winner that has not got the node which it names. */
+  boolean hasItsNode(PodInfo pod) {
+    NodeInfo node = snapshot.node(pod.nodeName());
+    return node == null || node.pod(pod.uid()) != null || ends.isWinner(pod);
+  }
+
+  /**
+   * Returns whether a room is free before another: by its known time, then by what its nodes lack, then by the pods to wait for. The pods
+   * that are awaited anyway delay neither, and the room that uses more of their nodes wins a tie.
+   */
+  boolean isSooner(Room room, Room other) {
+    Comparator<List<PodInfo>> byPods = Comparator.<List<PodInfo>, Instant>comparing(ends::ofAll).thenComparingDouble(this::lackOf)
+        .thenComparingInt(List::size);
+    return Comparator.comparing((Room it) -> beyondBounds(it.vacating), byPods).thenComparingInt(it -> -nodesOf(it.vacating.stream()
+        .filter(pod -> awaitedAnyway.containsKey(pod.uid())).toList()).size()).compare(room, other) < 0;
+  }
+
+  private double lackOf(List<PodInfo> vacating) {
+    return vacating.stream().map(PodInfo::nodeName).distinct().flatMap(name -> Stream.ofNullable(snapshot.node(name)))
         .mapToDouble(this::lackOn).sorted().sum();
   }
 
@@ -155,28 +209,40 @@ final class SoonestRoom {
     List<PodInfo> needed = new ArrayList<>();
     near.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()))
         .forEach((node, pods) -> needed
-            .addAll(Prefixes.spareEach(pods, pods, fewer -> confirm(requireNonNull(members.get(node)), fewer) != null)));
+            .addAll(Prefixes.spareEach(beyondBounds(pods), pods, fewer -> confirm(requireNonNull(members.get(node)), fewer) != null)));
     return needed;
   }
 
   /** Returns the verdict on a room, once these further pods have ended. */
   Status verdict(Room room, List<PodInfo> more) {
-    return StartCheck.wouldStart(handle, room.placed, Stream.of(departed, room.vacating, more).flatMap(List::stream).toList());
+    List<PodInfo> gone = Stream.of(departed, room.vacating, more).flatMap(List::stream).toList();
+    return queues.withoutWinners(gone.stream().filter(ends::isWinner).toList(), () -> StartCheck.wouldStart(handle, room.placed, gone));
+  }
+
+  private boolean isAdmittedWithout(List<PodInfo> gone) {
+    return queues.withoutWinners(gone.stream().filter(ends::isWinner).toList(), () -> handle.planning().trial(trial -> {
+      gone.forEach(trial::remove);
+      return StartCheck.admit(trial, List.of(job.head())).isSuccess();
+    }));
   }
 
   /** Returns all pods that must end before the job would start in the room, or {@code null} if it never would. */
   @Nullable List<PodInfo> awaitedFor(Room room) {
-    Predicate<List<PodInfo>> starts = more -> verdict(room, more).isSuccess();
+    List<PodInfo> needed = firstUnderBounds(more -> verdict(room, more).isSuccess());
+    Set<String> seen = new HashSet<>();
+    return needed == null ? null : Stream.concat(room.vacating.stream(), needed.stream()).filter(pod -> seen.add(pod.uid())).toList();
+  }
+
+  /** Returns the first pods under the bounds of the job's queues that are enough, under the nearest bound if those do; or {@code null}. */
+  private @Nullable List<PodInfo> firstUnderBounds(Predicate<List<PodInfo>> areEnough) {
+    if (areEnough.test(List.of())) {
+      return List.of();
+    }
     List<Predicate<PodInfo>> bounds = queues.underBoundsOf(job.head());
     List<PodInfo> underAny = order.stream().filter(pod -> bounds.stream().anyMatch(bound -> bound.test(pod))).toList();
-    List<PodInfo> enough = Prefixes.shortest(underAny, starts);
-    if (enough == null) {
-      return null;
-    }
-    List<PodInfo> needed = bounds.stream().map(bound -> enough.stream().filter(bound).toList())
-        .filter(fewer -> fewer.size() < enough.size() && starts.test(fewer)).findFirst().orElse(enough);
-    Set<String> seen = new HashSet<>();
-    return Stream.concat(room.vacating.stream(), needed.stream()).filter(pod -> seen.add(pod.uid())).toList();
+    List<PodInfo> enough = Prefixes.shortest(underAny, pods -> !pods.isEmpty() && areEnough.test(pods));
+    return enough == null ? null : bounds.stream().map(bound -> enough.stream().filter(bound).toList())
+        .filter(fewer -> fewer.size() < enough.size() && areEnough.test(fewer)).findFirst().orElse(enough);
   }
 
   /** Returns, by node, the room that the job's later pods have beside its first ones. */

@@ -63,6 +63,7 @@ final class Turn {
   private static final Duration START_TIME = Duration.ofMinutes(5);
   /** How long a turn lasts before all pods that the job's queues hold are told of it. Each of them costs a write. */
   private static final Duration ANNOUNCED_AFTER = Duration.ofMinutes(1);
+  private static final Duration BETWEEN_CHECKS_OF_OWNERS = Duration.ofMinutes(1);
 
   private final Parts parts;
   private final Handle handle;
@@ -92,6 +93,7 @@ final class Turn {
   private final List<PodInfo> departed = new ArrayList<>();
   private State state = State.DRAINING;
   private Instant obstructedAt;
+  private Instant ownersCheckedAt;
   private final Instant began;
   private final Instant announceAt;
   private boolean announced;
@@ -106,7 +108,15 @@ final class Turn {
   }
 
   /** The services that all turns of a scheduler share. */
-  record Parts(Handle handle, BackfillArgs args, PodEnds ends, OptionalQueues queues, LostMembers lostMembers, LaterPods laterPods) {}
+  record Parts(Handle handle, BackfillArgs args, PodEnds ends, OptionalQueues queues, TurnObstacles obstacles, LostMembers lostMembers,
+      LaterPods laterPods) {}
+
+  /** The reason in words why a turn is given up, and the pause that follows. */
+  record End(String reason, NoTurn pause) {
+    End(String reason) {
+      this(reason, NoTurn.forAWhile());
+    }
+  }
 
   /**
    * The room on nodes, the pods that must end for it or for the bounds of queues, and those that are gone by then anyway.
@@ -125,15 +135,13 @@ final class Turn {
     progressAt = handle.timers().now();
     lastEndAt = progressAt;
     obstructedAt = progressAt;
+    ownersCheckedAt = progressAt;
     began = progressAt;
     announceAt = progressAt.plus(ANNOUNCED_AFTER);
   }
 
   /** Returns a turn that has not begun, or {@code null} if no room can come free for the job. */
   static @Nullable Turn of(WaitingJob job, Parts parts) {
-    if (!parts.queues.leavesOthersTheirShares(job)) {
-      return null;
-    }
     var search = new SoonestRoom(parts.handle, parts.ends, parts.queues, job, List.of());
     Choice choice = judge(search, search.find());
     return choice == null ? null : new Turn(parts, choice);
@@ -165,6 +173,15 @@ final class Turn {
 
   Instant began() {
     return began;
+  }
+
+  /** Returns the job's pods with their nodes. */
+  List<PodInfo> placed() {
+    return choice.nodes.placed();
+  }
+
+  List<PodInfo> awaited() {
+    return entry == null ? choice.awaited : List.copyOf(awaited.values());
   }
 
   boolean isFor(PodInfo pod) {
@@ -246,11 +263,11 @@ final class Turn {
   }
 
   /** Chooses the room anew. Returns why the turn must be given up, or {@code null} if it goes on. */
-  @Nullable String renew(WaitingJob job) {
+  @Nullable End renew(WaitingJob job) {
     Instant now = handle.timers().now();
     if (!now.isBefore(expiry())) {
       ends.giveUpOn(awaited.values());
-      return state == State.FREE ? "it has not started in its room" : "no awaited pod has ended in time";
+      return new End(state == State.FREE ? "it has not started in its room" : "no awaited pod has ended in time");
     }
     if (state != State.OBSTRUCTED) {
       obstructedAt = departed.isEmpty() ? now : lastEndAt;
@@ -261,21 +278,35 @@ final class Turn {
     var search = new SoonestRoom(handle, ends, queues, job, departed);
     SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
     if (held == null && isOvertaken(job, search)) {
-      return "a later pod on another node has taken what it waited for";
+      return new End("a later pod on another node has taken what it waited for");
     }
-    Choice best = queues.leavesOthersTheirShares(job) ? best(search, held) : null;
+    NoTurn withoutSearch = parts.obstacles.beforeSearch(job);
+    Choice best = withoutSearch == null ? best(search, held) : null;
     if (best != null) {
       put(job, best);
     } else if (now.isBefore(endOfPatience()) && (held == null || mayPass(search.verdict(held, List.of())))) {
       state = State.OBSTRUCTED;
     } else {
-      return "its room cannot come free any more";
+      return new End("its room cannot come free any more", withoutSearch != null ? withoutSearch : parts.obstacles.noRoom(job));
+    }
+    NoTurn owner = best != null && queues.savesWork() ? newOwner(now) : null;
+    if (owner != null) {
+      return new End("another queue would reclaim its room at once", owner);
     }
     if (!announced && !now.isBefore(announceAt)) {
       announced = true;
       queues.tellHeldPods(requireNonNull(entry));
     }
     return null;
+  }
+
+  /** A job within its quota ends no turn, since it may take the held room. The check costs searches, so not every review makes it. */
+  private @Nullable NoTurn newOwner(Instant now) {
+    if (now.isBefore(ownersCheckedAt.plus(BETWEEN_CHECKS_OF_OWNERS))) {
+      return null;
+    }
+    ownersCheckedAt = now;
+    return parts.obstacles.waitingOwner(this, pod -> !queues.isOwnerAgainst(pod, this::standing));
   }
 
   /** An awaited gang that ends member by member keeps their room for a while. */
@@ -307,7 +338,7 @@ final class Turn {
     List<PodInfo> remaining = held.vacating().stream().filter(pod -> awaited.containsKey(pod.uid())).flatMap(this::latest)
         .toList();
     boolean outdated = !uids(job.pods()).containsAll(uids(held.placed())) || job.core().size() > held.placed().size()
-        || remaining.stream().anyMatch(pod -> ends.of(pod) == null);
+        || remaining.stream().anyMatch(pod -> ends.of(pod) == null || !search.hasItsNode(pod));
     List<PodInfo> gone = Stream.concat(remaining.stream(), alsoGone.stream()).toList();
     return outdated ? null : search.confirm(held.placed().stream().flatMap(this::latest).toList(), gone);
   }

@@ -7,25 +7,26 @@ import io.berth.framework.NodeChanges;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.Refusals;
-import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
+import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.reasons.TurnNotice;
 import io.berth.resize.plugins.internal.reasons.TurnRefusals;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,6 +59,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   private static final Duration PAUSE_PER_NODE = Duration.ofMillis(2);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
   private static final int SEARCHES_PER_REVIEW = 10;
+  private static final int REVIEWS_IN_SHORTEST_PAUSE = 30;
   private static final int MOST_TURNS = 4;
 
   private final Handle handle;
@@ -66,6 +68,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   private final OptionalQueues queues;
   private final PodEnds ends;
   private final WaitingOrder waiting;
+  private final TurnObstacles obstacles;
   private final LostMembers lostMembers;
   private final Usage<PodState> pods;
   private final Turn.Parts parts;
@@ -93,8 +96,9 @@ public final class Turns implements HeldRoom.TurnGiver {
     queues = OptionalQueues.of(handle);
     ends = new PodEnds(handle, args.progressDeadline(), new EndingRayJobs(handle, queues, this::clusterChanged), this::deadlineChanged);
     waiting = new WaitingOrder(handle, queues, args.holdAfter());
+    obstacles = new TurnObstacles(handle, queues, args.holdAfter());
     lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> leading && profiles.contains(pod.schedulerName()));
-    parts = new Turn.Parts(handle, args, ends, queues, lostMembers, new LaterPods(handle, queues));
+    parts = new Turn.Parts(handle, args, ends, queues, obstacles, lostMembers, new LaterPods(handle, queues));
     HoldMetrics.publish(handle, queues, turns);
     HeldRoom.of(handle).setTurnGiver(this);
     FitCheckLink.of(handle).setShownHolds(this::restoreForQuestion);
@@ -115,10 +119,20 @@ public final class Turns implements HeldRoom.TurnGiver {
     HeldRoom.of(handle).onChange((hold, inForce) -> {
       if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
         reviewIfMember(hold.arriving().get(0).pod());
-      } else if (hold.kind() == RoomHold.Kind.LOST_MEMBERS && !inForce) {
+      } else if (hold.kind() != RoomHold.Kind.TURN && !inForce) {
+        hold.arriving().stream().filter(place -> !RoomTracker.of(handle).isPlaced(place.pod()))
+            .forEach(place -> obstacles.roomReleased(place.pod(), place.node()));
         clusterChanged();
       }
     });
+    EmptyCluster.of(handle).onChange(this::reviewPauses);
+    ObjectChanges.follow(handle.informer(ResourceKind.PODS), Turns::readiness, (before, after) -> reviewPauses());
+  }
+
+  /** Returns the parts of a pod that let it begin to wait for room. */
+  private static Object readiness(Pod pod) {
+    return Arrays.asList(pod.getSpec() == null ? null : pod.getSpec().getSchedulingGates(),
+        pod.getStatus() == null ? null : pod.getStatus().getResourceClaimStatuses());
   }
 
   public void addProfile(String name, BackfillArgs own) {
@@ -147,6 +161,10 @@ public final class Turns implements HeldRoom.TurnGiver {
       waiting.remove(pod);
     }
     reviewIfMember(pod);
+    if (before != null && before.allocated() && (after == null || pod.terminating()) && ends.of(before.pod()) == null) {
+      obstacles.roomReleased(pod, before.pod().nodeName());
+      reviewPauses();
+    }
     if (after != null && after.allocated() && (before == null || !before.allocated())) {
       turns.forEach(turn -> turn.placed(pod));
     }
@@ -162,8 +180,14 @@ public final class Turns implements HeldRoom.TurnGiver {
   }
 
   private void clusterChanged() {
-    if (!turns.isEmpty() && !handle.planning().isInTrial()) {
+    if ((!turns.isEmpty() || waiting.hasPauses()) && !handle.planning().isInTrial()) {
       reviewAfterPause(handle.timers().now());
+    }
+  }
+
+  private void reviewPauses() {
+    if (waiting.hasPauses()) {
+      clusterChanged();
     }
   }
 
@@ -203,7 +227,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   @Override
   public void takeOver() {
     leading = true;
-    queues.follow(this::queuesEdited, pod -> {
+    queues.follow(this::queuesEdited, this::reviewPauses, pod -> {
       if (pod.nodeName().isEmpty() && profiles.contains(pod.schedulerName())) {
         waiting.put(pod);
         reviewAfterPause(waiting.dueAt(pod));
@@ -222,6 +246,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   /** Limits, node pools and the nodes themselves decide which jobs compete. */
   private void forgetRivals() {
     turns.forEach(turn -> turn.rivals.clear());
+    obstacles.allChanged();
     yieldsTo.clear();
     clusterChanged();
   }
@@ -252,7 +277,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     for (PodInfo pod : told) {
       WaitingJob job = continued.size() < MOST_TURNS ? WaitingJob.of(pod, handle) : null;
       boolean mayHold = job != null && seen.add(job.name()) && continued.stream().noneMatch(earlier -> earlier.isWantedBy(job));
-      Turn turn = job != null && mayHold ? Turn.of(job, parts) : null;
+      Turn turn = job != null && mayHold && obstacles.beforeSearch(job) == null ? Turn.of(job, parts) : null;
       if (job != null && turn != null) {
         continued.add(turn);
         hold.accept(turn, job);
@@ -283,6 +308,9 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
     pause = Collections.min(List.of(LONGEST_PAUSE, PAUSE_PER_NODE.multipliedBy(1 + handle.planning().currentSnapshot().nodes().size())));
     waiting.refresh();
+    if (!waiting.hasPauses()) {
+      obstacles.allChanged(); // frees their memory
+    }
     if (!HeldRoom.of(handle).reviewTurns(() -> chooseJobs(renewAll()))) {
       reviewAfterPause(reviewedAt.plusSeconds(1));
     }
@@ -328,13 +356,19 @@ public final class Turns implements HeldRoom.TurnGiver {
    */
   private boolean tryToBegin(WaitingOrder.First first, Map<Turn, WaitingJob> holders, @Nullable WaitingJob firstBlocked) {
     WaitingJob job = first.job();
+    NoTurn withoutSearch = obstacles.beforeSearch(job);
+    if (withoutSearch != null) {
+      waiting.passOver(job, withoutSearch, pause);
+      return true;
+    }
     noteRivals(first.lane(), turn -> turn.isWantedBy(job));
     if (!mayBegin(first.lane(), job.head(), holders)) {
       return false;
     }
     Turn next = Turn.of(job, parts);
     if (next == null) {
-      passOver(job, queues.leavesOthersTheirShares(job) ? TurnRefusals.NO_ROOM_COMES_FREE : Refusal.NOT_NEEDED);
+      List<PodInfo> endless = new SoonestRoom(handle, ends, queues, job, List.of()).endlessPodsInTheWay();
+      passOver(job, obstacles.noRoom(job).saying(TurnRefusals.passedOver(endless)));
       return true;
     }
     if (firstBlocked != null && next.isWantedBy(firstBlocked)) {
@@ -344,6 +378,11 @@ public final class Turns implements HeldRoom.TurnGiver {
     noteRivals(first.lane(), turn -> next.isWantedBy(requireNonNull(holders.get(turn))));
     if (!mayBegin(first.lane(), job.head(), holders)) {
       return false;
+    }
+    NoTurn owner = obstacles.waitingOwner(next, any -> true);
+    if (owner != null) {
+      passOver(job, owner);
+      return true;
     }
     for (Turn rival : rivalsOf(first.lane())) {
       holders.remove(rival);
@@ -374,31 +413,32 @@ public final class Turns implements HeldRoom.TurnGiver {
     Map<Turn, WaitingJob> holders = new LinkedHashMap<>();
     for (Turn turn : turns) {
       WaitingJob job = turn.job();
-      String reason = job == null ? "it no longer waits for room" : turn.renew(job);
-      if (reason == null && holders.keySet().stream().anyMatch(turn::sharesRoomWith)) {
-        reason = "it competes with an earlier turn now";
+      Turn.End end = job == null ? new Turn.End("it no longer waits for room") : turn.renew(job);
+      if (end == null && holders.keySet().stream().anyMatch(turn::sharesRoomWith)) {
+        List<Turn> earlier = List.copyOf(holders.keySet());
+        end = new Turn.End("it competes with an earlier turn now", NoTurn.until(() -> !turns.containsAll(earlier)));
       }
-      if (reason == null) {
+      if (end == null) {
         holders.put(turn, requireNonNull(job));
       } else {
-        end(turn, reason);
+        end(turn, end.reason());
         if (job != null) {
-          passOver(job, TurnRefusals.lostTurn(reason));
+          passOver(job, end.pause().saying(TurnRefusals.lostTurn(end.reason())));
         }
       }
     }
     return holders;
   }
 
-  private void passOver(WaitingJob job, Refusal refusal) {
-    waiting.passOver(job);
-    job.pods().forEach(pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, refusal));
+  private void passOver(WaitingJob job, NoTurn reason) {
+    waiting.passOver(job, reason, pause.multipliedBy(REVIEWS_IN_SHORTEST_PAUSE));
   }
 
   private void end(Turn turn, String reason) {
     turns.remove(turn);
     yieldsTo.clear();
     turn.end(reason);
+    reviewPauses();
   }
 
   private @Nullable Turn turnOf(PodInfo pod) {

@@ -1,11 +1,13 @@
 package io.berth.resize.plugins.internal.backfill;
 
-import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.search.WaitingJob;
@@ -19,10 +21,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
@@ -46,10 +46,8 @@ final class WaitingOrder {
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
   private final Map<String, Waiter> byUid = new HashMap<>();
   private final Map<Lane, NavigableSet<Waiter>> lanes = new LinkedHashMap<>();
-  /** The pods that are passed over, by the time until which they are. */
-  private final NavigableMap<Instant, List<Waiter>> paused = new TreeMap<>();
-  /** The same time by the UID of a controller, or of a pod. */
-  private final Map<String, Instant> pausedUntil = new HashMap<>();
+  /** By the lane, the UID of the controller, or the single waiter that is paused. */
+  private final Map<Object, Pause> pauses = new LinkedHashMap<>();
   private final Map<String, TakenBack> takenBack = new HashMap<>();
   private boolean lanesOutdated;
 
@@ -59,6 +57,21 @@ final class WaitingOrder {
   private record Waiter(PodInfo pod, Lane lane, Instant created) {}
 
   private record TakenBack(int times, Instant last) {}
+
+  /** The pods that are passed over for one reason. */
+  private static final class Pause {
+    final List<Waiter> waiters = new ArrayList<>();
+    final NoTurn reason;
+    final Instant earliestEnd;
+    Instant end;
+    boolean hasChanged;
+
+    Pause(NoTurn reason, Instant earliestEnd, Instant end) {
+      this.reason = reason;
+      this.earliestEnd = earliestEnd;
+      this.end = end;
+    }
+  }
 
   WaitingOrder(Handle handle, OptionalQueues queues, Duration holdAfter) {
     this.handle = handle;
@@ -112,7 +125,9 @@ final class WaitingOrder {
   private void pauseIfRefusedOften(Waiter waiter) {
     TakenBack refused = takenBack.get(waiter.pod.uid());
     if (refused != null && refused.times > TOLERATED_TAKE_BACKS) {
-      pause(waiter, refused.last.plus(SHORTEST_PAUSE));
+      Instant end = refused.last.plus(SHORTEST_PAUSE);
+      pauses.remove(waiter);
+      pause(waiter, waiter, new Pause(NoTurn.forAWhile(), end, end));
     }
   }
 
@@ -135,14 +150,34 @@ final class WaitingOrder {
         pauseIfRefusedOften(waiter);
       }
     }
-    Map<Instant, List<Waiter>> over = paused.headMap(handle.timers().now(), true);
-    over.forEach((until, waiters) -> waiters.forEach(waiter -> {
-      pausedUntil.remove(kin(waiter.pod), until);
+    for (Object key : List.copyOf(pauses.keySet())) {
+      if (isOver(requireNonNull(pauses.get(key)))) {
+        resume(requireNonNull(pauses.remove(key)));
+      }
+    }
+  }
+
+  private boolean isOver(Pause pause) {
+    if (!pause.hasChanged && pause.reason.hasChanged().getAsBoolean()) {
+      pause.hasChanged = true;
+      pause.end = pause.earliestEnd;
+    }
+    return !handle.timers().now().isBefore(pause.end);
+  }
+
+  private void resume(Pause pause) {
+    for (Waiter waiter : pause.waiters) {
       if (waiter.equals(byUid.get(waiter.pod.uid()))) {
         enterLane(waiter);
       }
-    }));
-    over.clear();
+      if (pause.hasChanged && pause.reason.refusal().hasSameCause(Refusals.of(handle).answer(waiter.pod, Remedy.BACKFILL))) {
+        Refusals.of(handle).withdraw(waiter.pod, Remedy.BACKFILL);
+      }
+    }
+  }
+
+  boolean hasPauses() {
+    return !pauses.isEmpty();
   }
 
   /** A job, and the lane of the pod by which it is first. */
@@ -151,21 +186,26 @@ final class WaitingOrder {
   /** Returns the first job that has waited long enough, is not paused and passes a test of its lane's first pod, or {@code null}. */
   @Nullable First first(BiPredicate<Lane, PodInfo> among) {
     for (Waiter waiter = firstDue(among); waiter != null; waiter = firstDue(among)) {
-      Instant until = pausedUntil.get(kin(waiter.pod));
-      PodInfo latest = handle.pod(waiter.pod.key());
-      WaitingJob job = until != null || latest == null ? null : WaitingJob.of(latest, handle);
+      PodInfo pod = waiter.pod;
+      boolean followsEqual = pauses.containsKey(kin(pod));
+      WaitingJob job = followsEqual ? null : jobOf(pod);
       if (job != null) {
         return new First(job, waiter.lane);
       }
-      pause(waiter, requireNonNullElse(until, endOfPause(waiter)));
+      pause(waiter, followsEqual ? kin(pod) : waiter, new Pause(NoTurn.until(() -> jobOf(pod) != null), Instant.MIN, endOfPause(waiter)));
     }
     return null;
+  }
+
+  private @Nullable WaitingJob jobOf(PodInfo pod) {
+    PodInfo latest = handle.pod(pod.key());
+    return latest == null ? null : WaitingJob.of(latest, handle);
   }
 
   private @Nullable Waiter firstDue(BiPredicate<Lane, PodInfo> among) {
     Instant limit = handle.timers().now().minus(holdAfter);
     return lanes.values().stream().map(NavigableSet::first)
-        .filter(waiter -> !waiter.created.isAfter(limit) && among.test(waiter.lane, waiter.pod))
+        .filter(waiter -> !waiter.created.isAfter(limit) && !pauses.containsKey(waiter.lane) && among.test(waiter.lane, waiter.pod))
         .min(Comparator.comparing(Waiter::pod, this::compareRanks).thenComparing(OLDEST_FIRST)).orElse(null);
   }
 
@@ -180,12 +220,17 @@ final class WaitingOrder {
     return byUid.values().stream().sorted(OLDEST_FIRST).map(Waiter::pod);
   }
 
-  /** Passes over the job and its equals for a quarter of the time that it has waited, within bounds. */
-  void passOver(WaitingJob job) {
-    job.pods().stream().flatMap(pod -> Stream.ofNullable(byUid.get(pod.uid()))).forEach(waiter -> {
-      Instant until = pausedUntil.computeIfAbsent(kin(waiter.pod), kin -> endOfPause(waiter));
-      pause(waiter, until);
-    });
+  /**
+   * Passes over the job and its equals until the reason changes, and at most for a quarter of the time that it has waited, within bounds.
+   *
+   * @param atLeast keeps a reason that changes all the time from costing a search each time
+   */
+  void passOver(WaitingJob job, NoTurn reason, Duration atLeast) {
+    Instant earliestEnd = handle.timers().now().plus(Collections.min(List.of(atLeast, SHORTEST_PAUSE)));
+    job.pods().stream().flatMap(pod -> Stream.ofNullable(byUid.get(pod.uid())))
+        .forEach(
+            waiter -> pause(waiter, reason.forLane() ? waiter.lane : kin(waiter.pod), new Pause(reason, earliestEnd, endOfPause(waiter))));
+    job.pods().forEach(pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, reason.refusal()));
   }
 
   private Instant endOfPause(Waiter waiter) {
@@ -194,9 +239,9 @@ final class WaitingOrder {
     return now.plus(Collections.min(List.of(LONGEST_PAUSE, Collections.max(List.of(SHORTEST_PAUSE, quarter)))));
   }
 
-  private void pause(Waiter waiter, Instant until) {
+  private void pause(Waiter waiter, Object key, Pause ifNone) {
     leaveLane(waiter);
-    paused.computeIfAbsent(until, time -> new ArrayList<>()).add(waiter);
+    pauses.computeIfAbsent(key, unused -> ifNone).waiters.add(waiter);
   }
 
   private static String kin(PodInfo pod) {
@@ -208,6 +253,6 @@ final class WaitingOrder {
   Instant nextChange() {
     Instant now = handle.timers().now();
     Stream<Instant> due = lanes.values().stream().map(lane -> lane.first().created.plus(holdAfter)).filter(now::isBefore);
-    return Stream.concat(due, paused.keySet().stream().limit(1)).min(Comparator.naturalOrder()).orElse(Instant.MAX);
+    return Stream.concat(due, pauses.values().stream().map(pause -> pause.end)).min(Comparator.naturalOrder()).orElse(Instant.MAX);
   }
 }

@@ -38,7 +38,7 @@ public final class PreemptionDelays {
     if (!end.isAfter(handle.timers().now())) {
       return PreemptionEligibility.ELIGIBLE;
     }
-    remedies.refuseForNow(pod, PreemptionRefusals.delayed(GroupObjects.DELAY_FIELD, end));
+    remedies.refuseForNow(pod, PreemptionRefusals.delayed(end));
     return new PreemptionEligibility.NotEligible("the job's preemption delay lasts until " + end, QueueCapacity.NAME);
   }
 

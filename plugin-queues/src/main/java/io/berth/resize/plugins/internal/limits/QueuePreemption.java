@@ -61,6 +61,9 @@ public final class QueuePreemption implements QueueVictims.Search {
 
   /** Searches in a task of its own. The job counts on the lower priorities of its queue that are leaving, however long they take. */
   Optional<Choice> find(WaitingJob job, PodInfo member, Instant horizon, @Nullable DisruptionBudgets budgets, StepBudget steps) {
+    if (job.isHopeless(handle, steps)) {
+      return Optional.empty();
+    }
     Map<String, PodInfo> leaving = new LinkedHashMap<>();
     Remedies.leavingSoon(handle).forEach(pod -> leaving.put(pod.uid(), pod));
     queues.lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
@@ -93,6 +96,9 @@ public final class QueuePreemption implements QueueVictims.Search {
     }
     StepBudget steps = StepBudget.ofTask(queues);
     var job = WaitingJob.ofGang(gang, members, core);
+    if (job.isHopeless(handle, steps)) {
+      return Optional.empty();
+    }
     Inventory inventory = newInventory(job.head(), handle.planning().currentSnapshot(), budgets, steps);
     return search(inventory, job, possible, new PlanningTrials(inventory, job, leaving, steps), steps).map(choice -> {
       Set<String> nodes = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());

@@ -27,6 +27,7 @@ import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.reasons.EvictionOutlook;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.StepBudget;
@@ -78,6 +79,18 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
     /** Drops the pod's last answer. */
     void askAgain(PodInfo pod);
+
+    /** Returns {@code null} for a job that may not ask for a reclaim. */
+    @Nullable LiftedReclaim lifted(WaitingJob job, StepBudget steps);
+  }
+
+  /** The part of the {@link LiftedSearches} that reclaims. */
+  public interface LiftedReclaim {
+    /** As {@link EvictionOutlook.Searches#refusalAt}. */
+    @Nullable Refusal refusalAt(Instant time);
+
+    /** Returns the preemptible pods of the queues that the job may take from. */
+    List<PodInfo> podsOfGivers();
   }
 
   /** The waiting pods that could reclaim what a winner gets. */
@@ -151,7 +164,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return gang == null || !pod.nodeName().isEmpty() ? List.of(pod) : gang.pending();
   }
 
-  private boolean hasVictims(PodInfo pod) {
+  boolean hasVictims(PodInfo pod) {
     return !pod.isSystemCritical() && queues.placed().hasBelow(queues.job(pod).membership().queue(), queues.priority(pod));
   }
 
@@ -260,13 +273,23 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Searches among the pods of the job's queue that have a lower priority than this member. */
   Optional<Choice> searchInQueue(WaitingJob job, PodInfo member, StepBudget steps) {
-    return preemption.find(job, member, Instant.MIN, budgets, steps);
+    return searchInQueue(job, member, Instant.MIN, steps);
+  }
+
+  Optional<Choice> searchInQueue(WaitingJob job, PodInfo member, Instant horizon, StepBudget steps) {
+    return preemption.find(job, member, horizon, budgets, steps);
+  }
+
+  /** Returns the searches that check the refusals of a pod which waits for room. */
+  public Optional<EvictionOutlook.Searches> liftedSearches(PodInfo pod) {
+    return Optional.ofNullable(WaitingJob.of(pod, handle)).map(job -> new LiftedSearches(handle, this, reclaiming, job));
   }
 
   /** Returns the rule for a new job, if a minimum run time in its queue ends while it may wait. */
   private Optional<CheaperVictims> waitForMoreVictims(PodInfo member, StepBudget steps) {
     ToIntFunction<Instant> possible = horizon -> QueuePreemption.possibleVictims(member, horizon, handle, steps).size();
-    return CheaperVictims.of(member, queues, handle).filter(rule -> possible.applyAsInt(rule.deadline()) > possible.applyAsInt(Instant.MIN));
+    return CheaperVictims.of(member, queues, handle)
+        .filter(rule -> possible.applyAsInt(rule.deadline()) > possible.applyAsInt(Instant.MIN));
   }
 
   /** Returns a refusal if the job should wait for cheaper victims, or if an owner would take its room. */

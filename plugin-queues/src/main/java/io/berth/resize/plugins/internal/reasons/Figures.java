@@ -7,6 +7,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Amounts and times as sentences have them. */
@@ -42,6 +43,12 @@ final class Figures {
 
   private static String plain(BigDecimal number) {
     return number.setScale(3, RoundingMode.HALF_UP).stripTrailingZeros().toPlainString();
+  }
+
+  /** Returns text such as {@code node a} or {@code nodes a, b and 3 more}. */
+  static String nodes(List<String> names, int most) {
+    return (names.size() == 1 ? "node " : "nodes ") + String.join(", ", names.subList(0, Math.min(most, names.size())))
+        + (names.size() > most ? " and " + (names.size() - most) + " more" : "");
   }
 
   static String time(Instant time) {

@@ -1,9 +1,7 @@
 package io.berth.resize.plugins.internal.reasons;
 
-import io.berth.framework.Snapshot;
-import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.model.NodeInfo;
-import io.berth.resize.plugins.internal.accounting.NodeNeeds;
+import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
@@ -11,7 +9,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The room for the equal pods of one job, by arithmetic on GPUs, CPU and memory. A <em>slot</em> is room for one such pod. For example, two
@@ -30,8 +27,13 @@ final class FreeRoom {
    *
    * @param each the demand of one pod
    * @param topology the labels in which their nodes must be equal
+   * @param domain the values of these labels, if running members have decided them
    */
-  record Job(NodeNeeds needs, NodeConfinement.@Nullable Rule pool, QueueAmounts each, int pods, List<String> topology) {
+  record Job(PodNeeds needs, QueueAmounts each, int pods, List<String> topology, List<String> domain) {
+    boolean isInDomain(NodeInfo node) {
+      return domain.isEmpty() || domain.equals(topology.stream().map(node.labels()::get).toList());
+    }
+
     QueueResource scarce() {
       return Figures.scarcest(each);
     }
@@ -39,19 +41,14 @@ final class FreeRoom {
     BigDecimal total() {
       return each.get(scarce()).multiply(BigDecimal.valueOf(pods));
     }
-
-    boolean isInPool(NodeInfo node) {
-      return pool == null || pool.allows(node.labels());
-    }
   }
 
-  /** A node whose labels and taints admit the job. */
   record Node(NodeInfo info, QueueAmounts offered, QueueAmounts free) {}
 
-  FreeRoom(Job job, Snapshot snapshot, NodeAmounts amounts) {
+  /** Counts on these nodes, which suit the job and have some of its scarcest resource free. */
+  FreeRoom(Job job, List<Node> nodes) {
     this.job = job;
-    nodes = snapshot.nodes().stream().filter(node -> job.isInPool(node) && job.needs.areAllowedOn(node) && !node.unschedulable())
-        .map(amounts::roomOn).toList();
+    this.nodes = nodes;
   }
 
   Job job() {
@@ -86,10 +83,10 @@ final class FreeRoom {
         .values().stream().reduce(0, Math::max);
   }
 
-  /** Returns the free amount of the job's scarcest resource, on the nodes that are large enough for it. */
+  /** Returns the free amount of the job's scarcest resource. */
   BigDecimal free() {
-    return nodes.stream().filter(node -> slots(node.offered) > 0).map(node -> node.free.get(job.scarce()).max(BigDecimal.ZERO))
-        .reduce(BigDecimal.ZERO, BigDecimal::add);
+    QueueResource scarce = job.scarce();
+    return nodes.stream().map(node -> node.free.get(scarce)).reduce(BigDecimal.ZERO, BigDecimal::add);
   }
 
   BigDecimal most(Function<Node, BigDecimal> amount) {

@@ -6,23 +6,26 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomHold;
-import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
-import io.berth.resize.plugins.internal.accounting.NodeNeeds;
+import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
+import io.berth.resize.plugins.internal.emptycluster.Verdict;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -39,10 +42,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out why a cycle has found no node. Upstream's "Insufficient nvidia.com/gpu" is the same for a pod that is too large, for a full
- * cluster, and for GPUs that are scattered or held. The survey tells these apart by counting {@link FreeRoom}, and runs no trial.
+ * cluster, and for GPUs that are scattered or held. The survey tells these apart by counting {@link FreeRoom} on the nodes
+ * that the filters accept. If that explains nothing, it says nothing.
  *
  * <ol>
- *   <li>Would the job fit if the nodes were empty?
+ *   <li>Would the job fit the {@link EmptyCluster}?
  *   <li>Have only plugins rejected it that do not count room?
  *   <li>If too little is free: is that so in all, or only on single nodes, or only for another resource?
  *   <li>If enough is free: is it held for another job?
@@ -59,18 +63,22 @@ public final class PlacementSurvey implements Refusals.Survey {
       QueueCapacity.NAME, FairShare.NAME, Backfill.NAME, PLANS, PodGroupSource.GANG_SCHEDULING);
 
   private final Handle handle;
+  private final EmptyCluster emptyCluster;
+  private final Refusals refusals;
+  private final IdentityHashMap<Verdict, Refusal> ofHopeless = new IdentityHashMap<>();
   private final Map<FreeRoom.Job, Finding> findings = new HashMap<>();
   /** By the identity of a gang's core, since its members fail in a row. */
-  private final IdentityHashMap<List<PodInfo>, FreeRoom.Job> gangs = new IdentityHashMap<>();
+  private final IdentityHashMap<List<PodInfo>, Finding> gangs = new IdentityHashMap<>();
   private final IdentityHashMap<List<PodInfo>, Optional<Refusal>> heldAgainstGangs = new IdentityHashMap<>();
   private long snapshotVersion = -1;
   private Instant surveyedAt = Instant.MIN;
   private NodeAmounts amounts = new NodeAmounts(null);
   private @Nullable SchedulerQueues queues;
+  private @Nullable EvictionOutlook outlook;
   private Function<PodInfo, @Nullable Hold> holdInQueue = pod -> null;
 
-  /** The part of a survey that equal jobs share: why they can never run, or else why too little is free. */
-  private record Finding(FreeRoom room, @Nullable Refusal never, @Nullable Refusal shortage) {
+  /** The part of a survey that equal jobs share. */
+  private record Finding(FreeRoom room, @Nullable Refusal shortage) {
     boolean isFull() {
       return shortage != null && shortage.kind() == RefusalKind.CLUSTER_FULL;
     }
@@ -78,7 +86,16 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   private PlacementSurvey(Handle handle) {
     this.handle = handle;
-    Refusals.of(handle).setSurvey(this);
+    refusals = Refusals.of(handle);
+    refusals.setSurvey(this);
+    emptyCluster = EmptyCluster.of(handle);
+    var review = new Batch(handle, Duration.ofSeconds(1), unused -> reviewHopelessPods());
+    emptyCluster.onChange(() -> {
+      if (!ofHopeless.isEmpty()) {
+        ofHopeless.clear();
+        review.addAll();
+      }
+    });
     HeldRoom.of(handle).onChange(this::holdChanged);
   }
 
@@ -88,10 +105,52 @@ public final class PlacementSurvey implements Refusals.Survey {
     return profile.shared(PlacementSurvey.class, () -> new PlacementSurvey(profile));
   }
 
-  public void use(SchedulerQueues all, Function<PodInfo, @Nullable Hold> holds) {
-    queues = all;
-    amounts = new NodeAmounts(all);
-    holdInQueue = holds;
+  public void use(SchedulerQueues all, Function<PodInfo, @Nullable Hold> holds,
+      Function<PodInfo, Optional<EvictionOutlook.Searches>> searches) {
+    if (queues == null) {
+      queues = all;
+      amounts = new NodeAmounts(all);
+      all.subscribe(amounts);
+      holdInQueue = holds;
+      outlook = new EvictionOutlook(handle, searches);
+    }
+  }
+
+  /** No event may wake such a pod when its cause ends, because another filter has rejected it first, or a limit holds it. */
+  private void reviewHopelessPods() {
+    for (PodWait wait : handle.podWaits()) {
+      Refusal told = refusals.answer(wait.pod(), Remedy.PLACEMENT);
+      if (told != null && told.kind().isHopeless() && !told.hasSameCause(whyHopeless(wait.pod()))) {
+        refusals.withdraw(wait.pod(), Remedy.PLACEMENT);
+        handle.activate(wait.pod());
+      }
+    }
+  }
+
+  private @Nullable Refusal whyHopeless(PodInfo pod) {
+    return emptyCluster.ofJob(pod) instanceof Verdict.Hopeless verdict
+        ? ofHopeless.computeIfAbsent(verdict,
+            unused -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts)
+                .refusal())
+        : null;
+  }
+
+  /** A pod that a limit holds has no cycle that would tell it that it can never run. */
+  @Override
+  public void check(PodInfo pod) {
+    Hold hold = holdInQueue.apply(pod);
+    Refusal hopeless = hold != null && hold.isOverBound() ? whyHopeless(pod) : null;
+    if (hopeless != null) {
+      refusals.record(pod, Remedy.PLACEMENT, hopeless);
+    } else if (outlook != null) {
+      Optional.ofNullable(outlook.check(pod, refusals.lastAnswers(pod, Remedy.RECLAIM, Remedy.PREEMPTION)))
+          .ifPresent(correction -> refusals.correct(pod, correction));
+    }
+  }
+
+  @Override
+  public Refusal unchecked(Refusal answer) {
+    return EvictionOutlook.hedged(answer);
   }
 
   private void holdChanged(RoomHold hold, boolean inForce) {
@@ -102,9 +161,9 @@ public final class PlacementSurvey implements Refusals.Survey {
     PodInfo winner = hold.arriving().get(0).pod();
     Reservation reservation = inForce ? handle.room().reservationOf(winner) : null;
     if (reservation == null) {
-      Refusals.of(handle).withdraw(winner, Remedy.EVICTION);
+      refusals.withdraw(winner, Remedy.EVICTION);
     } else {
-      Refusals.of(handle).record(winner, Remedy.EVICTION, HeldRoomRefusals.comingFree(reservation.request()));
+      refusals.record(winner, Remedy.EVICTION, HeldRoomRefusals.comingFree(reservation.request()));
     }
   }
 
@@ -127,15 +186,16 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (pod.resizeDeferred()) {
       return PlacementRefusals.ofResize(pod, snapshot.node(pod.nodeName()));
     }
-    Finding finding = find(pod, snapshot);
-    if (finding.never != null) {
-      return finding.never;
+    Refusal hopeless = whyHopeless(pod);
+    if (hopeless != null) {
+      return hopeless;
     }
     List<String> others = rejectedBy.stream().filter(name -> !COUNTING_ROOM.contains(name) && !EXPLAINED.contains(name)).sorted().toList();
     boolean lacksRoom = !Collections.disjoint(rejectedBy, COUNTING_ROOM);
     if (!others.isEmpty() && !lacksRoom) {
       return PlacementRefusals.filtered(others);
     }
+    Finding finding = find(pod, snapshot);
     Refusal ofRoom = finding.shortage != null ? finding.shortage : heldAgainstJob(pod, finding.room);
     if (ofRoom != null) {
       return ofRoom;
@@ -143,10 +203,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (rejectedBy.contains(PLANS)) {
       return HeldRoomRefusals.FOR_PLAN;
     }
-    if (!others.isEmpty()) {
-      return PlacementRefusals.filtered(others);
-    }
-    return lacksRoom ? PlacementRefusals.lacksSomethingElse(finding.room.job()) : Refusal.NOT_NEEDED;
+    return others.isEmpty() ? Refusal.NOT_NEEDED : PlacementRefusals.filtered(others);
   }
 
   /**
@@ -168,27 +225,34 @@ public final class PlacementSurvey implements Refusals.Survey {
   private Finding find(PodInfo pod, Snapshot snapshot) {
     dropOutdated(snapshot);
     PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
-    FreeRoom.Job job = gang == null || gang.missingCore().isEmpty()
-        ? jobOf(List.of(pod), List.of())
-        : gangs.computeIfAbsent(gang.missingCore(), core -> jobOf(core, gang.root().requiredKeys()));
-    return findings.computeIfAbsent(job, unused -> {
-      var room = new FreeRoom(job, snapshot, amounts);
-      Refusal never = PlacementRefusals.never(room, snapshot.nodes());
-      return new Finding(room, never, never == null ? PlacementRefusals.shortage(room) : null);
+    List<PodInfo> core = gang == null ? List.of() : gang.missingCore();
+    return core.isEmpty() ? find(List.of(pod), gang, snapshot) : gangs.computeIfAbsent(core, unused -> find(core, gang, snapshot));
+  }
+
+  private Finding find(List<PodInfo> pods, @Nullable PodGroupState gang, Snapshot snapshot) {
+    PodInfo largest = Collections.max(pods, Comparator.comparing(amounts::of,
+        Comparator.comparing((QueueAmounts each) -> each.get(QueueResource.GPU)).thenComparing(each -> each.get(QueueResource.CPU))));
+    return findings.computeIfAbsent(jobOf(largest, pods, gang, snapshot), job -> {
+      List<NodeInfo> withRoom = job.each().isZero() ? snapshot.nodes() : amounts.withFree(job.scarce(), snapshot);
+      List<NodeInfo> suitable = emptyCluster.suitable(largest, withRoom.stream().filter(job::isInDomain).toList());
+      var room = new FreeRoom(job, suitable.stream().filter(job.needs()::isInPool).map(amounts::roomOn).toList());
+      return new Finding(room, job.each().isZero() ? null : PlacementRefusals.shortage(room));
     });
   }
 
-  private FreeRoom.Job jobOf(List<PodInfo> pods, List<String> topology) {
-    PodInfo largest = Collections.max(pods, Comparator.comparing(amounts::of,
-        Comparator.comparing((QueueAmounts each) -> each.get(QueueResource.GPU)).thenComparing(each -> each.get(QueueResource.CPU))));
+  private FreeRoom.Job jobOf(PodInfo largest, List<PodInfo> pods, @Nullable PodGroupState gang, Snapshot snapshot) {
     QueueAmounts each = amounts.of(largest);
-    NodeNeeds needs = NodeNeeds.of(largest);
-    List<PodInfo> equal = pods.stream().filter(pod -> amounts.of(pod).equals(each) && NodeNeeds.of(pod).affinity().equals(needs.affinity()))
-        .toList();
+    List<PodInfo> equal =
+        pods.stream().filter(pod -> amounts.of(pod).equals(each) && pod.requiredNodeAffinity().equals(largest.requiredNodeAffinity()))
+            .toList();
     BigDecimal gpus = each.get(QueueResource.GPU);
     boolean shareClaim = queues != null && equal.size() > 1 && gpus.signum() > 0
         && queues.demandOf(equal).get(QueueResource.GPU).compareTo(gpus) == 0;
-    return new FreeRoom.Job(needs, NodeConfinement.of(handle).ruleFor(largest), each, shareClaim ? 1 : equal.size(), topology);
+    List<String> topology = gang == null ? List.of() : gang.root().requiredKeys();
+    List<String> domain = gang == null || topology.isEmpty() ? List.of() : gang.placed().stream()
+        .flatMap(member -> Stream.ofNullable(snapshot.node(member.nodeName()))).filter(node -> node.labels().keySet().containsAll(topology))
+        .limit(1).flatMap(node -> topology.stream().map(node.labels()::get)).toList();
+    return new FreeRoom.Job(emptyCluster.needsOf(largest), each, shareClaim ? 1 : equal.size(), topology, domain);
   }
 
   private @Nullable Refusal heldAgainstJob(PodInfo pod, FreeRoom room) {
@@ -204,15 +268,16 @@ public final class PlacementSurvey implements Refusals.Survey {
     room.nodes().stream().filter(node -> room.slots(node.free()) > 0).map(node -> node.info().name())
         .forEach(node -> holdOn(node, pod).ifPresent(refusal -> byNode.put(node, refusal)));
     int open = room.inBestDomain(node -> byNode.containsKey(node.info().name()) ? 0 : room.slots(node.free()));
-    return open < room.job().pods() ? byNode.values().iterator().next() : null;
+    return open < room.job().pods() ? byNode.values().stream().findFirst().orElse(null) : null;
   }
 
   private Optional<Refusal> holdOn(String node, PodInfo pod) {
     HeldRoom held = HeldRoom.of(handle);
     Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node).stream()
         .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()));
-    return Stream.concat(held.requestsOn(node, pod, false).stream(), held.jobsOn(node, pod).stream()).findFirst()
+    return held.requestsOn(node, pod, false).stream().findFirst()
         .map(hold -> hold.plugin().equals(PLANS) ? HeldRoomRefusals.FOR_PLAN : HeldRoomRefusals.of(hold, pod))
-        .or(() -> nominated.findFirst().map(winner -> HeldRoomRefusals.forWinner(winner, pod)));
+        .or(() -> nominated.findFirst().map(winner -> HeldRoomRefusals.forWinner(winner, pod)))
+        .or(() -> held.jobsOn(node, pod).stream().findFirst().map(hold -> HeldRoomRefusals.of(hold, pod)));
   }
 }

@@ -7,6 +7,8 @@ import java.time.Instant;
 
 /** The refusals of a preemption within a queue, and those that apply to every eviction. */
 public final class PreemptionRefusals {
+  static final String DELAY = "preemptionDelay";
+
   public static final Refusal DEVICES_COMING_FREE = Refusal.of(RefusalKind.ROOM_COMING_FREE, "claims",
       "No pod is evicted for the job yet, because the devices of ended pods are being released.")
       .withClause("the devices of ended pods are being released");
@@ -19,13 +21,13 @@ public final class PreemptionRefusals {
   public static Refusal minRuntime(Instant until) {
     return Refusal.of(RefusalKind.VICTIMS_PROTECTED, "preemptMinRuntime",
         "The job can preempt from " + Figures.time(until)
-            + ", when the minimum run time of a job with a lower priority ends, if that makes enough room.")
+            + ", when the minimum run time of a job with a lower priority ends.")
         .endingAt(until);
   }
 
-  public static Refusal delayed(String setting, Instant until) {
-    return Refusal.of(RefusalKind.EVICTIONS_DELAYED, setting,
-        "The job can evict other pods from " + Figures.time(until) + ", when its own " + setting + " ends.").endingAt(until);
+  public static Refusal delayed(Instant until) {
+    return Refusal.of(RefusalKind.EVICTIONS_DELAYED, DELAY,
+        "The job can evict other pods from " + Figures.time(until) + ", when its own " + DELAY + " ends.").endingAt(until);
   }
 
   public static Refusal cheaperVictims(Instant until) {

@@ -8,8 +8,10 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.fairshare.internal.ShareExcess;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
 import java.time.Instant;
 import java.util.Collection;
@@ -28,7 +30,8 @@ public final class ReclaimRefusals {
   public static final Refusal NO_GIVER = noVictims("no other queue has preemptible pods above its share");
   public static final Refusal TOO_FEW_MEMBERS = noVictims("too few of its pods wait");
   public static final Refusal NO_PLACEMENT = noVictims("it has no placement");
-  private static final String NO_ROOM = "the allowed evictions make room on no node";
+  public static final Refusal NO_ROOM = noVictims("the allowed evictions make room on no node");
+
   private static final Comparator<Obstacle> DECIDING_FIRST = Comparator.comparing(Obstacle::kind)
       .thenComparing(obstacle -> requireNonNullElse(obstacle.until(), Instant.MAX)).thenComparing(Obstacle::subject);
 
@@ -39,8 +42,12 @@ public final class ReclaimRefusals {
         .withClause(clause);
   }
 
-  public static Refusal of(ShareExcess excess) {
+  /** A queue that stays within its quota lacks its share only because the cluster is too small, so a higher quota would not help it. */
+  public static Refusal of(ShareExcess excess, @Nullable QueueInfo queue) {
     QueueResource resource = excess.resource();
+    if (!excess.nonPreemptible() && queue != null && !QuotaStanding.isAbove(queue, resource, excess.used().add(excess.demand()))) {
+      return new Refusal(RefusalKind.NO_VICTIMS, Refusal.SHARE, null, noVictims(excess.toString()).sentence(), excess.toString());
+    }
     String use = "Queue " + excess.queue() + " uses " + Figures.amount(resource, excess.used());
     String more = ", and " + Figures.number(resource, excess.demand()) + " more would exceed its ";
     String bound = Figures.number(resource, excess.bound());
@@ -55,11 +62,11 @@ public final class ReclaimRefusals {
   /** Returns the refusal of a search that has found too few victims. The deciding obstacle gives the kind, the subject and the end. */
   public static Refusal noRoom(String queue, QueueAmounts demand, Collection<Obstacle> obstacles) {
     if (obstacles.isEmpty()) {
-      return noVictims(NO_ROOM);
+      return NO_ROOM;
     }
     Obstacle first = Collections.min(obstacles, DECIDING_FIRST);
     String sentence = "Queue " + queue + " " + predicate(first, demand.isZero() ? "room" : Figures.amount(demand));
-    return new Refusal(first.kind(), first.subject(), first.until(), sentence, NO_ROOM + inWords(obstacles));
+    return new Refusal(first.kind(), first.subject(), first.until(), sentence, NO_ROOM.clause() + inWords(obstacles));
   }
 
   /** Returns the refusal of a search that has not tried all choices. The end of a protection still says most about the wait. */

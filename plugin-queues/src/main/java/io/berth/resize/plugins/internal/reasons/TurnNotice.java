@@ -45,8 +45,6 @@ public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   /** Returns text such as {@code room is held for this job on nodes a, b; it can start by 2026-05-01T12:30:00Z}. */
   @Override
   public String toString() {
-    return HELD_ON + (nodes.size() == 1 ? "node " : "nodes ") + String.join(", ", nodes.subList(0, Math.min(NAMED_NODES, nodes.size())))
-        + (nodes.size() > NAMED_NODES ? " and " + (nodes.size() - NAMED_NODES) + " more" : "")
-        + start.map(time -> "; it can start by " + time).orElse("");
+    return HELD_ON + Figures.nodes(nodes, NAMED_NODES) + start.map(time -> "; it can start by " + time).orElse("");
   }
 }

@@ -1,17 +1,32 @@
 package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.disruption.JobHold;
+import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.model.PodInfo;
+import java.util.List;
 import java.util.Optional;
 
 /** The answers of backfill. */
 public final class TurnRefusals {
-  public static final Refusal NO_ROOM_COMES_FREE = Refusal.of(RefusalKind.PASSED_OVER, "",
-      "The job is passed over, because it needs the room of pods that do not end, such as notebooks or servers;"
-          + " stop one of them, or request less.");
+  private static final int NAMED_NODES = 3;
 
   private TurnRefusals() {}
+
+  /** Returns the answer to a job that needs the room of these pods, whose end is not expected. Without any, the cause is another one. */
+  public static Refusal passedOver(List<PodInfo> inTheWay) {
+    if (inTheWay.isEmpty()) {
+      return Refusal.NOT_NEEDED;
+    }
+    String nodes = Figures.nodes(inTheWay.stream().map(PodInfo::nodeName).distinct().sorted().toList(), NAMED_NODES);
+    boolean areServices =
+        inTheWay.stream().anyMatch(pod -> !pod.terminating() && (LongRunning.restartsAlways(pod) || LongRunning.isSession(pod)));
+    String pods = areServices
+        ? "pods that do not end, such as notebooks or servers; stop those on " + nodes
+        : "pods that have not ended in time; wait for those on " + nodes;
+    return Refusal.of(RefusalKind.PASSED_OVER, "", "The job is passed over, because it needs the room of " + pods + ", or request less.");
+  }
 
   /** Returns the answer to the job whose turn it is. */
   public static Refusal ownTurn(JobHold hold) {

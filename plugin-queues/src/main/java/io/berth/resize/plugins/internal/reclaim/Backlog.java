@@ -17,19 +17,25 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
+import io.berth.resize.plugins.internal.search.StepBudget;
+import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The pods that may want a reclaim, because no node or no ancestor queue has room. Their answers are in the {@link Refusals}. */
@@ -128,6 +134,16 @@ public final class Backlog implements Remedies.Reclaiming {
   public void askAgain(PodInfo pod) {
     ask(entry(pod).pod);
     shared.ticker.request();
+  }
+
+  @Override
+  public Remedies.@Nullable LiftedReclaim lifted(WaitingJob job, StepBudget steps) {
+    QueuePod head = queues.counted(job.head());
+    Stream<QueuePod> siblings = head == null || queues.accounting().minMember(head) == 1 ? Stream.empty()
+        : queues.accounting().members(head).stream().filter(member -> !member.placed());
+    Deque<Asker> askers = Stream.concat(job.core().stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))), siblings).distinct()
+        .flatMap(counted -> askerInItsQueue(counted).stream()).collect(Collectors.toCollection(ArrayDeque::new));
+    return askers.isEmpty() ? null : new LiftedAttempts(shared, AskingJob.takeFirst(askers, queues, handle.podGroups()), steps);
   }
 
   @Override

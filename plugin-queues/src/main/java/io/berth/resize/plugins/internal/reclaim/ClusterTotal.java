@@ -8,7 +8,6 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAmounts;
-import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import java.math.BigDecimal;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The resources that queues share: those of ready, uncordoned nodes, minus the pods on them that have no queue. */
@@ -48,17 +46,6 @@ final class ClusterTotal {
   /** Returns whether the node's resources are part of the total. */
   boolean includes(String node) {
     return ready.containsKey(node);
-  }
-
-  /** Returns what a node offers to queues, together with the devices that are local to no node. */
-  QueueAmounts offeredBy(String node) {
-    return byNode.getOrDefault(node, QueueAmounts.ZERO).plus(byNode.getOrDefault(GpuPool.NO_NODE, QueueAmounts.ZERO));
-  }
-
-  boolean couldHold(String node, QueueAmounts demand) {
-    QueueAmounts left = offeredBy(node).minus(demand);
-    return includes(node)
-        && Stream.of(QueueResource.values()).allMatch(resource -> demand.get(resource).signum() == 0 || left.get(resource).signum() >= 0);
   }
 
   /** Returns whether the node has joined or left the total of a pool. */

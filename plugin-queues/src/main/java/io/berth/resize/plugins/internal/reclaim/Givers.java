@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import io.berth.framework.Handle;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
@@ -9,6 +10,7 @@ import io.berth.resize.plugins.internal.search.Inventory;
 import io.berth.resize.plugins.internal.search.LostWork;
 import io.berth.resize.plugins.internal.search.PricedUnit;
 import io.berth.resize.plugins.internal.search.RunningPod;
+import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,10 +52,15 @@ final class Givers {
    */
   record Entry(PricedUnit unit, Instant started, Duration earned, Instant firstReclaim) {}
 
-  Givers(SharedFairShare shared, Inventory inventory) {
+  private Givers(SharedFairShare shared, Inventory inventory) {
     this.shared = shared;
     this.queues = shared.queues;
     this.inventory = inventory;
+  }
+
+  /** Returns the givers as the plugins of this profile see them. */
+  static Givers seenBy(Handle profile, SharedFairShare shared, StepBudget steps) {
+    return new Givers(shared, new Inventory(profile, profile.planning().currentSnapshot(), shared.budgets, shared.budgetPurpose(), steps));
   }
 
   /** Returns the queues that run preemptible pods and may give them up, with stand-ins for placeholders and orphans. */
@@ -91,7 +98,7 @@ final class Givers {
   Stock of(QueueShare queue, boolean forLoan) {
     String name = queue.equals(ReclaimCheck.PLACEHOLDERS) ? RunningPod.NO_QUEUE : queue.name();
     return stocks.computeIfAbsent(new Section(name, forLoan), unused -> {
-      List<PodInfo> all = podsOf(name);
+      List<PodInfo> all = podsOf(queue);
       List<PodInfo> affordable = forLoan ? all.stream().filter(this::losesLittle).toList() : all;
       List<Entry> own = inventory.unitsOf(affordable).stream().filter(unit -> unit.queue().equals(name))
           .map(unit -> entries.computeIfAbsent(unit, this::read)).sorted(Comparator.comparing(Entry::started)).toList();
@@ -99,10 +106,10 @@ final class Givers {
     });
   }
 
-  private List<PodInfo> podsOf(String queue) {
-    return queue.equals(RunningPod.NO_QUEUE)
+  List<PodInfo> podsOf(QueueShare queue) {
+    return queue.equals(ReclaimCheck.PLACEHOLDERS)
         ? inventory.snapshot().nodes().stream().flatMap(node -> node.pods().stream()).filter(this::isPlaceholder).toList()
-        : queues.placed().in(queue, true).map(queues::info).toList();
+        : queues.placed().in(queue.name(), true).map(queues::info).toList();
   }
 
   /** A pod that an earlier reclaim failed to evict is a last resort. A plain server earns no protection, since it loses no more next time. */

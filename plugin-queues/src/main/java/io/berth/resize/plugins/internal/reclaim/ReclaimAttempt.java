@@ -43,8 +43,18 @@ final class ReclaimAttempt {
   private final Givers givers;
   private final StartingJobs starting;
   private final AskingJob job;
-  private final Instant horizon;
+  private final Lifted lifted;
   private final StepBudget steps;
+
+  /**
+   * The rules that an attempt ignores.
+   *
+   * @param horizon the time up to which minimum run times count as over
+   * @param rulesOfJob whether the job may evict despite its preemption policy, its delay, and the plugins' rules for preemptors
+   */
+  record Lifted(Instant horizon, boolean rulesOfJob) {
+    static final Lifted NOTHING = new Lifted(Instant.MIN, false);
+  }
 
   /** The result of an attempt. */
   sealed interface Outcome {}
@@ -67,19 +77,19 @@ final class ReclaimAttempt {
     }
   }
 
-  ReclaimAttempt(SharedFairShare shared, Givers givers, StartingJobs starting, AskingJob job, Instant horizon, StepBudget steps) {
+  ReclaimAttempt(SharedFairShare shared, Givers givers, StartingJobs starting, AskingJob job, Lifted lifted, StepBudget steps) {
     this.shared = shared;
     this.queues = shared.queues;
     this.givers = givers;
     this.starting = starting;
     this.job = job;
-    this.horizon = horizon;
+    this.lifted = lifted;
     this.steps = steps;
   }
 
   /** Returns an attempt that ignores the minimum run times which end by this time. It spends the same budget. */
   ReclaimAttempt lookingAheadTo(Instant time) {
-    return new ReclaimAttempt(shared, givers, starting, job, time, steps);
+    return new ReclaimAttempt(shared, givers, starting, job, new Lifted(time, false), steps);
   }
 
   Outcome run() {
@@ -129,8 +139,8 @@ final class ReclaimAttempt {
   /** A job that a bound holds preempts only with {@code preemptAtLimit}. */
   private boolean mayPreempt(Asker lowest) {
     PodInfo pod = lowest.pod();
-    return !lowest.isResize() && lowest.hasLowerPriorities(queues) && !pod.neverPreempts()
-        && job.core().stream().anyMatch(member -> shared.backlog.hasTriedToPreempt(member.pod()))
+    return !lowest.isResize() && lowest.hasLowerPriorities(queues)
+        && (lifted.rulesOfJob || (!pod.neverPreempts() && job.core().stream().map(Asker::pod).anyMatch(shared.backlog::hasTriedToPreempt)))
         && (shared.limits.preemption().hasVictims(pod) || shared.limits.gangs().hold(pod, lowest.counted()) == null);
   }
 
@@ -143,11 +153,11 @@ final class ReclaimAttempt {
   }
 
   private List<PricedUnit> ownUnits(Asker lowest) {
-    if (lowest.handle().room().victimRules(EvictionCause.PREEMPTION, lowest.pod())
+    if (!lifted.rulesOfJob && lowest.handle().room().victimRules(EvictionCause.PREEMPTION, lowest.pod())
         .mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       return List.of();
     }
-    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest.pod(), horizon, lowest.handle(), steps);
+    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest.pod(), lifted.horizon, lowest.handle(), steps);
     return givers.inventory.unitsWithin(possible.stream().filter(pod -> !shared.reclaims.failedToEvict(pod)).toList()).stream()
         .filter(unit -> unit.queue().equals(job.first().queue().name())).toList();
   }
@@ -162,10 +172,13 @@ final class ReclaimAttempt {
   private @Nullable Refusal entryRefusal(ReclaimCheck check) {
     Refusal ofFirst = refusalOf(job.first());
     ShareExcess excess = ofFirst == null ? check.excess() : null;
-    return excess == null ? ofFirst : ReclaimRefusals.of(excess);
+    return excess == null ? ofFirst : ReclaimRefusals.of(excess, queues.accounting().tree().queue(excess.queue()));
   }
 
   private @Nullable Refusal refusalOf(Asker member) {
+    if (lifted.rulesOfJob) {
+      return null;
+    }
     if (member.pod().neverPreempts()) {
       return ReclaimRefusals.NEVER_PREEMPTS;
     }
@@ -185,7 +198,7 @@ final class ReclaimAttempt {
       return new Refused(atEntry.get());
     }
     steps.spend(shared.shares.byName().size());
-    var offer = new ReclaimOffer(shared, givers, job.first(), atBest, horizon);
+    var offer = new ReclaimOffer(shared, givers, job.first(), atBest, lifted.horizon);
     offer.firstEnd().ifPresent(this::retryAt);
     var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, steps);
     List<PricedUnit> units = offer.units();
@@ -195,6 +208,9 @@ final class ReclaimAttempt {
       return noRoom(offer);
     }
     WaitingJob waiting = job.asWaiting();
+    if (waiting.isHopeless(job.first().handle(), steps)) {
+      return new Refused(noRoom(offer).alone);
+    }
     var trials = new PlanningTrials(givers.inventory, waiting, leaving, steps);
     if (!entitlement.preempts() && fitsAlready(waiting, trials)) {
       return new Refused(Refusal.NOT_NEEDED);
@@ -244,7 +260,9 @@ final class ReclaimAttempt {
   }
 
   private Refused gaveUp(ReclaimOffer offer) {
-    queues.searchGaveUp(EvictionCause.RECLAIM);
+    if (!lifted.rulesOfJob) {
+      queues.searchGaveUp(EvictionCause.RECLAIM);
+    }
     return new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, offer.obstacles()), true, Refusal.NOT_NEEDED);
   }
 

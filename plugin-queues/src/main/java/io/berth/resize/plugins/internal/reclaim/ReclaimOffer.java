@@ -61,7 +61,8 @@ final class ReclaimOffer {
 
   private List<PricedUnit> unprotectedIn(QueueShare queue, ReclaimCheck check) {
     boolean visits = shared.strays.visitorsOf(asker.queue()).test(queue);
-    Givers.Stock stock = givers.of(queue, !visits && shared.args.savesWork() && check.isLoanFrom(queue));
+    boolean forLoan = !visits && shared.args.savesWork() && check.isLoanFrom(queue);
+    Givers.Stock stock = givers.of(queue, forLoan);
     if (stock.hasLongRunning()) {
       obstacles.add(Obstacle.TOO_MUCH_WORK);
     }
@@ -74,7 +75,10 @@ final class ReclaimOffer {
         break; // the other jobs are younger still
       }
       boolean isInPool = !visits || entry.unit().pods().stream().anyMatch(pod -> shared.strays.runsInPoolOf(asker.queue(), pod.info()));
-      if (isInPool && !isProtected(entry, ofQueue)) {
+      if (forLoan && !LostWork.isLittleAfter(entry.unit().firstPod(), ofQueue)
+          && running.protectedUntil(entry.started(), ofQueue, Instant.MIN) != null) {
+        obstacles.add(Obstacle.TOO_MUCH_WORK); // by the time at which its protection ends
+      } else if (isInPool && !isProtected(entry, ofQueue)) {
         units.add(entry.unit());
       }
     }

@@ -17,7 +17,6 @@ import io.berth.resize.plugins.internal.limits.CheaperVictims;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
-import io.berth.resize.plugins.internal.search.Inventory;
 import io.berth.resize.plugins.internal.search.PodShape;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.QueueAmounts;
@@ -168,16 +167,11 @@ final class ReclaimRound {
   }
 
   private ReclaimAttempt newAttempt(AskingJob job) {
-    return new ReclaimAttempt(shared, giversFor(job.first()), starting, job, Instant.MIN, steps.forNextJob());
+    return new ReclaimAttempt(shared, giversFor(job.first()), starting, job, ReclaimAttempt.Lifted.NOTHING, steps.forNextJob());
   }
 
   private Givers giversFor(Asker asker) {
-    return givers.computeIfAbsent(asker.handle().profileName(), unused -> new Givers(shared,
-        new Inventory(asker.handle(), handle.planning().currentSnapshot(), shared.budgets, budgetPurpose(), steps)));
-  }
-
-  private DisruptionBudgets.Purpose budgetPurpose() {
-    return shared.args.respectBudgets() ? DisruptionBudgets.Purpose.EVICTION : DisruptionBudgets.Purpose.PREEMPTION;
+    return givers.computeIfAbsent(asker.handle().profileName(), unused -> Givers.seenBy(asker.handle(), shared, steps));
   }
 
   /** A follower that is no gang's member has the shape of its leader. */
@@ -230,7 +224,7 @@ final class ReclaimRound {
   private void open(ReclaimAttempt.Found found, Handle profile) {
     List<PodInfo> victims = found.choice().victims();
     steps.spend(STEPS_TO_OPEN_FOR_A_POD * (victims.size() + found.reclaims().size()));
-    DisruptionBudgets.Account account = shared.budgets.open(budgetPurpose());
+    DisruptionBudgets.Account account = shared.budgets.open(shared.budgetPurpose());
     Set<String> overBudget = victims.stream().filter(pod -> account.take(pod) != null).map(PodInfo::uid).collect(Collectors.toSet());
     Refusal refusal = shared.reclaims.open(found.reclaims(), overBudget, profile);
     if (refusal == null) {

@@ -11,6 +11,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Followers;
+import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ReclaimablePods;
 import io.berth.framework.internal.refusals.Refusal;
@@ -27,6 +28,7 @@ import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Ticker;
+import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Limits;
 import io.berth.resize.queues.Membership;
@@ -64,7 +66,7 @@ public final class SharedFairShare implements QueueListener {
   public final Ticker ticker;
   public final Reclaims reclaims;
   public final Backlog backlog;
-  final WaitingOwners owners;
+  public final WaitingOwners owners;
   public final NewOwners newOwners;
   final DisruptionBudgets budgets;
   public final ReplacedPods replaced;
@@ -77,9 +79,10 @@ public final class SharedFairShare implements QueueListener {
   final ClusterTotal total;
   final StrayPods strays;
   private final Usage<PodState> states;
-  private final @Nullable UnplaceablePods unplaceable;
+  private final @Nullable HopelessPods hopeless;
   /** The placed pods that may have devices but no queue, by UID. The usage books know only the names of their resources. */
   private final Map<String, QueuePod> unqueuedClaimants = new HashMap<>();
+  private Runnable afterRound = () -> {};
   private int placedPlaceholders;
   private boolean divided;
   private boolean inRound;
@@ -91,7 +94,7 @@ public final class SharedFairShare implements QueueListener {
     static PodState of(PodInfo pod, boolean queued, boolean placeholder) {
       return new PodState(queued, pod.terminating(), pod.nodeName().isEmpty() && !pod.schedulingGates().isEmpty(),
           queued || placeholder || SharedGpus.isReservation(pod.pod()) ? "" : pod.nodeName(),
-          queued ? 0 : UnplaceablePods.generatedClaims(pod),
+          queued ? 0 : PodNeeds.generatedClaims(pod).size(),
           placeholder && !pod.nodeName().isEmpty());
     }
   }
@@ -105,14 +108,14 @@ public final class SharedFairShare implements QueueListener {
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
     replaced = new ReplacedPods(PodAges.of(handle)::since);
-    unplaceable = args.savesWork() ? new UnplaceablePods(handle, queues, total) : null;
-    if (unplaceable != null) {
+    if (args.savesWork()) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
       queues.saveWork();
-      ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, unplaceable::nodeChanged);
+      NeedlessCycles.of(handle).provide(new FreedNodes(handle, this));
     }
     shares = new Shares(queues, args, handle.timers().now());
     ticker = new Ticker(handle, this::tick);
+    hopeless = args.savesWork() ? new HopelessPods(handle, queues, ticker::request) : null;
     metrics = new FairShareMetrics(handle.metrics());
     reclaims = new Reclaims(this, queues, metrics);
     RoomTracker.of(handle).onVictimChange(pod -> ticker.request());
@@ -175,6 +178,13 @@ public final class SharedFairShare implements QueueListener {
   public void podChanged(String pod) {
     strays.podChanged(pod);
     newOwners.podChanged(pod);
+    judgeAgain(pod);
+  }
+
+  private void judgeAgain(String pod) {
+    if (hopeless != null && !handle.planning().isInTrial()) {
+      hopeless.podChanged(pod);
+    }
   }
 
   private void podGroupChanged(@Nullable KaiPodGroup before, @Nullable KaiPodGroup after) {
@@ -218,6 +228,7 @@ public final class SharedFairShare implements QueueListener {
       replaced.protect(pod);
     }
     queues.planned().podChanged(pod.key());
+    judgeAgain(pod.key());
     ticker.request();
   }
 
@@ -238,9 +249,7 @@ public final class SharedFairShare implements QueueListener {
   @Override
   public void jobChanged(QueuePod pod) {
     states.recomputePod(pod.uid());
-    if (unplaceable != null) {
-      unplaceable.jobChanged(pod);
-    }
+    judgeAgain(pod.key());
     replaced.demandChanged();
     ticker.request();
   }
@@ -306,6 +315,15 @@ public final class SharedFairShare implements QueueListener {
     }
   }
 
+  DisruptionBudgets.Purpose budgetPurpose() {
+    return args.respectBudgets() ? DisruptionBudgets.Purpose.EVICTION : DisruptionBudgets.Purpose.PREEMPTION;
+  }
+
+  /** Sets the callback for the end of each division and round. */
+  public void afterEachRound(Runnable callback) {
+    afterRound = callback;
+  }
+
   boolean hasPlaceholders() {
     return placedPlaceholders > 0;
   }
@@ -314,12 +332,20 @@ public final class SharedFairShare implements QueueListener {
     return inRound;
   }
 
+  /** Must be called before a division. The first one may be made inside the scheduling queue, where no trial should run. */
+  public void findHopelessPods() {
+    if (hopeless != null && !hopeless.review()) {
+      ticker.request();
+    }
+  }
+
   private void tick() {
     Instant now = handle.timers().now();
     reclaims.review();
     // A pod that overruns its grace period counts as staying.
     queues.planned().recount();
     queues.planned().leaving().forEach(pod -> ticker.requestAt(LeavingPods.overdueAt(pod)));
+    findHopelessPods();
     divide(now);
     reclaims.releaseOverShare();
     Followers.of(handle).orTheirLeaders(replaced.takeReleased()).forEach(handle::activate);
@@ -334,6 +360,7 @@ public final class SharedFairShare implements QueueListener {
       backlog.dropDeleted();
     }
     newOwners.roundEnded();
+    afterRound.run();
     if (!backlog.isEmpty()) {
       shares.nextUsageStep().ifPresent(ticker::requestAt);
     }
@@ -353,7 +380,7 @@ public final class SharedFairShare implements QueueListener {
   private void divide(Instant now) {
     divided = true;
     Map<String, ShareAmounts> pastUsage = shares.pastUsage();
-    if (shares.update(totalsByPool(), unplaceable == null ? Map.of() : unplaceable.requestsByQueue(unqueuedClaimants.values()), now)) {
+    if (shares.update(totalsByPool(), hopeless == null ? Map.of() : hopeless.requestsByQueue(), now)) {
       if (!pastUsage.equals(shares.pastUsage())) {
         replaced.demandChanged(); // time-based weights are meant to make queues take turns
       }

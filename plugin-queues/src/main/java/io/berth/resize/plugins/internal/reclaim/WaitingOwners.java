@@ -10,13 +10,13 @@ import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.queues.Membership;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the idle one. That would put its queue above its quota, the owner would reclaim both nodes, and two jobs would be lost for nothing. To
  * find that out, a trial starts the winner, and the owners repeat their own search in it.
  */
-final class WaitingOwners implements Remedies.Owners {
+public final class WaitingOwners implements Remedies.Owners {
   /** The owners ignore the minimum run times that end within this time. */
   private static final Duration SOON = Duration.ofMinutes(10);
 
@@ -50,6 +50,10 @@ final class WaitingOwners implements Remedies.Owners {
     byQueue.computeIfAbsent(owner.queue().name(), name -> new LinkedHashMap<>()).put(owner.pod().uid(), owner.pod());
   }
 
+  public boolean contains(PodInfo pod) {
+    return byQueue.getOrDefault(shared.queues.job(pod).membership().queue(), Map.of()).containsKey(pod.uid());
+  }
+
   @Override
   public boolean mayObjectTo(PodInfo winner) {
     Membership member = shared.queues.job(winner).membership();
@@ -63,14 +67,23 @@ final class WaitingOwners implements Remedies.Owners {
 
   @Override
   public @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims) {
-    return victims.isEmpty() || !mayObjectTo(winners.get(0)) ? null : handle.planning().<Optional<PodInfo>>trial(trial -> {
-      Stream.concat(victims.stream(), shared.queues.planned().leaving().stream()).forEach(trial::remove);
+    return victims.isEmpty() ? null : firstToReclaim(winners, arriving, victims, owner -> true)
+        .map(owner -> PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue())).orElse(null);
+  }
+
+  /** Returns the first of some owners that would reclaim from a job, once the arriving pods have replaced those that are gone. */
+  public Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> gone, Predicate<PodInfo> among) {
+    List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()
+        : byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(among).filter(pod -> !shared.backlog.awaitsRoom(pod))
+            .toList();
+    return owners.isEmpty() ? Optional.empty() : handle.planning().trial(trial -> {
+      Stream.concat(gone.stream(), shared.queues.planned().leaving().stream()).forEach(trial::remove);
       StartCheck.vacate(handle, trial, shared.queues.ended().all());
-      startOtherWinners(trial, winners);
+      startOtherWinners(trial, Stream.concat(job.stream(), gone.stream()).toList());
       arriving.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
-      Instant soon = handle.timers().now().plus(SOON);
-      return trial instanceof StartCheck.EngineTrial engine ? engine.host(() -> firstToReclaim(winners, soon)) : Optional.empty();
-    }).map(owner -> PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue())).orElse(null);
+      return trial instanceof StartCheck.EngineTrial engine ? engine.host(() -> search(job, owners.stream().filter(among).toList()))
+          : Optional.empty();
+    });
   }
 
   /** Starts the pods of other requests in the trial. Only running pods can take the winner's department above its quota. */
@@ -82,10 +95,10 @@ final class WaitingOwners implements Remedies.Owners {
         .forEach(other -> trial.place(other.pod(), other.node()));
   }
 
-  private Optional<PodInfo> firstToReclaim(List<PodInfo> winners, Instant horizon) {
-    List<Asker> owners = byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(pod -> !shared.backlog.awaitsRoom(pod))
-        .flatMap(pod -> Stream.ofNullable(shared.queues.counted(pod))).filter(counted -> !counted.placed())
+  private Optional<PodInfo> search(List<PodInfo> winners, List<PodInfo> waiting) {
+    List<Asker> owners = waiting.stream().flatMap(pod -> Stream.ofNullable(shared.queues.counted(pod))).filter(counted -> !counted.placed())
         .flatMap(counted -> shared.backlog.askerInItsQueue(counted).stream()).toList();
-    return new ReclaimRound(shared, handle, (pod, reason) -> {}).firstToTake(winners, new ArrayDeque<>(owners), horizon);
+    return new ReclaimRound(shared, handle, (pod, reason) -> {}).firstToTake(winners, new ArrayDeque<>(owners),
+        handle.timers().now().plus(SOON));
   }
 }

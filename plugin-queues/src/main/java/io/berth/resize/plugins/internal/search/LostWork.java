@@ -45,7 +45,12 @@ public final class LostWork {
 
   /** Returns whether the pod may be evicted for a loan. */
   public static boolean isLittle(PodInfo pod, RunningJobs running) {
-    return LongRunning.isPlainServer(pod) || (running.runTime(pod).compareTo(LITTLE) <= 0 && !LongRunning.isSession(pod));
+    return isLittleAfter(pod, running.runTime(pod));
+  }
+
+  /** Returns whether the pod may be evicted for a loan once it has run for this time. */
+  public static boolean isLittleAfter(PodInfo pod, Duration runTime) {
+    return LongRunning.isPlainServer(pod) || (runTime.compareTo(LITTLE) <= 0 && !LongRunning.isSession(pod));
   }
 
   /** A pod is also Pending while its init containers work, or while only some of its containers run. */

@@ -58,7 +58,11 @@ public final class StepBudget {
     spend(entries / READS_IN_A_STEP);
   }
 
+  public long spent() {
+    return counter.steps - start;
+  }
+
   public boolean isSpent() {
-    return counter.steps - start >= size;
+    return spent() >= size;
   }
 }

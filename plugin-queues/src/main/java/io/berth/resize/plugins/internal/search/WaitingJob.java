@@ -9,6 +9,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import java.util.ArrayList;
@@ -69,6 +70,12 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
     PodWait wait = handle.podWait(pod.uid());
     return wait != null && wait.pod().nodeName().isEmpty() && (!wait.isHeld() || wait.isHeldBy(QueueCapacity.NAME)) && !pod.terminating()
         && handle.room().reservationOf(pod) == null;
+  }
+
+  /** Returns whether the job would not fit even the {@link EmptyCluster}. Pods that are placed one by one may stand in for each other. */
+  public boolean isHopeless(Handle handle, StepBudget steps) {
+    EmptyCluster empty = EmptyCluster.of(handle);
+    return empty.counting(steps::spend, () -> pods.stream().allMatch(empty::isHopeless));
   }
 
   /** Returns the pod that stands for the job in its queue. */

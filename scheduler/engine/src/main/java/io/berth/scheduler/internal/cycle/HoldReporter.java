@@ -30,7 +30,8 @@ final class HoldReporter implements Holds.Reporter {
 
   @Override
   public String describe(PodWait wait) {
-    return context.refusals().reasonOf(wait).timedCause().map(cause -> cause.sentence() + " It is ").orElse("") + wait.message();
+    context.refusals().survey().check(wait.pod());
+    return context.refusals().reasonOf(wait).beforeHold().map(cause -> cause.sentence() + " It is ").orElse("") + wait.message();
   }
 
   @Override
@@ -53,7 +54,7 @@ final class HoldReporter implements Holds.Reporter {
     if (pod.schedulingGates().isEmpty() && !statuses.isHeldSinceEarlierRun(pod, text + SINCE)) {
       renew(wait, text);
       statuses.held(pod, withSince(wait, text), onFailure);
-      if (context.refusals().reasonOf(wait).timedCause().isPresent()) { // observers know the hold's own reason already
+      if (context.refusals().reasonOf(wait).beforeHold().isPresent()) { // observers know the hold's own reason already
         context.observer().reasonChanged(pod, text);
       }
     }

@@ -278,6 +278,7 @@ public final class SchedulingCycle {
   }
 
   private void fail(Attempt attempt, CycleFailure failure, NominatingInfo nominating, @Nullable Object signature) {
+    running = false; // no plugin needs the cycle's snapshot any more, and finding the cause of the wait may take a trial
     measureAlgorithm(attempt);
     if (attempt.pod().resizeDeferred()) {
       resizes.failed(attempt, failure);

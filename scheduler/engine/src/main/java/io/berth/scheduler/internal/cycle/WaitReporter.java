@@ -128,6 +128,7 @@ final class WaitReporter {
 
   /** Composes the message, and returns whether it replaces the published one. */
   private boolean reword(PodInfo pod, Report report) {
+    refusals.survey().check(pod);
     String message = compose(pod, report);
     Instant now = context.timers().now();
     WaitReason reason = refusals.reasonOf(pod);

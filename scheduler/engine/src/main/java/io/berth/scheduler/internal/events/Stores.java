@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.events;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.SharedWatches;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One store for each scope that a plugin reads. Owned by the scheduler's own thread once it has started. */
-public final class Stores {
+public final class Stores implements SharedWatches.Informers {
   private final Map<WatchScope<?>, ObjectStore<?>> stores = new LinkedHashMap<>();
 
   /** Returns the store of a whole kind, created on first use. */
@@ -31,6 +32,11 @@ public final class Stores {
   @SuppressWarnings("unchecked") // a kind determines the class of its objects
   private <T extends HasMetadata> ObjectStore<T> store(WatchScope<T> scope) {
     return (ObjectStore<T>) stores.computeIfAbsent(scope, k -> new ObjectStore<>(scope));
+  }
+
+  @Override
+  public <T extends HasMetadata> @Nullable Informer<T> ifWatched(ResourceKind<T> kind) {
+    return find(kind);
   }
 
   @SuppressWarnings("unchecked") // as above

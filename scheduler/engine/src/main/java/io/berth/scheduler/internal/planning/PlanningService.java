@@ -229,6 +229,11 @@ public final class PlanningService implements PodGroupCycle.Trials {
     }
   }
 
+  /** Returns whether a trial of its own can begin now. */
+  public boolean canBeginTrial() {
+    return !inTrial && !cycle.pinsSnapshot();
+  }
+
   private void checkAvailable() {
     if ((inTrial && host() == null) || cycle.pinsSnapshot()) {
       throw new IllegalStateException(

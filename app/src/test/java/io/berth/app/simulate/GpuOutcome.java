@@ -1,0 +1,37 @@
+package io.berth.app.simulate;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The report of a {@link GpuStory}, read by the names of its workloads. */
+record GpuOutcome(JsonNode report) {
+  static GpuOutcome of(GpuStory story, String until, Path folder) throws IOException {
+    return new GpuOutcome(JsonMapper.shared().readTree(story.simulate(folder, "--until", until, "--timeline", "-o", "json")));
+  }
+
+  private Stream<JsonNode> entries(String list, String workload) {
+    return report.get(list).valueStream().filter(entry -> entry.path("pod").asString("").startsWith(workload + "-"));
+  }
+
+  /** Returns the minute of each event of a kind, such as {@code bound} or {@code preempted}. */
+  List<Integer> minutes(String what, String workload) {
+    return entries("timeline", workload).filter(entry -> entry.get("what").asString().equals(what))
+        .map(entry -> (int) (entry.get("seconds").asDouble() / 60)).toList();
+  }
+
+  List<Integer> starts(String workload) {
+    return minutes("bound", workload);
+  }
+
+  JsonNode pending(String workload) {
+    return entries("pending", workload).findFirst().orElseThrow(() -> new AssertionError("no pod of " + workload + " waits"));
+  }
+
+  String message(String workload) {
+    return pending(workload).get("message").asString();
+  }
+}

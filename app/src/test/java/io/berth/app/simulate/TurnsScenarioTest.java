@@ -1,0 +1,106 @@
+package io.berth.app.simulate;
+
+import static io.berth.app.simulate.GpuStory.job;
+import static io.berth.app.simulate.GpuStory.nodes;
+import static io.berth.app.simulate.GpuStory.notebook;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.simulate.GpuStory.Work;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Turns among evictions, limits and other teams, with the shipped configuration. */
+class TurnsScenarioTest {
+  @TempDir private Path folder;
+
+  @ParameterizedTest
+  @CsvSource({"5, false, -1", "30, false, -1", "300, false, -1", "5, true, -1", "30, true, -1", "30, false, 16", "300, true, 16"})
+  void anEvictedGangKeepsItsPlace(int graceSeconds, boolean claims, int limit) throws IOException {
+    GpuStory story = (claims ? GpuStory.withClaims() : new GpuStory()).node(8, "").node(8, "").queue("a", 16, limit, "")
+        .at("0s", job("me", "a", 8).gang(2).spec("terminationGracePeriodSeconds: " + graceSeconds))
+        .at("180m", job("hot", "a", 8).priority("urgent").runs("20m")).at("180m20s", job("later", "a", 1));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "210m", folder);
+
+    assertThat(outcome.starts("me")).containsExactly(0, 0, 200 + graceSeconds / 60, 200 + graceSeconds / 60);
+    assertThat(outcome.starts("later")).isEmpty();
+  }
+
+  @Test
+  void aPauseEndsWithTheNotebookThatCausedIt() throws IOException {
+    GpuStory story = nodes(1).queue("a", 16).at("0s", notebook("x", "a", 1), job("z", "a", 4).runs("200m")).at("1m", job("me", "a", 8))
+        .step("180m", "delete: statefulset/x").at("181m", job("later", "a", 1));
+
+    assertThat(GpuOutcome.of(story, "210m", folder).starts("me")).containsExactly(200);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30m, 60m", "60m, 30m"})
+  void noTurnGoesToAJobThatAWaitingQueueWouldReclaim(String starvedAt, String thirdAt) throws IOException {
+    Work starved = job("starved", "b", 8);
+    Work third = job("third", "a", 8);
+    GpuStory story = nodes(2).queue("a", 0).queue("b", 0).at("0s", job("one", "a", 8), job("two", "a", 8).runs("6h"))
+        .at(starvedAt, starved).at(thirdAt, third);
+
+    GpuOutcome outcome = GpuOutcome.of(story, "370m", folder);
+
+    assertThat(outcome.starts("starved")).containsExactly(360);
+    assertThat(outcome.starts("third")).isEmpty();
+  }
+
+  @Test
+  void aTurnEndsWhenAnotherQueueBeginsToWaitForItsRoom() throws IOException {
+    GpuStory story = nodes(2).queue("a", 0).queue("b", 0).at("0s", job("one", "a", 8), job("two", "a", 8).deadline(7200))
+        .at("30m", job("third", "a", 8)).at("60m", job("starved", "b", 8));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "130m", folder);
+
+    assertThat(outcome.starts("starved")).containsExactly(120);
+    assertThat(outcome.starts("third")).isEmpty();
+  }
+
+  /** The bound is the team's limit, its department's limit, or the team's quota for non-preemptible jobs. */
+  @ParameterizedTest
+  @CsvSource({"16, -1, a, train, false", "16, -1, a, train, true", "-1, 16, sibling, train, false", "-1, -1, a, build, false"})
+  void aTurnAtABoundLeavesIdleNodesToOthers(int ofTeam, int ofDepartment, String running, String priority, boolean claims)
+      throws IOException {
+    GpuStory story = (claims ? GpuStory.withClaims() : new GpuStory()).node(8, "").node(8, "").node(8, "").node(8, "")
+        .queue("d", 32, ofDepartment, "").queue("a", 16, ofTeam, "parentQueue: d").queue("sibling", 16, -1, "parentQueue: d").queue("b", 0)
+        .at("0s", job("first", running, 8).gang(2).priority(priority).runs("3h")).at("1m", job("next", "a", 8).gang(2).priority(priority))
+        .at("20m", job("me", "b", 8).gang(2));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "190m", folder);
+
+    assertThat(outcome.starts("me")).containsExactly(20, 20);
+    assertThat(outcome.starts("next")).containsExactly(180, 180);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "0, 0"})
+  void aMemberWithoutGpusTakesHeldRoomIfItsGangIsWithinAQuotaOfGpus(int quota, int launchers) throws IOException {
+    GpuStory story = nodes(1).queue("a", 4).add("""
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: b}, spec: {resources: {
+         cpu: {quota: 0, limit: -1}, memory: {quota: 0, limit: -1}, gpu: {quota: %d, limit: -1}}}}""".formatted(quota))
+        .add("{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {queue: b, minMember: 2}}")
+        .at("0s", job("x", "a", 4)).at("1m", job("large", "a", 7).cpus(64))
+        .at("20m", job("launcher", "b", 0).inPodGroup("g"), job("worker", "b", 1).inPodGroup("g"));
+
+    assertThat(GpuOutcome.of(story, "22m", folder).starts("launcher")).hasSize(launchers);
+  }
+
+  @Test
+  void inALongQueueAnEndingPodCostsOnlyTheCyclesOfJobsThatFitItsNode() throws IOException {
+    Work[] different = IntStream.range(0, 120).mapToObj(i -> job("w-" + i, "a", 1 + i % 3).cpus(1 + i / 3)).toArray(Work[]::new);
+    GpuStory story = nodes(1).queue("a", 8).at("0s", job("x", "a", 5), job("z", "a", 3).runs("3m")).at("1m", different);
+
+    GpuOutcome outcome = GpuOutcome.of(story, "7m", folder);
+
+    assertThat(outcome.starts("w")).containsExactly(3, 3);
+    assertThat(outcome.minutes("rejected", "w")).doesNotContain(3).filteredOn(minute -> minute == 6).hasSizeGreaterThanOrEqualTo(118);
+  }
+}

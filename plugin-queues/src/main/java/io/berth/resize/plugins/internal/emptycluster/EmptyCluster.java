@@ -1,0 +1,253 @@
+package io.berth.resize.plugins.internal.emptycluster;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.EnginePlanning;
+import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.SharedWatches;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.resize.plugins.internal.accounting.ObjectChanges;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.queues.QueueListener;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers whether a job would fit the empty cluster, by asking the real filters in an {@link EmptyTrial}. A job is <em>hopeless</em> only
+ * if no pod's end or arrival could help it. For example, a pod that claims a model which no node has is hopeless. A pod whose affinity no
+ * running pod meets is not, and neither is one that a user's plugin rejects.
+ *
+ * <p>Equal pods share an answer, which is kept until a node, a slice, a class or a volume changes. That pods fit is kept while their own
+ * nodes stay as they are. All answers are dropped every few minutes, so that those of past jobs take no memory.
+ */
+public final class EmptyCluster {
+  private static final Duration KEPT_FOR = Duration.ofMinutes(5);
+
+  private final Handle handle;
+  private final Map<Question, Verdict> answers = new HashMap<>();
+  /** By the identity of a gang's core, which each of its members asks about. */
+  private final IdentityHashMap<List<PodInfo>, Verdict> ofCores = new IdentityHashMap<>();
+  private final List<Runnable> listeners = new ArrayList<>();
+  private @Nullable Lister<ResourceClaim> claims;
+  private @Nullable SchedulerQueues queues;
+  private Instant expiry = Instant.MIN;
+  private long steps;
+
+  private record Question(PodNeeds needs, int pods, List<String> topology) {}
+
+  private EmptyCluster(Handle handle) {
+    this.handle = handle;
+    ObjectChanges.follow(handle.informer(ResourceKind.NODES), EmptyCluster::filteredFields,
+        eachVersion(node -> nodeChanged(node.getMetadata().getName())));
+    handle.usage(pod -> !pod.nodeName().isEmpty() && stays(pod) ? pod.nodeName() : null).addListener((before, after) -> {
+      if (!handle.planning().isInTrial()) {
+        nodeChanged(requireNonNull(after == null ? before : after).key());
+      }
+    });
+    follow(ResourceKind.RESOURCE_SLICES, slice -> nodeChanged(slice.getSpec() == null ? null : slice.getSpec().getNodeName()));
+    follow(ResourceKind.DEVICE_CLASSES, any -> nodeChanged(null));
+    follow(ResourceKind.DEVICE_TAINT_RULES, any -> nodeChanged(null));
+    follow(ResourceKind.of(PersistentVolumeClaim.class), claim -> {
+      String key = claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName();
+      renew((needs, verdict) -> needs.volumes().contains(key));
+    });
+    follow(ResourceKind.of(PersistentVolume.class), any -> renew((needs, verdict) -> !needs.volumes().isEmpty()));
+    follow(ResourceKind.of(StorageClass.class), any -> renew((needs, verdict) -> !needs.volumes().isEmpty()));
+    SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_CLAIMS, informer -> {
+      claims = informer;
+      ObjectChanges.follow(informer, PodNeeds::isAllocated, (before, after) -> forgetCoresWithoutRoom());
+    });
+  }
+
+  /** Returns the instance that the profiles of a scheduler share. The first call must come while plugins are created. */
+  public static EmptyCluster of(Handle handle) {
+    return handle.shared(EmptyCluster.class, () -> new EmptyCluster(handle));
+  }
+
+  /** Keeps the bounds of these queues out of the answers. An edit of a queue may give its pods another node pool. */
+  public void use(SchedulerQueues all) {
+    if (queues == null) {
+      queues = all;
+      all.onJobChange(pod -> ofCores.clear());
+      all.subscribe(new QueueListener() {
+        @Override
+        public void specChanged(String queue) {
+          nodeChanged(null);
+        }
+      });
+    }
+  }
+
+  /** Adds a callback for when answers may have changed. It must not ask at once. */
+  public void onChange(Runnable callback) {
+    listeners.add(callback);
+  }
+
+  /** Returns whether the pod is part of the empty cluster, as that of a DaemonSet or a static pod is. */
+  public static boolean stays(PodInfo pod) {
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+    return owner != null && !pod.terminating() && ("DaemonSet".equals(owner.getKind()) || "Node".equals(owner.getKind()));
+  }
+
+  private static Object filteredFields(Node node) {
+    return Arrays.asList(node.getMetadata().getLabels(), node.getSpec(),
+        node.getStatus() == null ? null : node.getStatus().getAllocatable());
+  }
+
+  private <T extends HasMetadata> void follow(ResourceKind<T> kind, Consumer<T> onChange) {
+    SharedWatches.of(handle).ifWatched(kind, informer -> ObjectChanges.follow(informer, eachVersion(onChange)));
+  }
+
+  private static <T> ObjectChanges<T> eachVersion(Consumer<T> callback) {
+    return (before, after) -> Stream.concat(Stream.ofNullable(before), Stream.ofNullable(after)).forEach(callback);
+  }
+
+  /** Without a name, any node may have changed. */
+  private void nodeChanged(@Nullable String name) {
+    renew((needs, verdict) -> name == null || name.isEmpty() || !(verdict instanceof Verdict.Fits fits) || fits.nodes().contains(name));
+  }
+
+  private void renew(BiPredicate<PodNeeds, Verdict> isOutdated) {
+    if (answers.entrySet().removeIf(answer -> isOutdated.test(answer.getKey().needs, answer.getValue()))) {
+      ofCores.clear();
+      listeners.forEach(Runnable::run);
+    }
+  }
+
+  /** The needs of their members may have changed, although the pods have not. */
+  private void forgetCoresWithoutRoom() {
+    ofCores.values().removeIf(verdict -> !(verdict instanceof Verdict.Fits));
+  }
+
+  public PodNeeds needsOf(PodInfo pod) {
+    return PodNeeds.of(pod, NodeConfinement.of(handle).ruleFor(pod), claims);
+  }
+
+  /** Returns whether the job of a pending pod is known to be hopeless. */
+  public boolean isHopeless(PodInfo member) {
+    return ofJob(member) instanceof Verdict.Hopeless;
+  }
+
+  /** Returns the verdict on the missing core of the pod's gang, or on the pod if there is no such core. */
+  public Verdict ofJob(PodInfo member) {
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(member) ? null : handle.podGroups().of(member);
+    if (gang == null || gang.missingCore().isEmpty() || !member.nodeName().isEmpty()) {
+      return ofPod(member);
+    }
+    dropExpired();
+    Verdict verdict = ofCores.get(gang.missingCore());
+    if (verdict == null && EnginePlanning.canBeginTrial(handle)) {
+      verdict = ofGang(gang);
+      ofCores.put(gang.missingCore(), verdict);
+    }
+    return requireNonNullElse(verdict, Verdict.IN_DOUBT);
+  }
+
+  /** Returns the verdict on the pod without its gang. */
+  public Verdict ofPod(PodInfo pod) {
+    dropExpired();
+    return pod.nodeName().isEmpty() ? answer(needsOf(pod), List.of(pod), List.of()) : Verdict.IN_DOUBT;
+  }
+
+  private void dropExpired() {
+    if (!handle.timers().now().isBefore(expiry) && EnginePlanning.canBeginTrial(handle)) {
+      expiry = handle.timers().now().plus(KEPT_FOR);
+      nodeChanged(null);
+    }
+  }
+
+  /** Each kind of member is judged by itself. A gang that can choose among unequal members is hopeless only if no core fits pod by pod. */
+  private Verdict ofGang(PodGroupState gang) {
+    List<PodInfo> core = gang.missingCore();
+    if (gang.pending().size() > core.size() && byNeeds(gang.pending()).size() > 1) {
+      Predicate<PodInfo> mayFit = pod -> !(ofPod(pod) instanceof Verdict.Hopeless);
+      boolean hasChoiceOfSubgroups = gang.root().tree().anyMatch(node -> node.minChildren() < node.children().size());
+      return hasChoiceOfSubgroups ? Verdict.IN_DOUBT
+          : worstOf(IndexedGroup.missingCorePreferring(gang, mayFit).stream().map(this::ofPod).toList());
+    }
+    List<Verdict> verdicts = new ArrayList<>();
+    byNeeds(core).forEach((needs, members) -> verdicts.add(answer(needs, members, gang.root().requiredKeys())));
+    return worstOf(verdicts);
+  }
+
+  private Map<PodNeeds, List<PodInfo>> byNeeds(List<PodInfo> pods) {
+    return pods.stream().collect(Collectors.groupingBy(this::needsOf, LinkedHashMap::new, Collectors.toList()));
+  }
+
+  private static Verdict worstOf(List<Verdict> verdicts) {
+    return verdicts.stream().filter(Verdict.Hopeless.class::isInstance).findFirst()
+        .orElse(verdicts.isEmpty() || verdicts.contains(Verdict.IN_DOUBT) ? Verdict.IN_DOUBT : verdicts.get(0));
+  }
+
+  private Verdict answer(PodNeeds needs, List<PodInfo> members, List<String> topology) {
+    var question = new Question(needs, members.size(), topology);
+    Verdict verdict = answers.get(question);
+    if (verdict == null && canTry(members.get(0))) {
+      verdict = inTrial(trial -> trial.judge(members, topology));
+      answers.put(question, verdict);
+    }
+    return requireNonNullElse(verdict, Verdict.IN_DOUBT);
+  }
+
+  /** Returns those of the nodes that the filters do not rule out for a pending pod, whatever runs on them. This answer is not kept. */
+  public List<NodeInfo> suitable(PodInfo pod, List<NodeInfo> nodes) {
+    return nodes.isEmpty() || !canTry(pod) ? nodes : inTrial(trial -> trial.notRuledOut(pod, nodes));
+  }
+
+  /** A pod that is reserved has a node, although its object may not show it. */
+  private boolean canTry(PodInfo pod) {
+    return EnginePlanning.canBeginTrial(handle) && !RoomTracker.of(handle).isPlaced(pod);
+  }
+
+  private <T> T inTrial(Function<EmptyTrial, T> question) {
+    Function<Trial, T> counted = trial -> {
+      var empty = new EmptyTrial(handle, trial);
+      T answer = question.apply(empty);
+      steps += empty.steps();
+      return answer;
+    };
+    return HeldRoom.of(handle).asIfEmpty(() -> queues == null ? handle.planning().trial(counted) : queues.nodeTrialOn("", counted));
+  }
+
+  /** Asks questions, and reports the counted steps of their trials. */
+  public <T> T counting(LongConsumer spend, Supplier<T> questions) {
+    long before = steps;
+    T result = questions.get();
+    spend.accept(steps - before);
+    return result;
+  }
+}

@@ -1,0 +1,69 @@
+package io.berth.resize.plugins.internal.limits;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.reasons.EvictionOutlook;
+import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
+import io.berth.resize.plugins.internal.search.StepBudget;
+import io.berth.resize.plugins.internal.search.WaitingJob;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The searches of the {@link EvictionOutlook}: a reclaim, and then a preemption in the job's queue. They run in a trial, to leave no trace. */
+final class LiftedSearches implements EvictionOutlook.Searches {
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final Remedies remedies;
+  private final WaitingJob job;
+  private final StepBudget steps;
+  private final Remedies.@Nullable LiftedReclaim reclaim;
+
+  LiftedSearches(Handle handle, Remedies remedies, Remedies.@Nullable Reclaiming reclaiming, WaitingJob job) {
+    this.handle = handle;
+    this.queues = SchedulerQueues.of(handle);
+    this.remedies = remedies;
+    this.job = job;
+    steps = StepBudget.ofTask(queues);
+    reclaim = reclaiming == null ? null : reclaiming.lifted(job, steps);
+  }
+
+  @Override
+  public @Nullable Refusal refusalAt(Instant time) {
+    return handle.planning().trial(trial -> ((StartCheck.EngineTrial) trial).host(() -> search(time))).orElse(null);
+  }
+
+  private Optional<Refusal> search(Instant time) {
+    Refusal ofReclaim = reclaim == null ? Refusal.NOT_NEEDED : reclaim.refusalAt(time);
+    if (ofReclaim == null || (remedies.hasVictims(job.head()) && remedies.searchInQueue(job, job.head(), time, steps).isPresent())) {
+      return Optional.empty();
+    }
+    return Optional.of(ofReclaim.isNeeded() ? ofReclaim : ReclaimRefusals.NO_ROOM);
+  }
+
+  @Override
+  public boolean fitsWithoutProtectedPods() {
+    List<PodInfo> gone = Stream.of(queues.planned().leaving(), queues.lowerInQueueOf(job.head()),
+        reclaim == null ? List.<PodInfo>of() : reclaim.podsOfGivers()).flatMap(List::stream).toList();
+    steps.spend((long) StepBudget.TO_REMOVE_IN_TRIAL * gone.size());
+    return queues.nodeTrial(trial -> {
+      gone.forEach(trial::remove);
+      return !job.search(trial, node -> 0).isEmpty();
+    });
+  }
+
+  @Override
+  public long spentSteps() {
+    return steps.spent();
+  }
+
+  @Override
+  public boolean hasGivenUp() {
+    return steps.isSpent();
+  }
+}

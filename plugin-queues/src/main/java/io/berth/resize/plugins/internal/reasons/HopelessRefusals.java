@@ -1,0 +1,147 @@
+package io.berth.resize.plugins.internal.reasons;
+
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.selector.NodeTaint;
+import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
+import io.berth.resize.plugins.internal.emptycluster.Verdict;
+import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sentences about a job that would not fit the empty cluster. Nodes fail for different reasons, and the sentence is about those that
+ * come closest. For example, a GPU node has a taint, and a second node has no GPU. A toleration would help, so the taint is named.
+ */
+final class HopelessRefusals {
+  private static final int NAMED_NODES = 3;
+  private static final Pattern MISSING_CLASS = Pattern.compile("device class (.*) does not exist");
+
+  private final Verdict.Hopeless verdict;
+  private final PodInfo pod;
+  private final PodNeeds needs;
+  private final List<NodeInfo> all;
+  private final NodeAmounts amounts;
+
+  HopelessRefusals(Verdict.Hopeless verdict, PodNeeds needs, List<NodeInfo> all, NodeAmounts amounts) {
+    this.verdict = verdict;
+    this.pod = verdict.members().get(0);
+    this.needs = needs;
+    this.all = all;
+    this.amounts = amounts;
+  }
+
+  Refusal refusal() {
+    if (!verdict.closed().isEmpty()) {
+      return closedNodes();
+    }
+    if (all.stream().noneMatch(needs::isInPool)) {
+      return noSuitableNode("nodes", (all.isEmpty() ? "The cluster" : "The node pool of the pod's queue") + " has no node; add one.");
+    }
+    long inDomains = all.stream().filter(node -> node.labels().keySet().containsAll(verdict.topology())).count();
+    if (inDomains == 0 || rejectedBy(any -> true).count() < inDomains) {
+      return gangTooLarge();
+    }
+    List<NodeInfo> selected = rejectedBy(plugin -> !plugin.equals("NodeAffinity")).toList();
+    List<NodeInfo> usable = selected.stream().filter(needs::isInPool).toList();
+    if (usable.isEmpty()) {
+      return selected.isEmpty()
+          ? noSuitableNode("selector", "No node matches the pod's node selector or affinity; correct it, or add such a node.")
+          : noSuitableNode("pool", "The pod selects only nodes outside the node pool of its queue; change its selector or its queue.");
+    }
+    return missingClass().or(() -> tooLarge(usable)).or(this::lacksDevices).or(this::lacksVolumes).or(() -> lacksResource(usable))
+        .orElse(noSuitableNode("", "No node is large enough for all of the pod's requests together" + wayOut(usable)));
+  }
+
+  private Stream<NodeInfo> rejectedBy(Predicate<String> plugin) {
+    return verdict.rejections().entrySet().stream().filter(rejection -> plugin.test(String.valueOf(rejection.getKey().plugin())))
+        .flatMap(rejection -> rejection.getValue().stream());
+  }
+
+  /** A taint that the node keeps comes before its cordon. */
+  private Refusal closedNodes() {
+    NodeTaint taint = verdict.closed().stream().flatMap(node -> Stream.ofNullable(untolerated(node))).findFirst().orElse(null);
+    List<String> names = verdict.closed().stream().filter(node -> taint == null || untolerated(node) != null).map(NodeInfo::name).toList();
+    String needed = "The job would fit with " + Figures.nodes(names, NAMED_NODES);
+    if (taint == null) {
+      return noSuitableNode("cordon",
+          needed + ", which " + (names.size() == 1 ? "is" : "are") + " cordoned; wait for that to end, or add nodes.");
+    }
+    String wayOut =
+        taint.key().startsWith("node.kubernetes.io/") ? "wait for a repair, or add nodes." : "add a toleration, or other nodes.";
+    return noSuitableNode("taints", needed + ", but does not tolerate the taint " + taint.key() + "; " + wayOut);
+  }
+
+  private @Nullable NodeTaint untolerated(NodeInfo node) {
+    return pod.tolerations().firstUntolerated(node.taints(),
+        taint -> taint.preventsScheduling() && !taint.key().equals("node.kubernetes.io/unschedulable"));
+  }
+
+  private Refusal gangTooLarge() {
+    String rest = verdict.topology().isEmpty()
+        ? "its nodes hold only " + verdict.places() + " even when empty; lower its minimum, or add nodes."
+        : "no such domain holds more than " + verdict.places()
+            + " even when empty; check the topology that it requires, or lower its minimum.";
+    var job = new FreeRoom.Job(needs, amounts.of(pod), verdict.members().size(), verdict.topology(), List.of());
+    return Refusal.of(RefusalKind.GANG_TOO_LARGE, String.join(",", verdict.topology()), PlacementRefusals.needs(job) + ", but " + rest);
+  }
+
+  private Optional<Refusal> missingClass() {
+    return verdict.rejections().keySet().stream().flatMap(status -> MISSING_CLASS.matcher(status.message()).results()).findFirst()
+        .map(match -> noSuitableNode("deviceClass",
+            "The pod claims the device class " + match.group(1) + ", which does not exist; correct the claim, or install the driver."));
+  }
+
+  private Optional<Refusal> tooLarge(List<NodeInfo> usable) {
+    for (QueueResource resource : PlacementRefusals.SCARCEST_FIRST) {
+      BigDecimal request = amounts.of(pod).get(resource);
+      BigDecimal most = usable.stream().map(node -> amounts.roomOn(node).offered().get(resource)).reduce(BigDecimal.ZERO, BigDecimal::max);
+      if (request.compareTo(most) > 0 && most.signum() > 0) {
+        return Optional.of(noSuitableNode(resource.key(), "No node is large enough: the pod requests " + Figures.amount(resource, request)
+            + ", and the largest node that it may use has " + Figures.number(resource, most) + wayOut(usable)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Refusal> lacksDevices() {
+    return rejectedBy("DynamicResources"::equals).filter(needs::isInPool).findAny().map(any -> noSuitableNode("devices",
+        "No node that the pod may use has the devices that it asks for, even when all are free; check their number and selectors."));
+  }
+
+  private Optional<Refusal> lacksVolumes() {
+    return rejectedBy(plugin -> plugin.startsWith("Volume")).filter(needs::isInPool).findAny().map(any -> noSuitableNode("volumes",
+        "No node that suits the pod can have its volumes; check its PersistentVolumeClaims."));
+  }
+
+  private Optional<Refusal> lacksResource(List<NodeInfo> usable) {
+    for (ResourceName name : needs.requests().names()) {
+      long most = usable.stream().mapToLong(node -> node.allocatable(name)).max().orElse(0);
+      boolean isChecked =
+          verdict.rejections().keySet().stream().anyMatch(status -> status.reasons().contains("Insufficient " + name.name()));
+      if (isChecked && needs.requests().get(name) > most) {
+        return Optional.of(noSuitableNode(name.name(), most == 0
+            ? "No node that the pod may use offers " + name.name() + "; correct the request, or add such a node."
+            : "No node that the pod may use has enough " + name.name() + wayOut(usable)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private String wayOut(List<NodeInfo> usable) {
+    return usable.size() < all.size() ? "; request less, or check why the other nodes are ruled out."
+        : "; request less, or add a larger node.";
+  }
+
+  private static Refusal noSuitableNode(String subject, String sentence) {
+    return Refusal.of(RefusalKind.NO_SUITABLE_NODE, subject, sentence);
+  }
+}

@@ -1,0 +1,97 @@
+package io.berth.resize.plugins.internal.reclaim;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.internal.EnginePlanning;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
+import io.berth.resize.plugins.internal.emptycluster.Verdict;
+import io.berth.resize.plugins.internal.search.StepBudget;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueuePod;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The pending pods that would not run even in the {@link EmptyCluster}. Their requests earn their queues no share. */
+final class HopelessPods {
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final EmptyCluster emptyCluster;
+  // By the key of a pod.
+  private final Set<String> pending = new LinkedHashSet<>();
+  private final Set<String> unjudged = new LinkedHashSet<>();
+  private final Set<String> hopeless = new LinkedHashSet<>();
+  private boolean allOutdated;
+
+  HopelessPods(Handle handle, SchedulerQueues queues, Runnable requestReview) {
+    this.handle = handle;
+    this.queues = queues;
+    emptyCluster = EmptyCluster.of(handle);
+    emptyCluster.onChange(() -> {
+      allOutdated = true;
+      requestReview.run();
+    });
+  }
+
+  void podChanged(String key) {
+    QueuePod counted = queues.accounting().pod(key);
+    if (counted != null && !counted.placed()) {
+      pending.add(key);
+      unjudged.add(key);
+    } else if (pending.remove(key)) {
+      unjudged.remove(key);
+      hopeless.remove(key);
+    }
+  }
+
+  /** Judges the changed pods, and returns false if some are left for a later task. A hopeless gang may have lowered its minimum. */
+  boolean review() {
+    if (!EnginePlanning.canBeginTrial(handle)) {
+      return true;
+    }
+    unjudged.addAll(allOutdated ? pending : hopeless);
+    allOutdated = false;
+    StepBudget steps = StepBudget.ofTask(queues);
+    while (!unjudged.isEmpty() && !steps.isSpent()) {
+      PodInfo first = queues.info(requireNonNull(queues.accounting().pod(unjudged.iterator().next())));
+      judge(first, steps);
+      Stream.ofNullable(handle.podGroups().of(first)).flatMap(gang -> gang.pending().stream()).filter(pod -> pending.contains(pod.key()))
+          .forEach(member -> judge(member, steps));
+    }
+    return unjudged.isEmpty();
+  }
+
+  private void judge(PodInfo pod, StepBudget steps) {
+    unjudged.remove(pod.key());
+    if (requests(pod) && emptyCluster.counting(steps::spend, () -> isHopeless(pod))) {
+      hopeless.add(pod.key());
+    } else {
+      hopeless.remove(pod.key());
+    }
+  }
+
+  private boolean isHopeless(PodInfo pod) {
+    PodGroupState gang = handle.podGroups().of(pod);
+    boolean mayBeSpare = gang != null && gang.pending().size() > gang.missingCore().size();
+    return emptyCluster.isHopeless(pod) || (mayBeSpare && emptyCluster.ofPod(pod) instanceof Verdict.Hopeless);
+  }
+
+  private static boolean requests(PodInfo pod) {
+    return !pod.terminating() && pod.schedulingGates().isEmpty();
+  }
+
+  /** Returns the requests of the hopeless pods by queue, each with those of its descendants. */
+  Map<String, QueueAmounts> requestsByQueue() {
+    Map<String, QueueAmounts> requests = new HashMap<>();
+    hopeless.stream().flatMap(key -> Stream.ofNullable(queues.accounting().pod(key))).filter(pod -> requests(queues.info(pod)))
+        .forEach(pod -> queues.pathOf(queues.info(pod))
+            .forEach(queue -> requests.merge(queue, queues.accounting().demand(pod, ""), QueueAmounts::plus)));
+    return requests;
+  }
+}
