@@ -1,12 +1,11 @@
 package io.berth.conformance.histories;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param minRuntimes whether minimum run times are enforced, which takes fair share
  * @param wasVictim true of pods that the scheduler may already count as leaving
+ * @param boundAt the time of each binding that a scheduler has made, by the pod's UID
  */
-record NaiveVictims(NaiveQueues queues, Room room, boolean minRuntimes, Instant now, Predicate<Pod> wasVictim) {
+record NaiveVictims(
+    NaiveQueues queues, Room room, boolean minRuntimes, Instant now, Predicate<Pod> wasVictim, Map<String, Instant> boundAt) {
   /** Returns why the victim must not be evicted for the winner, or {@code null}. */
   @Nullable String refusal(Pod winner, PodInfo victim) {
     Pod pod = victim.pod();
@@ -49,10 +50,11 @@ record NaiveVictims(NaiveQueues queues, Room room, boolean minRuntimes, Instant 
     return preempts && minRuntimes && !PodStates.isSystemCritical(winner) && isTooYoung(members, pod) ? "its job is too young" : null;
   }
 
+  /** A kubelet's clock does not decide. A pod that no scheduler has bound counts from its creation. */
   private boolean isTooYoung(List<Pod> members, Pod victim) {
     Instant latestStart = now.minus(queues.preemptMinRuntime(victim));
     return members.stream()
-        .map(pod -> Instant.parse(requireNonNullElse(pod.getStatus().getStartTime(), pod.getMetadata().getCreationTimestamp())))
+        .map(pod -> boundAt.getOrDefault(pod.getMetadata().getUid(), Instant.parse(pod.getMetadata().getCreationTimestamp())))
         .allMatch(start -> start.isAfter(latestStart));
   }
 }

@@ -211,7 +211,10 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     }
   }
 
-  /** A pod that has outstayed its grace period is deleted already, and a second deletion would not free its room. */
+  /**
+   * A pod that has outstayed its grace period is deleted already, and a second deletion would not free its room. See {@code HUNG_VICTIM} in
+   * {@code FaultsScenarioTest.aWinnerCostsAtMostTwiceItsVictimsInAnHourAndStartsAfterTheFault}.
+   */
   private static boolean isRightlySaidToHang(World here, Pod pod, Status status) {
     String due = pod.getMetadata().getDeletionTimestamp();
     return due != null && Instant.parse(due).isBefore(here.time().now())

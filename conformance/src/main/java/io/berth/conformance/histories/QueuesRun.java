@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.plugins.queuesort.PrioritySort;
@@ -20,6 +22,8 @@ import io.berth.scheduler.PendingPod;
 import io.berth.whatif.internal.plan.Question;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -45,6 +49,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   private @Nullable LimitChecks limits;
   private @Nullable World world;
   private final Map<String, Long> counts = new HashMap<>();
+  private final Map<String, Instant> boundAt = new HashMap<>();
   private final Set<String> lostNodes = new HashSet<>();
   private final Set<String> winners = new HashSet<>();
   private @Nullable ReclaimChecks reclaims;
@@ -86,6 +91,15 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   @Override
   public boolean mayFail(World here, PodInfo winner) {
     return lostNodes.contains(winner.nodeName());
+  }
+
+  /** The API records whole seconds. A binding of a pod that has its node already changes nothing. */
+  @Override
+  public void binding(World here, ObjectRef<Pod> ref, String nodeName, KnownCluster known) {
+    Pod pod = here.cluster().get(ResourceKind.PODS, ref.namespace(), ref.name());
+    if (pod != null && !PodStates.hasNode(pod)) {
+      boundAt.put(pod.getMetadata().getUid(), here.time().now().truncatedTo(ChronoUnit.SECONDS));
+    }
   }
 
   void nodeReturned(String node) {
@@ -326,7 +340,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     countIf(room.cause() == EvictionCause.RECLAIM && queues.isOrphan(victim.pod()), "victims whose queue is gone or has no root");
     countIf(room.cause() == EvictionCause.RECLAIM && room.causeOf(victim) == EvictionCause.PREEMPTION, "victims preempted by a reclaim");
     countIf(victim.pod().getStatus().getExtendedResourceClaimStatus() != null, "victims with devices for extended resources");
-    return new NaiveVictims(queues, room, fairShare, here.time().now(), EvictionChecks.among(others)::wasVictim)
+    return new NaiveVictims(queues, room, fairShare, here.time().now(), EvictionChecks.among(others)::wasVictim, boundAt)
         .refusal(winner.pod(), victim);
   }
 

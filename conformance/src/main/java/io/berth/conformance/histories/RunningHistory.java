@@ -51,4 +51,9 @@ public record RunningHistory(World world, List<ThemeRun> themes) {
       cluster().update(object);
     }
   }
+
+  /** Reports a change at the moment that it is made, since its step may have waited while the scheduler opened further requests. */
+  public void reportLateChange(Action action) {
+    themes().stream().filter(EvictionChecks.class::isInstance).forEach(checks -> checks.before(action));
+  }
 }

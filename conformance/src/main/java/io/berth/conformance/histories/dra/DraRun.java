@@ -267,7 +267,7 @@ final class DraRun implements ThemeRun {
     return own || told.object() instanceof Node && told.before() == null;
   }
 
-  /** The status of the pod may lag behind the scheduler. */
+  /** See {@code CompleteHoldsScenarioTest.theEndOfAVictimWakesAPreemptorWhoseStatusDoesNotShowItsNomination}. */
   private boolean isNominatedTo(String node, PodInfo pod) {
     Handle running = handle();
     return node.equals(pod.nominatedNodeName()) || (running != null && node.equals(running.nominator().nominatedNode(pod.uid())));

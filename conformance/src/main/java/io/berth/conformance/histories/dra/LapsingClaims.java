@@ -1,6 +1,7 @@
 package io.berth.conformance.histories.dra;
 
 import io.berth.dynamicresources.DynamicResourcesInvariants;
+import io.berth.dynamicresources.DynamicResourcesInvariants.Held;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.scenario.World;
@@ -8,14 +9,18 @@ import io.berth.scenario.WorldObserver;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The claims that were still allocated when devices began to be held for them, because a preemptor shares them with its victims. Pods wait for
- * their new allocation: a reservation would race the claim controller, as the story {@code claim-shared-with-victim-is-not-held} shows.
+ * The claims for whose next allocation devices are held, and the pods that may wait for it.
+ *
+ * <p>If a preemptor shares the claim with its victims, all pods may wait: a reservation would race the claim controller, as the story
+ * {@code claim-shared-with-victim-is-not-held} of {@code ChoiceOfVictimsTest} shows. If the claim has no allocation, only the pods that the hold
+ * excludes may wait. See {@code CompleteHoldsScenarioTest.aHigherPriorityThatAllocatesTheClaimElsewhereLocksThePreemptorOut}.
  */
 final class LapsingClaims implements WorldObserver {
   private final DraRun run;
@@ -45,7 +50,20 @@ final class LapsingClaims implements WorldObserver {
   }
 
   boolean areNamedBy(Pod pod) {
-    return pod.getSpec().getResourceClaims().stream()
-        .anyMatch(claim -> lapsing.containsValue(pod.getMetadata().getNamespace() + "/" + claim.getResourceClaimName()));
+    return pod.getSpec().getResourceClaims().stream().flatMap(claim -> Stream.ofNullable(claim.getResourceClaimName()))
+        .anyMatch(name -> lapsing.containsValue(pod.getMetadata().getNamespace() + "/" + name) || isHeldForAnother(name, pod));
+  }
+
+  private boolean isHeldForAnother(String name, Pod pod) {
+    Handle handle = run.handle();
+    ResourceClaim claim = handle == null ? null : handle.lister(ResourceKind.RESOURCE_CLAIMS).get(pod.getMetadata().getNamespace(), name);
+    if (handle == null || claim == null || (claim.getStatus() != null && claim.getStatus().getAllocation() != null)) {
+      return false;
+    }
+    List<Held> holds =
+        DynamicResourcesInvariants.held(handle).stream().filter(hold -> hold.allocations().containsKey(claim.getMetadata().getUid()))
+            .toList();
+    return holds.stream().noneMatch(hold -> hold.podUid().equals(pod.getMetadata().getUid()))
+        && holds.stream().anyMatch(hold -> NaiveBooks.excludes(handle, hold, pod));
   }
 }

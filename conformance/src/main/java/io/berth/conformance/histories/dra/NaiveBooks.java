@@ -80,6 +80,7 @@ final class NaiveBooks {
         && isLocal(question.seen(), devices, node);
   }
 
+  /** See {@code CompleteHoldsScenarioTest.noPodIsEvictedForTheDeviceOfAClaimThatANominatedPodKeeps}. */
   private boolean isNamedByNominatedPod(ResourceClaim claim) {
     return question.beside().stream().flatMap(pod -> pod.pod().getSpec().getResourceClaims().stream())
         .anyMatch(named -> claim.getMetadata().getName().equals(named.getResourceClaimName()));
@@ -137,13 +138,18 @@ final class NaiveBooks {
     return held;
   }
 
-  /** Such a hold matters if this node reaches its devices too. */
+  /**
+   * Such a hold matters if this node reaches its devices too. Without it, the story {@code fabric-device-evicts-for-ever} of
+   * {@code ChoiceOfVictimsTest} would not end.
+   */
   private Stream<AllocationResult> heldOnOtherNodes(Handle handle) {
-    PodInfo asking = PodInfo.of(question.pod(), handle.effectiveRequests());
-    return DynamicResourcesInvariants.held(handle).stream().filter(hold -> !hold.node().equals(node))
-        .filter(hold -> handle.nominator().nominatedPodsForNode(hold.node()).stream()
-            .anyMatch(holder -> holder.uid().equals(hold.podUid()) && handle.room().isHeldAgainst(holder, asking)))
+    return DynamicResourcesInvariants.held(handle).stream().filter(hold -> !hold.node().equals(node) && excludes(handle, hold, question.pod()))
         .flatMap(hold -> hold.allocations().values().stream());
+  }
+
+  static boolean excludes(Handle handle, Held hold, Pod pod) {
+    return handle.nominator().nominatedPodsForNode(hold.node()).stream().filter(holder -> holder.uid().equals(hold.podUid()))
+        .anyMatch(holder -> handle.room().isHeldAgainst(holder, PodInfo.of(pod, handle.effectiveRequests())));
   }
 
   /** Whether a claim of the pod's own is to be released for one of the nominated pods. */

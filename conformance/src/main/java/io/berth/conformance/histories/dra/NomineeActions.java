@@ -47,6 +47,7 @@ public final class NomineeActions {
       PodInfo nominee = nominee(history, which);
       Pod pod = nominee == null ? null : waiting(history, nominee);
       if (pod != null) {
+        history.reportLateChange(this);
         history.world().cluster().update(
             new PodBuilder(pod).editOrNewStatus().withNominatedNodeName(node.isEmpty() ? null : node).endStatus().build());
       }
